@@ -114,8 +114,8 @@ impl Algorithm {
         let slots = narrowed.as_deref().unwrap_or(ctx.cache.order());
         let enough = self.enough(slots.len());
         let mut feasible = Vec::with_capacity(enough);
-        for at in 0..slots.len() {
-            let slot = slots[(self.next_start + at) % slots.len()];
+        let (before, from) = slots.split_at(self.next_start.checked_rem(slots.len()).unwrap_or(0));
+        for &slot in from.iter().chain(before) {
             let node = ctx.cache.at(slot);
             match search.passes(ctx, filters, node) {
                 Ok(()) => feasible.push(node),

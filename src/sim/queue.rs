@@ -9,7 +9,11 @@ use super::Time;
 /// they entered.
 #[derive(Clone, Debug)]
 pub struct Queue<E> {
-    heap: BinaryHeap<Entry<E>>,
+    /// What was due [`SOON`] when it was put in, and all the rest. Most events are messages that
+    /// arrive at once; they need not find their place among thousands of timers.
+    heaps: [BinaryHeap<Entry<E>>; 2],
+    /// The time of the event that was taken out last.
+    now: Time,
     next_seq: u64,
 }
 
@@ -20,64 +24,68 @@ struct Entry<E> {
     event: E,
 }
 
+/// How far ahead the small heap reaches.
+const SOON: super::Duration = super::Duration::from_millis(150);
+
 impl<E> Queue<E> {
     /// A queue with nothing in it.
     pub fn new() -> Self {
-        Self { heap: BinaryHeap::new(), next_seq: 0 }
+        Self { heaps: [BinaryHeap::new(), BinaryHeap::new()], now: Time::default(), next_seq: 0 }
     }
 
     /// Puts `event` in at `time` and returns its sequence number, unique in this queue.
     pub fn push(&mut self, time: Time, event: E) -> u64 {
         let seq = self.next_seq;
         self.next_seq += 1;
-        self.heap.push(Entry { time, seq, event });
+        self.heaps[usize::from(time > self.now + SOON)].push(Entry { time, seq, event });
         seq
     }
 
     /// Takes the next event out: its time, sequence number and itself.
     pub fn pop(&mut self) -> Option<(Time, u64, E)> {
-        self.heap.pop().map(|entry| (entry.time, entry.seq, entry.event))
+        let entry = self.heaps[self.first()].pop()?;
+        self.now = entry.time;
+        Some((entry.time, entry.seq, entry.event))
+    }
+
+    /// Which heap has the next event.
+    fn first(&self) -> usize {
+        usize::from(self.heaps[1].peek() > self.heaps[0].peek())
     }
 
     /// Takes out the event with a sequence number, wherever it stands: its time and itself. Looks
     /// at the whole queue, so it is for what people do, not for what happens by itself.
     pub fn take(&mut self, seq: u64) -> Option<(Time, E)> {
-        let mut taken = None;
-        let entries = std::mem::take(&mut self.heap).into_vec();
-        let rest = entries.into_iter().filter_map(|entry| {
-            if entry.seq != seq {
-                return Some(entry);
-            }
-            taken = Some((entry.time, entry.event));
-            None
-        });
-        self.heap = rest.collect::<Vec<_>>().into();
-        taken
+        let heap = self.heaps.iter_mut().find(|heap| heap.iter().any(|entry| entry.seq == seq))?;
+        let mut entries = std::mem::take(heap).into_vec();
+        let taken = entries.extract_if(.., |entry| entry.seq == seq).next();
+        *heap = entries.into();
+        taken.map(|entry| (entry.time, entry.event))
     }
 
     /// When the next event happens.
     pub fn next_time(&self) -> Option<Time> {
-        self.heap.peek().map(|entry| entry.time)
+        self.heaps[self.first()].peek().map(|entry| entry.time)
     }
 
     /// The next event, left where it is.
     pub fn peek(&self) -> Option<(Time, &E)> {
-        self.heap.peek().map(|entry| (entry.time, &entry.event))
+        self.heaps[self.first()].peek().map(|entry| (entry.time, &entry.event))
     }
 
     /// Everything in the queue, in no particular order.
     pub fn iter(&self) -> impl Iterator<Item = (Time, u64, &E)> {
-        self.heap.iter().map(|entry| (entry.time, entry.seq, &entry.event))
+        self.heaps.iter().flatten().map(|entry| (entry.time, entry.seq, &entry.event))
     }
 
     /// How many events wait.
     pub fn len(&self) -> usize {
-        self.heap.len()
+        self.heaps.iter().map(BinaryHeap::len).sum()
     }
 
     /// Whether nothing waits.
     pub fn is_empty(&self) -> bool {
-        self.heap.is_empty()
+        self.len() == 0
     }
 }
 

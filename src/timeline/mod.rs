@@ -214,7 +214,10 @@ impl<P: Payload> Timeline<P> {
         }
         if let Some(revision) = record.payload.written_revision() {
             // A store that was restored counts on from an earlier revision: later ones are void.
-            self.writes.cut_back(self.writes.partition_point(|write| write.revision <= revision));
+            if self.writes.last().is_some_and(|last| last.revision > revision) {
+                self.writes
+                    .cut_back(self.writes.partition_point(|write| write.revision <= revision));
+            }
             let origin = P::origin(record, self);
             self.writes.push(Write { revision, record: id, origin });
         }

@@ -65,6 +65,10 @@ impl<P: Payload> Run<P> {
     }
 
     pub fn get(&self, id: RecordId) -> Option<&Record<P>> {
+        // Causes are looked up while they are young.
+        if let Some(record) = self.segments.back()?.get(id) {
+            return Some(record);
+        }
         let at = self.segments.partition_point(|segment| segment.end() <= id);
         self.segments.get(at)?.get(id)
     }

@@ -43,13 +43,16 @@ pub(super) struct Checkpoint {
 
 /// Events between two checkpoints: few enough to be replayed within a few milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2048;
+/// A checkpoint costs something for every host, so large clusters take one after so many events a
+/// host, up to the second number.
+const CHECKPOINT_EVENTS_A_HOST: (u64, u64) = (64, 32_768);
 /// Checkpoints kept in all, of all branches. Large clusters have fewer, because what two of them do
 /// not share grows with the cluster: this many times [`CROWD`] hosts.
 const CHECKPOINTS_MAX: usize = 160;
 /// Hosts up to which a cluster has as many checkpoints as there may be.
 const CROWD: usize = 100;
 /// And however large it is, at least so many.
-const CHECKPOINTS_MIN: usize = 10;
+const CHECKPOINTS_MIN: usize = 5;
 
 impl Checkpoint {
     /// Whether this checkpoint of `branch` lies on the way of a branch with `commands` as well.
@@ -120,7 +123,9 @@ impl Branch {
     /// Takes a checkpoint if the last is far enough behind, and says whether it did.
     pub(super) fn checkpoint(&mut self, cluster: &Cluster, commands: usize) -> bool {
         let last = self.checkpoints.last().map_or(0, |c| c.cluster.moment().position);
-        let is_due = cluster.moment().position >= last + CHECKPOINT_EVENTS;
+        let (each, most) = CHECKPOINT_EVENTS_A_HOST;
+        let gap = (cluster.config().workers.len() as u64 * each).clamp(CHECKPOINT_EVENTS, most);
+        let is_due = cluster.moment().position >= last + gap;
         if is_due {
             self.checkpoints.push(Checkpoint { cluster: Arc::new(cluster.clone()), commands });
             self.thin_out(checkpoints_max(cluster.places().hosts().count()));
