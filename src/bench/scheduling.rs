@@ -1,30 +1,47 @@
 //! The benchmark SchedulingBasic of kube-scheduler: 10,000 pods for 5,000 nodes.
 //!
-//! The real one measures the whole path from the request that makes a pod to its binding, and so
-//! does this one.
+//! As in the real one, a client creates pods that have no owner at one apiserver with one etcd, and
+//! the whole path to their bindings is measured. Unlike there, the nodes renew their leases and
+//! run the pods meanwhile.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::Meter;
-use super::deploy::{apply, busy, deployment, play, play_until};
-use crate::cluster::{Cluster, Resource, Session};
+use super::deploy::{busy, play, play_until};
+use crate::cluster::{Cluster, Command, Config, HttpRequest, Resource, Session};
 
 const WORKERS: usize = 5000;
 const PODS: usize = 10_000;
+/// So many pods are asked for at once, in every [`PAUSE`]: more than the scheduler places.
+const AT_ONCE: u16 = 50;
+const PAUSE: Duration = Duration::from_millis(50);
+const SPEC: &str = r#"{"containers": [{"name": "pause", "image": "registry.k8s.io/pause:3.10",
+    "ports": [{"containerPort": 80}], "resources": {"limits": {"cpu": "100m", "memory": "500Mi"},
+    "requests": {"cpu": "100m", "memory": "500Mi"}}}]}"#;
 
 /// How many pods get a node in a second of a real clock.
 pub fn pods_per_second(meter: Meter) -> f64 {
-    let mut session = Session::new(busy(WORKERS));
+    let mut session = Session::new(Config { masters: 1, ..busy(WORKERS) });
     play(&mut session, Duration::from_secs(60));
     let ((), seconds) = meter.time(|| {
-        apply(&mut session, "basic", &deployment("basic", PODS, "registry.k8s.io/pause:3.10"));
-        play_until(&mut session, Duration::from_secs(3600), |cluster| bound(cluster) == PODS);
+        for (n, line) in (0..PODS).zip((0..AT_ONCE).cycle()) {
+            let pod = format!(r#"{{"metadata": {{"name": "pod-{n:05}"}}, "spec": {SPEC}}}"#);
+            let request = Arc::new(HttpRequest::post("/api/v1/namespaces/default/pods", pod));
+            let (number, user) = (n as u32, "kubernetes-admin".to_owned());
+            session.execute(Command::Http { line, number, user, request });
+            if line + 1 == AT_ONCE {
+                play(&mut session, PAUSE);
+            }
+        }
+        play_until(&mut session, Duration::from_secs(600), are_bound);
     });
     PODS as f64 / seconds
 }
 
-/// How many pods have a node.
-fn bound(cluster: &Cluster) -> usize {
-    let pods = cluster.collection(Resource::PODS).into_iter().flat_map(|pods| pods.iter());
-    pods.filter(|pod| pod.field("spec.nodeName").is_some_and(|node| !node.is_empty())).count()
+/// Whether all pods are there and have a node. The youngest are looked at first.
+fn are_bound(cluster: &Cluster) -> bool {
+    let Some(pods) = cluster.collection(Resource::PODS) else { return false };
+    let mut nodes = pods.iter().rev().map(|pod| pod.field("spec.nodeName"));
+    pods.len() == PODS && nodes.all(|node| node.is_some_and(|node| !node.is_empty()))
 }
