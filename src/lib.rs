@@ -52,6 +52,8 @@ pub mod apiserver;
 pub mod bench;
 #[doc(hidden)]
 pub mod client;
+#[doc(hidden)]
+pub mod cloud;
 pub mod cluster;
 pub mod cni;
 pub mod controllers;

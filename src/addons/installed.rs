@@ -1,7 +1,7 @@
 //! Which images hold such programs.
 
 use super::program::{Place, Program};
-use super::{certgen, csi, gateway, metallb, metrics, nginx};
+use super::{certgen, cloud, csi, gateway, metallb, metrics, nginx};
 use crate::sim::Rng;
 
 /// Lists the programs by the repositories of their images, as these end.
@@ -17,13 +17,14 @@ macro_rules! installed {
         const REPOSITORIES: &[&str] = &[$($repository,)*];
 
         impl Installed {
-            /// The program in a container, if it is known.
-            pub fn begin(place: &Place, rng: &Rng) -> Option<Self> {
-                let manifest = place.manifest()?;
-                match known(&manifest.image)? {
-                    $($repository => Some(Self::$name(<$program>::begin(place, rng.split("luck")))),)*
-                    _ => None,
-                }
+            /// The programs in a container: none if its image is not known.
+            pub fn begin(place: &Place, rng: &Rng) -> Vec<Self> {
+                let known = place.manifest().and_then(|manifest| known(&manifest.image));
+                let mut all = Vec::new();
+                $(if known == Some($repository) {
+                    all.push(Self::$name(<$program>::begin(place, rng.split("luck"))));
+                })*
+                all
             }
 
             /// What it does.
@@ -54,6 +55,13 @@ installed! {
     Attacher(csi::Attacher) "sig-storage/csi-attacher",
     Resizer(csi::Resizer) "sig-storage/csi-resizer",
     Registrar(csi::Registrar) "sig-storage/csi-node-driver-registrar",
+    Snapshots(csi::Snapshots) "sig-storage/snapshot-controller",
+    Snapshotter(csi::Snapshotter) "sig-storage/csi-snapshotter",
+    Autoscaler(cloud::Autoscaler) "cluster-autoscaler",
+    CloudNodes(cloud::Nodes) "cloud-controller-manager",
+    CloudLifecycle(cloud::Lifecycle) "cloud-controller-manager",
+    CloudRoutes(cloud::Routes) "cloud-controller-manager",
+    CloudBalancers(cloud::Balancers) "cloud-controller-manager",
 }
 
 /// Whether the program of an image is known here.

@@ -7,13 +7,15 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::program::{Place, Reply};
+use super::installed::Installed;
+use super::program::{Place, Reply, Subject};
 use super::record::Record;
 use super::runner::Runner;
 use crate::api::rpc::{FromNode, Message, ToClient, ToNode};
 use crate::api::types::Uid;
 use crate::api::{Connect, HttpRequest, HttpResponse, Key, Str, volumes};
 use crate::client::Client;
+use crate::cloud::{Delivery, Order};
 use crate::programs::net::Heard;
 use crate::sim::{Address, Outbox, RecordId, Rng};
 
@@ -44,6 +46,8 @@ pub enum Timer {
     Wake(u8, Wake),
     /// What came of the request with this number that a program has handed on.
     Heard(u32),
+    /// What came of the order with this number that a program has placed with the cloud.
+    Delivered(u32),
 }
 
 /// What a program goes on with.
@@ -67,6 +71,9 @@ pub enum Ask {
     Driver(volumes::Driver, bool),
     /// A container prints a line.
     Print(Arc<Place>, Str),
+    /// The program with this number orders something from the cloud for an object, because of a
+    /// record.
+    Order(u8, Subject, Order, RecordId),
     /// A request goes to an address and port, from a pod, because of a record.
     Fetch(u32, Key, (Ipv4Addr, u16), HttpRequest, RecordId),
 }
@@ -85,6 +92,9 @@ pub struct Addons {
     /// What waits for an answer from elsewhere, by number: who asked, and what has come.
     handed_on: BTreeMap<u32, (Address, u32, Option<Heard>)>,
     next_fetch: u32,
+    /// What the cloud has done or will not do, by number: for which program and which object.
+    delivered: BTreeMap<u32, (u8, Subject, Result<Delivery, Str>)>,
+    next_delivery: u32,
     asks: Vec<Ask>,
 }
 
@@ -98,6 +108,8 @@ impl Addons {
             next: 0,
             handed_on: BTreeMap::new(),
             next_fetch: 0,
+            delivered: BTreeMap::new(),
+            next_delivery: 0,
             asks: Vec::new(),
         }
     }
@@ -126,6 +138,19 @@ impl Addons {
         }
     }
 
+    /// Says what comes of an order that a program has placed for an object. The program learns of it
+    /// with [`Timer::Delivered`] of the number that is returned.
+    pub fn deliver(
+        &mut self,
+        program: u8,
+        subject: Subject,
+        delivered: Result<Delivery, Str>,
+    ) -> u32 {
+        self.next_delivery = self.next_delivery.wrapping_add(1);
+        self.delivered.insert(self.next_delivery, (program, subject, delivered));
+        self.next_delivery
+    }
+
     /// Handles one input.
     pub fn handle(&mut self, input: Input, out: &mut Out) {
         match input {
@@ -151,21 +176,28 @@ impl Addons {
                 self.run(space, |runner| runner.wake(wake, out));
             }
             Input::Timer(Timer::Heard(number)) => self.on_heard(number, out),
+            Input::Timer(Timer::Delivered(number)) => {
+                if let Some((program, subject, delivered)) = self.delivered.remove(&number) {
+                    self.run(program, |runner| runner.deliver(subject, delivered, out));
+                }
+            }
         }
     }
 
     fn begin(&mut self, place: Place, out: &mut Out) {
-        // A number is free again long before its turn comes once more.
-        let Some(space) = (0..=u8::MAX)
-            .map(|n| self.next.wrapping_add(n))
-            .find(|space| !self.running.contains_key(space))
-        else {
-            return;
-        };
-        self.next = space.wrapping_add(1);
         let rng = self.rng.split(&format!("{} {}", place.pod.uid(), place.container));
-        if let Some(runner) = Runner::begin(place, (self.server, space), rng) {
-            self.running.insert(space, runner);
+        let place = Arc::new(place);
+        for program in Installed::begin(&place, &rng) {
+            // A number is free again long before its turn comes once more.
+            let Some(space) = (0..=u8::MAX)
+                .map(|n| self.next.wrapping_add(n))
+                .find(|space| !self.running.contains_key(space))
+            else {
+                return;
+            };
+            self.next = space.wrapping_add(1);
+            let server = (self.server, space);
+            self.running.insert(space, Runner::begin(program, place.clone(), server, rng.clone()));
             self.run(space, |runner| runner.start(out));
         }
     }

@@ -17,6 +17,7 @@
 
 mod caches;
 mod certgen;
+mod cloud;
 mod csi;
 mod gateway;
 mod hosts;

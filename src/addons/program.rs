@@ -14,6 +14,7 @@ use crate::api::rpc::{Answer, Call, Selection};
 use crate::api::types::{Container, Pod, Uid};
 use crate::api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, volumes};
 use crate::client::{Delta, Told, WorkQueue};
+use crate::cloud::{Delivery, Order};
 use crate::sim::{Duration, RecordId, Time};
 
 /// An object that has to be looked after.
@@ -42,6 +43,9 @@ pub trait Program: Debug {
 
     /// Something that it asked for an object has been answered so.
     fn on_answer(&mut self, _subject: &Subject, _answer: &Answer) {}
+
+    /// Something that it asked for an object has been refused with these words.
+    fn on_refusal(&mut self, _subject: &Subject, _why: &Str) {}
 
     /// With what code it has ended, if it is an errand and done.
     fn end(&self) -> Option<i32> {
@@ -75,6 +79,9 @@ pub struct Place {
     pub pod: Object,
     /// The container.
     pub container: Str,
+    /// As whom it asks, if not as the account of its pod: so does who runs beside the control
+    /// plane, in no pod.
+    pub user: Option<Str>,
 }
 
 /// What has to be looked after, while changes are gone through.
@@ -89,6 +96,8 @@ pub struct Work<'a> {
     pub now: Time,
     /// What it knows of the cluster.
     pub caches: &'a Caches,
+    /// What came of what was ordered for this object, if that is why it is looked after.
+    pub delivered: Option<Result<Delivery, Str>>,
     /// What it asks of the API.
     pub(super) calls: Vec<Call>,
     /// The events it tells.
@@ -97,6 +106,8 @@ pub struct Work<'a> {
     pub(super) claims: Vec<(Ipv4Addr, bool)>,
     /// The storage driver that is there for its node.
     pub(super) driver: Option<volumes::Driver>,
+    /// What it orders from the cloud.
+    pub(super) order: Option<Order>,
     /// What else has to be looked after.
     pub(super) others: Vec<Subject>,
     /// After how long this has to be looked after again.
@@ -129,8 +140,11 @@ impl Place {
         self.pod.uid() == pod && self.container == container
     }
 
-    /// The user that its token makes it.
+    /// The user that it is to the API.
     pub fn account(&self) -> Str {
+        if let Some(user) = &self.user {
+            return user.clone();
+        }
         let pod = self.pod.get::<Pod>();
         let own = pod.map(|pod| pod.spec.service_account_name.as_str()).unwrap_or_default();
         let name = if own.is_empty() { "default" } else { own };
@@ -160,8 +174,18 @@ impl<'a> Tasks<'a> {
 impl<'a> Work<'a> {
     /// Nothing done yet.
     pub fn new(now: Time, caches: &'a Caches) -> Self {
-        let (calls, told, claims, others) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        Self { now, caches, calls, told, claims, driver: None, others, again: None }
+        Self {
+            now,
+            caches,
+            delivered: None,
+            calls: Vec::new(),
+            told: Vec::new(),
+            claims: Vec::new(),
+            driver: None,
+            order: None,
+            others: Vec::new(),
+            again: None,
+        }
     }
 
     /// Asks something of the API.
@@ -189,6 +213,12 @@ impl<'a> Work<'a> {
     /// Tells the kubelet of its node that a storage driver is there.
     pub fn register(&mut self, driver: volumes::Driver) {
         self.driver = Some(driver);
+    }
+
+    /// Orders something from the cloud once the API has granted what is asked of it. This object is
+    /// looked after again with what came of it.
+    pub fn order(&mut self, order: Order) {
+        self.order = Some(order);
     }
 
     /// Has another object looked after.

@@ -17,6 +17,7 @@ use super::verdict::Verdict;
 use crate::api::rpc::{Response, ToClient};
 use crate::api::{HttpRequest, Status, Str, volumes};
 use crate::client::{Client, DELAYS, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
+use crate::cloud::{Delivery, Order};
 use crate::sim::{Address, Causes, Duration, RecordId, Rng};
 
 /// How many objects are looked after at a time.
@@ -37,6 +38,17 @@ pub enum Token {
     Event,
 }
 
+/// What has been asked of the API for an object.
+#[derive(Clone, Debug)]
+struct Asked {
+    /// How many answers are missing.
+    missing: usize,
+    /// Why something was refused, if it was.
+    why: Option<Str>,
+    /// What is ordered from the cloud when all is granted.
+    order: Option<Order>,
+}
+
 /// A program that runs.
 #[derive(Clone, Debug)]
 pub struct Runner {
@@ -48,8 +60,8 @@ pub struct Runner {
     caches: Caches,
     client: Client<Token>,
     tasks: WorkQueue<Subject>,
-    /// What has been asked for an object and not been answered, and why it failed, if it has.
-    asked: BTreeMap<Subject, (usize, Option<Str>)>,
+    /// What has been asked for an object and not been answered.
+    asked: BTreeMap<Subject, Asked>,
     recorder: Recorder,
     /// The addresses on the network of the machines that it answers for.
     claimed: BTreeSet<Ipv4Addr>,
@@ -62,13 +74,17 @@ pub struct Runner {
 }
 
 impl Runner {
-    /// The program in a container that has just started; nothing if it is not known.
-    pub fn begin(place: Place, (server, space): (Address, u8), rng: Rng) -> Option<Self> {
-        let program = Installed::begin(&place, &rng)?;
+    /// A program of a container that has just started.
+    pub fn begin(
+        program: Installed,
+        place: Arc<Place>,
+        (server, space): (Address, u8),
+        rng: Rng,
+    ) -> Self {
         let source = program.program().source();
         let identity = Identity { user: place.account(), agent: source.clone() };
         let (component, host) = (source, Str::default());
-        Some(Self {
+        Self {
             caches: Caches::new(program.program().watches()),
             program,
             space,
@@ -81,8 +97,8 @@ impl Runner {
             asks: Vec::new(),
             has_begun: false,
             rng,
-            place: place.into(),
-        })
+            place,
+        }
     }
 
     /// Starts its caches. Who needs none begins at once.
@@ -207,7 +223,7 @@ impl Runner {
     /// Looks after what has to be looked after.
     fn work(&mut self, out: &mut Out) {
         while let Some((subject, causes)) = self.tasks.take() {
-            self.look_after(subject, causes, out);
+            self.look_after(subject, causes, None, out);
         }
         self.tasks.arm(out, Timer::Wake(self.space, Wake::Tasks));
         if let Some(code) = self.program.program().end() {
@@ -215,11 +231,26 @@ impl Runner {
         }
     }
 
-    fn look_after(&mut self, subject: Subject, causes: Causes, out: &mut Out) {
-        let mut work = Work::new(out.now(), &self.caches);
+    /// What came of something that was ordered from the cloud for an object.
+    pub fn deliver(&mut self, subject: Subject, delivered: Result<Delivery, Str>, out: &mut Out) {
+        self.look_after(subject, Causes::one(out.current()), Some(delivered), out);
+        self.work(out);
+    }
+
+    fn look_after(
+        &mut self,
+        subject: Subject,
+        causes: Causes,
+        delivered: Option<Result<Delivery, Str>>,
+        out: &mut Out,
+    ) {
+        let mut work = Work { delivered, ..Work::new(out.now(), &self.caches) };
         self.program.program_mut().look_after(&subject, &mut work);
-        let Work { calls, told, claims, driver, others, again, .. } = work;
-        let is_idle = calls.is_empty() && told.is_empty() && claims.is_empty();
+        let Work { calls, told, claims, driver, order, others, again, .. } = work;
+        let is_idle = calls.is_empty()
+            && told.is_empty()
+            && claims.is_empty()
+            && order.as_ref().is_none_or(Order::is_question);
         let reason = causes.trigger;
         let before = match is_idle {
             // Nothing came of it: nothing to tell.
@@ -244,11 +275,16 @@ impl Runner {
             };
             self.asks.push(Ask::Claim(ip, is_ours));
         }
-        if calls.is_empty() {
-            self.tasks.forget(&subject);
-            self.tasks.done(&subject);
-        } else {
-            self.asked.insert(subject.clone(), (calls.len(), None));
+        match order {
+            order if !calls.is_empty() => {
+                let asked = Asked { missing: calls.len(), why: None, order };
+                self.asked.insert(subject.clone(), asked);
+            }
+            Some(order) => self.asks.push(Ask::Order(self.space, subject.clone(), order, current)),
+            None => {
+                self.tasks.forget(&subject);
+                self.tasks.done(&subject);
+            }
         }
         for call in calls {
             self.client.call_after(WORK, out, call, Token::Task(subject.clone()));
@@ -268,10 +304,11 @@ impl Runner {
 
     /// Something that was asked for an object has been answered.
     fn on_answer(&mut self, subject: &Subject, response: &Response, out: &mut Out) {
-        if let Ok(answer) = &response.result {
-            self.program.program_mut().on_answer(subject, answer);
+        match &response.result {
+            Ok(answer) => self.program.program_mut().on_answer(subject, answer),
+            Err(status) => self.program.program_mut().on_refusal(subject, &status.message),
         }
-        let Some((missing, why)) = self.asked.get_mut(subject) else { return };
+        let Some(Asked { missing, why, .. }) = self.asked.get_mut(subject) else { return };
         *missing -= 1;
         // What was to be made and is there already is there.
         if let Err(status) = &response.result
@@ -283,9 +320,13 @@ impl Runner {
             return;
         }
         match self.asked.remove(subject) {
-            Some((_, Some(why))) => {
+            Some(Asked { why: Some(why), .. }) => {
                 let record = self.print(What::Failed(subject.clone(), why), out);
                 self.tasks.retry(subject.clone(), out.now(), record);
+            }
+            Some(Asked { order: Some(order), .. }) => {
+                let ask = Ask::Order(self.space, subject.clone(), order, out.current());
+                return self.asks.push(ask);
             }
             _ => {
                 self.tasks.forget(subject);

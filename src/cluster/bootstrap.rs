@@ -7,7 +7,8 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::balancer::LoadBalancer;
-use super::config::{Config, Machine, Style};
+use super::cloud::Tenancy;
+use super::config::{Config, Ground, Machine, Style};
 use super::etcd_hosts::StoreHost;
 use super::event::Event;
 use super::outside::Outside;
@@ -69,6 +70,7 @@ impl Cluster {
             left_rules: vec![None; hosts],
             addons: vec![Slot::empty(); hosts],
             claimed: BTreeMap::new(),
+            tenancy: Tenancy::begin(&config, &places),
             waiting: BTreeMap::new(),
             rested: vec![None; hosts],
             volumes: Map::new(),
@@ -105,7 +107,9 @@ impl Cluster {
             at(Component::ControllerManager(master), later(1000));
         }
         let is_node = |host: &HostId| {
-            has_kubelet(&config, &places, *host) && has_joined(&config, &places, *host)
+            has_kubelet(&config, &places, *host)
+                && has_joined(&config, &places, *host)
+                && !is_spare(&config, &places, *host)
         };
         for host in places.hosts().filter(is_node) {
             // After what it finds running on a master, so that it need not start that itself.
@@ -113,6 +117,12 @@ impl Cluster {
         }
         if config.style == Style::Bare {
             at(Component::StandIns, later(500));
+        }
+        if config.ground == Ground::Managed {
+            at(Component::Addons(places.master(0)), later(1600));
+        }
+        for host in places.hosts().filter(|host| is_spare(&config, &places, *host)) {
+            self.network.set_up(host, false);
         }
         self.start(Component::LoadBalancer, RecordId::NONE, sink);
         self.start(Component::Terminal, RecordId::NONE, sink);
@@ -148,9 +158,19 @@ pub fn has_kubelet(config: &Config, places: &Places, host: HostId) -> bool {
 
 /// Whether a host has been a node from the start, and does not wait for `kubeadm join`.
 pub fn has_joined(config: &Config, places: &Places, host: HostId) -> bool {
-    let worker = usize::from(host.0).checked_sub(usize::from(places.masters()));
-    let worker = worker.and_then(|at| config.workers.get(at));
-    worker.is_none_or(|worker| worker.has_joined || config.style != Style::Kubeadm)
+    worker(config, places, host)
+        .is_none_or(|worker| worker.has_joined || config.style != Style::Kubeadm)
+}
+
+/// Whether nobody has rented the machine of a host when the cluster begins.
+pub fn is_spare(config: &Config, places: &Places, host: HostId) -> bool {
+    worker(config, places, host).is_some_and(|worker| worker.is_spare)
+}
+
+/// The worker that is a host, if it is one.
+fn worker<'a>(config: &'a Config, places: &Places, host: HostId) -> Option<&'a Machine> {
+    let at = usize::from(host.0).checked_sub(usize::from(places.masters()))?;
+    config.workers.get(at)
 }
 
 /// Where everybody reaches the API. With several masters it is the load balancer, as kubeadm is
@@ -177,6 +197,7 @@ pub fn about(config: &Config, places: &Places, host: HostId) -> About {
         version: config.version.clone(),
         has_joined: has_joined(config, places, host),
         has_network: config.has_network,
+        is_rented: config.ground != Ground::Own,
         luck: Rng::new(config.seed).split("keys"),
     }
 }
@@ -223,7 +244,8 @@ pub fn scheduler(config: &Config, places: &Places, at: u8) -> scheduler::Config 
 pub fn controllers(config: &Config) -> controllers::Config {
     controllers::Config {
         // A bare cluster's stand-ins know their pod networks by themselves.
-        node_cidrs: (config.style == Style::Kubeadm).then(|| Str::new_static("10.244")),
+        node_cidrs: (config.style == Style::Kubeadm || config.ground != Ground::Own)
+            .then(|| Str::new_static("10.244")),
         costs: config.costs.controllers.clone(),
         ..controllers::Config::default()
     }
@@ -258,6 +280,7 @@ pub fn kubelet(config: &Config, places: &Places, host: HostId) -> kubelet::Confi
         capacity: capacity(&machine),
         static_pods: if master { static_pods::on(config, places, host) } else { List::default() },
         processes: if master { &static_pods::PROCESSES } else { &[] },
+        is_external: config.ground != Ground::Own,
         version: config.version.clone(),
         costs: config.costs.kubelet.clone(),
     }

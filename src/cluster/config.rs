@@ -30,6 +30,8 @@ pub struct Config {
     pub has_network: bool,
     /// The version of Kubernetes that kubeadm installed, such as `1.36.2`.
     pub version: Str,
+    /// On whose machines it stands.
+    pub ground: Ground,
     /// How much of the cluster is represented in itself.
     pub style: Style,
     /// How long everything takes, room by room.
@@ -57,6 +59,17 @@ pub enum Style {
     Etcd,
 }
 
+/// On whose machines a cluster stands.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Ground {
+    /// On the person's own.
+    Own,
+    /// On machines that are rented in a cloud.
+    Cloud,
+    /// The same, and the provider runs cloud-controller-manager beside the control plane.
+    Managed,
+}
+
 /// A worker.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Machine {
@@ -74,6 +87,8 @@ pub struct Machine {
     pub pods: u32,
     /// Whether it has joined the cluster from the start, and does not wait for `kubeadm join`.
     pub has_joined: bool,
+    /// Whether nobody has rented it yet, in a cloud.
+    pub is_spare: bool,
     /// Labels beside those every node has.
     pub labels: Vec<(Str, Str)>,
     /// Taints: key, value and effect.
@@ -108,6 +123,7 @@ impl Machine {
             disk: Str::new_static("100Gi"),
             pods: 110,
             has_joined: true,
+            is_spare: false,
             labels: Vec::new(),
             taints: Vec::new(),
         }
@@ -173,6 +189,7 @@ impl Config {
             has_dns: style == Style::Kubeadm,
             has_network: true,
             version: Str::new_static(machines::VERSION),
+            ground: Ground::Own,
             style,
             costs,
         }
@@ -181,6 +198,18 @@ impl Config {
     /// Members of etcd without Kubernetes: `founders` of them, and machines for `spares` more.
     pub fn etcd(seed: u64, founders: u8, spares: u8) -> Self {
         Self { spares, ..Self::new(seed, founders + spares, Style::Etcd) }
+    }
+
+    /// The cloud has a machine of this name to rent out, as large as the first worker, unless there
+    /// is such a machine.
+    pub fn keep_spare(&mut self, name: Str) {
+        if self.workers.iter().all(|worker| worker.name != name)
+            && !self.master_names().contains(&name)
+        {
+            let Machine { cpu, memory, .. } =
+                self.workers.first().cloned().unwrap_or_else(|| Machine::new(""));
+            self.workers.push(Machine { cpu, memory, is_spare: true, ..Machine::new(name) });
+        }
     }
 
     /// How many masters have a member of etcd from the start.

@@ -143,6 +143,7 @@ impl Cluster {
             Component::Addons(host) => {
                 let addons = Addons::new(self.balancer_address, rng);
                 self.addons[usize::from(host.0)].start(addons);
+                self.begin_manager(host, record, sink);
             }
             Component::StandIns => {
                 let profiles = bootstrap::profiles(&self.config, &self.places);
@@ -263,6 +264,7 @@ impl Cluster {
         }
         // Without power nobody can say goodbye.
         self.network.set_up(host, false);
+        self.switch_instance(host, false);
         let in_pods = [Component::Proxy(host), Component::Addons(host)];
         for component in self.processes_on(host).into_iter().chain(in_pods) {
             self.stop(component, record, sink);
@@ -276,9 +278,9 @@ impl Cluster {
         }
     }
 
-    fn power_on(&mut self, host: HostId, cause: RecordId, sink: &mut impl Sink) {
+    pub(super) fn power_on(&mut self, host: HostId, cause: RecordId, sink: &mut impl Sink) {
         let stands_in = self.stands_in(host);
-        if self.network.is_up(host) && !stands_in {
+        if (self.network.is_up(host) && !stands_in) || !self.is_there(host) {
             return;
         }
         let record = self.record(Causes::one(cause), Record::Power(host, true), sink);
@@ -286,6 +288,7 @@ impl Cluster {
             return self.stand_in(host, true, record, sink);
         }
         self.network.set_up(host, true);
+        self.switch_instance(host, true);
         let mut components = self.processes_on(host);
         components.retain(|component| self.begins_alone(host, *component));
         for (n, component) in components.into_iter().enumerate() {
@@ -419,6 +422,9 @@ impl Cluster {
         }
         if has_kubelet {
             processes.push(Component::Kubelet(host));
+        }
+        if self.is_managed_at(host) {
+            processes.push(Component::Addons(host));
         }
         processes
     }

@@ -47,10 +47,10 @@ impl Cluster {
             for errand in Arc::make_mut(&mut self.terminal).take_errands() {
                 let Errand { id, place, words, here, input } = errand;
                 let from = terminal::host_at(place).unwrap_or(self.places.person());
-                let (upshot, takes) = match words.first().is_some_and(|name| name.ends_with("ssh"))
-                {
-                    true => self.log_in(&words[1..], from),
-                    false => self.use_tool((&words, &here, input), from, record, sink),
+                let (upshot, takes) = match words.first().map_or("", |name| name.as_str()) {
+                    "cloud" => self.use_cloud(&words[1..], record, sink),
+                    name if name.ends_with("ssh") => self.log_in(&words[1..], from),
+                    _ => self.use_tool((&words, &here, input), from, record, sink),
                 };
                 let at = self.now + takes;
                 Arc::make_mut(&mut self.terminal).report(id, at, upshot);

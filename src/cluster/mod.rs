@@ -9,6 +9,7 @@
 mod addons;
 mod balancer;
 mod bootstrap;
+mod cloud;
 mod command;
 mod config;
 mod configuration;
@@ -56,6 +57,7 @@ use crate::sim::{Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng
 use crate::terminal::Terminal;
 use crate::timeline::{self, Timeline};
 use balancer::LoadBalancer;
+use cloud::Tenancy;
 use configuration::Heeded;
 use etcd_hosts::StoreHost;
 use event::Event;
@@ -66,13 +68,13 @@ use throttled::Throttled;
 /// The rooms a cluster is made of, for those who look at its parts.
 pub mod rooms {
     pub use crate::{
-        addons, apiserver, cni, controllers, dns, etcd, kubelet, manifest, network, proxy,
-        scheduler, terminal,
+        addons, apiserver, cloud, cni, controllers, dns, etcd, kubelet, machines, manifest,
+        network, proxy, scheduler, terminal,
     };
 }
 
 pub use command::{Command, MemberDeed, MessageDeed};
-pub use config::{Config, Costs, Machine, Style};
+pub use config::{Config, Costs, Ground, Machine, Style};
 pub use event::{Payload, Timer};
 pub use origin::{Origin, Writer, led_to, request_for};
 pub use outside::{Heard, LINES_MAX, Outside, Word};
@@ -156,6 +158,8 @@ pub struct Cluster {
     /// Addresses on the network of the machines that such programs answer for, and where. For a
     /// moment several may do so: the last to begin is heard.
     claimed: BTreeMap<Ipv4Addr, Vec<HostId>>,
+    /// The cloud in which its machines stand, if they do.
+    tenancy: Option<Arc<Tenancy>>,
     /// Requests of pods that wait for an answer.
     waiting: traffic::Waiting,
     /// By host: kubelets that do not run, with the containers that they have left running, and

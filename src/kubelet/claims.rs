@@ -213,7 +213,7 @@ impl Search<'_> {
             self.disk((name, spec.at("csi")), disks)?;
         }
         let disk = match spec.at("nfs") {
-            Value::Null => format!("pv:{name}"),
+            Value::Null => super::workload::disk_of_volume(name).into(),
             nfs => format!("pv:{}:{}", nfs.at("server").text(), nfs.at("path").text()),
         };
         Ok(Some((disk.into(), Str::default())))

@@ -28,6 +28,8 @@ pub struct Config {
     /// The names of those manifests whose processes live elsewhere. Whether they run is told by
     /// [`Input::Process`](super::Input::Process).
     pub processes: &'static [&'static str],
+    /// Whether it runs with `--cloud-provider=external`: what the node is, a cloud says.
+    pub is_external: bool,
     /// The version of the kubelet, such as `1.36.2`.
     pub version: Str,
     /// How long its work takes.

@@ -8,7 +8,7 @@ use super::config::Config;
 use super::cri::Runtime;
 use crate::api::types::{
     Node, NodeAddress, NodeCondition, NodeSpec, NodeStatus, NodeSystemInfo, ObjectMeta,
-    ResourceList,
+    ResourceList, Taint,
 };
 use crate::api::{Format, Object, Quantity, Str, StrMap, Timestamp, Value};
 use crate::sim::{Fingerprint, Time};
@@ -36,7 +36,14 @@ pub fn initial(config: &Config, runtime: &Runtime, now: Time) -> (Object, Vec<Tr
             .with("volumes.kubernetes.io/controller-managed-attach-detach", "true"),
         ..ObjectMeta::default()
     };
-    let spec = NodeSpec { taints: config.taints.clone(), ..NodeSpec::default() };
+    let taint = Taint {
+        key: "node.cloudprovider.kubernetes.io/uninitialized".into(),
+        value: "true".into(),
+        effect: "NoSchedule".into(),
+        ..Taint::default()
+    };
+    let taints = config.taints.iter().cloned().chain(config.is_external.then_some(taint));
+    let spec = NodeSpec { taints: taints.collect(), ..NodeSpec::default() };
     let node = Node { spec: spec.into(), status: status.into() };
     (Object::new(meta, node), transitions)
 }
@@ -62,13 +69,17 @@ pub fn status(
     transitions: &mut Vec<Transition>,
 ) -> NodeStatus {
     let mut status = old.clone();
-    status.addresses = [("InternalIP", &config.address), ("Hostname", &config.name)]
-        .map(|(kind, address)| NodeAddress {
-            kind: kind.into(),
-            address: address.clone(),
-            ..NodeAddress::default()
-        })
-        .into();
+    let address = |(kind, address): (&'static str, &Str)| NodeAddress {
+        kind: kind.into(),
+        address: address.clone(),
+        ..NodeAddress::default()
+    };
+    let own = [("InternalIP", &config.address), ("Hostname", &config.name)];
+    match config.is_external {
+        false => status.addresses = own.map(address).into(),
+        true if status.addresses.is_empty() => status.addresses = [address(own[1])].into(),
+        true => {}
+    }
     status.capacity = config.capacity.clone();
     status.allocatable = allocatable(&config.capacity);
     status.images = runtime.images.list().into();

@@ -53,6 +53,8 @@ pub struct About {
     pub has_joined: bool,
     /// Whether a plugin connects its pods.
     pub has_network: bool,
+    /// Whether it stands in a cloud, which tells Kubernetes what it is.
+    pub is_rented: bool,
     /// Where the numbers in keys come from; the same for all machines of a cluster.
     pub luck: Rng,
 }
@@ -121,6 +123,7 @@ pub mod tests {
             version: VERSION.into(),
             has_joined: true,
             has_network: true,
+            is_rented: false,
             luck: Rng::new(1),
         }
     }

@@ -17,6 +17,7 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
             ("csi-disk.yaml", include_str!("../../examples/csi-disk.yaml")),
         ],
     ),
+    ("csi-snapshots", &[("csi-snapshots.yaml", include_str!("../../examples/csi-snapshots.yaml"))]),
     (
         "metrics-server",
         &[("metrics-server.yaml", include_str!("../../examples/metrics-server.yaml"))],

@@ -7,6 +7,7 @@
 //! # what it shows
 //! cluster teaching             what the cluster is made of: also masters, master, nodes, node, …
 //! addon metrics-server         installs a program by its manifest, from the library
+//! cloud stop node-2            a line of the command `cloud`; `cloud have NODES` begins in one
 //! file web.yaml <<EOF          a file, up to the line EOF
 //! kind: Pod
 //! EOF
@@ -51,6 +52,7 @@
 
 mod addons;
 mod beat;
+mod cloud;
 mod directive;
 mod document;
 mod escape;

@@ -139,8 +139,12 @@ impl Reader {
                 Err(problem) => self.problems.push(problem),
             };
         }
-        let is_its_manager = text.trim() == "start cloud-controller-manager";
-        if name.text == "cloud" || is_its_manager {
+        if let Some((what @ ("start" | "stop"), "cloud-controller-manager")) =
+            text.trim().split_once(' ')
+        {
+            return self.command(line, text, &format!("cloud manager {what}"), lines);
+        }
+        if name.text == "cloud" {
             return self.cloud((line, text), &mut words, lines);
         }
         let from = lines.at;
@@ -164,31 +168,21 @@ impl Reader {
         }
     }
 
-    /// What a cloud has or does. Clouds are not simulated yet: their machines are ordinary nodes,
-    /// which can be switched off, and whoever asks what a cloud has is told that there is none.
+    /// What a cloud has or does.
     fn cloud(&mut self, (line, text): (usize, &str), words: &mut Words<'_>, lines: &mut Lines<'_>) {
-        let what = words.next().map_or("", |word| word.text);
-        match what {
-            "instances" | "balancers" | "routes" => return self.command(line, text, text, lines),
-            "have" | "add" | "stranger" if !self.acted => {
-                while let Some(name) = words.next() {
-                    self.setup.add_machine(escape::plain(name.text));
-                }
+        self.places = None;
+        match super::cloud::read(words, &mut self.setup, self.acted) {
+            Ok(Some(steps)) => {
+                self.push(line, text, Action::Tell);
+                self.steps.extend(steps.into_iter().map(addons::step));
             }
-            "stop" | "start" | "delete" => {
-                let host = words.next().map(|word| escape::plain(word.text)).unwrap_or_default();
-                let places = self.places.get_or_insert_with(|| Places::new(&self.setup.config));
-                if places.host(&host).is_some() {
-                    let command = match what {
-                        "start" => Command::PowerOn { host },
-                        _ => Command::PowerOff { host },
-                    };
-                    return self.push(line, text, Action::Do(command));
-                }
+            Ok(None) => {
+                let on = self.on.take();
+                self.command(line, text, text, lines);
+                self.on = on;
             }
-            _ => {}
+            Err(problem) => self.problems.push(problem),
         }
-        self.push(line, text, Action::Tell);
     }
 
     /// Installs a program.

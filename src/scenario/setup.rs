@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::words::{Word, Words};
 use super::{Action, Problem, Step, escape};
 use crate::api::{Quantity, Str};
-use crate::cluster::{Config, Machine, Style, Time, is_release};
+use crate::cluster::{Config, Ground, Machine, Style, Time, is_release};
 
 /// What a cluster is to be made of, as far as it has been read.
 #[derive(Clone, Debug)]
@@ -38,10 +38,19 @@ impl Setup {
         }
     }
 
-    /// A machine of a cloud is there from the start.
-    pub fn add_machine(&mut self, name: String) {
+    /// These machines of a cloud are there from the start, and no others.
+    pub fn rent_only(&mut self, names: Vec<String>) {
+        names.iter().for_each(|name| self.keep_spare(name.clone()));
+        for worker in &mut self.config.workers {
+            worker.is_spare = !names.iter().any(|name| *name == worker.name);
+        }
+        self.named_workers = true;
+    }
+
+    /// The cloud has a machine of this name to rent out, as large as the first worker.
+    pub fn keep_spare(&mut self, name: String) {
         if self.config.workers.len() < WORKERS_MAX {
-            self.add(Machine::new(name));
+            self.config.keep_spare(name.into());
         }
     }
 
@@ -183,8 +192,14 @@ impl Setup {
         } else if let Some(word) = word.after("joined=") {
             let has_joined = is_yes(word)?;
             self.config.workers.iter_mut().for_each(|worker| worker.has_joined = has_joined);
+        } else if let Some(word) = word.after("cloud=") {
+            let found = GROUNDS.into_iter().find(|(name, _)| *name == word.text);
+            self.config.ground =
+                found.ok_or_else(|| word.problem("this is yes, no or unmanaged"))?.1;
         } else {
-            return Err(word.problem("of a cluster, version=, cni= and joined= can be said"));
+            return Err(
+                word.problem("of a cluster, version=, cni=, joined= and cloud= can be said")
+            );
         }
         Ok(())
     }
@@ -303,6 +318,9 @@ pub fn written(config: &Config) -> String {
     if !config.has_network {
         said += " cni=no";
     }
+    if let Some((word, _)) = GROUNDS[1..].iter().find(|(_, ground)| *ground == config.ground) {
+        said += &format!(" cloud={word}");
+    }
     let kind = match style {
         _ if is_usual => "teaching",
         Style::Kubeadm => "kubeadm",
@@ -374,9 +392,15 @@ fn amounts(machine: &Machine) -> String {
     if !machine.has_joined {
         out += " joined=no";
     }
+    if machine.is_spare {
+        out += " rented=no";
+    }
     out
 }
 
+/// What `cloud=` can say.
+const GROUNDS: [(&str, Ground); 3] =
+    [("no", Ground::Own), ("yes", Ground::Managed), ("unmanaged", Ground::Cloud)];
 /// Images that nodes have from the start at most.
 const IMAGES_MAX: usize = 100;
 /// Masters with names of their own at most.
@@ -442,8 +466,10 @@ fn amount(machine: &mut Machine, word: Word<'_>) -> Result<(), Problem> {
         machine.pods = pods.number()?;
     } else if let Some(joined) = word.after("joined=") {
         machine.has_joined = is_yes(joined)?;
+    } else if let Some(rented) = word.after("rented=") {
+        machine.is_spare = !is_yes(rented)?;
     } else {
-        return Err(word.problem("a machine has cpu=, memory=, disk=, pods= and joined="));
+        return Err(word.problem("a machine has cpu=, memory=, disk=, pods=, joined= and rented="));
     }
     Ok(())
 }

@@ -77,6 +77,11 @@ impl Terminal {
         self.world.hosts.insert(host::place_of(host.id), host);
     }
 
+    /// Forgets the files of a machine that is gone.
+    pub fn forget(&mut self, host: HostId) {
+        self.world.hosts.remove(&host::place_of(host));
+    }
+
     /// The machines on which processes of the person are, or are about to be.
     pub fn visited(&self) -> BTreeSet<HostId> {
         if self.world.hosts.is_empty() {

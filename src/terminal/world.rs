@@ -22,9 +22,9 @@ use crate::programs::{self, Flavour, Place, Seat, Start};
 use crate::sim::{HostId, Time};
 
 /// What only this machine has.
-const OWN: [&str; 14] = [
-    "curl", "etcdctl", "etcdutl", "help", "history", "kubectl", "nano", "nc", "ping", "ssh",
-    "telnet", "vi", "vim", "wget",
+const OWN: [&str; 15] = [
+    "cloud", "curl", "etcdctl", "etcdutl", "help", "history", "kubectl", "nano", "nc", "ping",
+    "ssh", "telnet", "vi", "vim", "wget",
 ];
 /// What else it has, beside the programs that every machine has.
 const TIMED: [&str; 10] =
@@ -320,6 +320,7 @@ impl programs::World for World {
                 }
             }
             "ssh" => return self.run_errand(id, words, None),
+            "cloud" if self.at == 0 => return self.run_errand(id, words, None),
             "openssl" if self.at > 0 && input.is_none() && host::reads(args) => {
                 return Start::Reads;
             }

@@ -47,6 +47,7 @@ const INSTALLED: &[Example] = examples! {
     "metrics-server" "metrics-server: what nodes and pods use" "metrics-server: 노드와 파드의 사용량",
     "csi-hostpath" "CSI host path driver: disks on demand" "CSI 호스트 경로 드라이버: 필요할 때 디스크 생성",
     "disk" "A disk that follows its pod (install the driver first)" "파드를 따라다니는 디스크(위의 드라이버를 먼저 설치)",
+    "csi-snapshots" "Snapshots of disks (install the driver first)" "디스크 스냅샷(위의 드라이버를 먼저 설치)",
     "csi-disk" "CSI driver whose disks belong to a zone" "디스크가 가용 영역에 속하는 CSI 드라이버",
     "ingress-nginx" "ingress-nginx: a controller for Ingresses" "ingress-nginx: 인그레스 컨트롤러",
     "ingress" "Ingress with two paths" "경로가 2개인 인그레스",

@@ -9,11 +9,13 @@ mod attacher;
 mod provisioner;
 mod registrar;
 mod resizer;
+mod snapshots;
 
 pub use attacher::Attacher;
-pub use provisioner::Provisioner;
+pub use provisioner::{Provisioner, without_finalizer};
 pub use registrar::Registrar;
 pub use resizer::Resizer;
+pub use snapshots::{Snapshots, Snapshotter};
 
 use super::program::Place;
 use crate::api::types::Pod;

@@ -4,12 +4,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::snapshots::snapshots;
 use super::{Driver, identity};
 use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, DeleteOptions, Part, Patch, Payload, Selection};
+use crate::api::rpc::{Answer, Call, DeleteOptions, Part, Patch, Payload, Selection};
 use crate::api::volumes::{self, SELECTED_NODE};
 use crate::api::{Key, Object, Quantity, Resource, Str, Value};
 use crate::client::Delta;
+use crate::cloud::{Blank, Order};
 use crate::sim::{Duration, Rng};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
@@ -32,6 +34,8 @@ pub struct Provisioner {
     making: BTreeSet<Key>,
     /// How often it has failed for a claim.
     failures: BTreeMap<Key, u32>,
+    /// The status of the snapshot that a claim begins with, or why the API does not tell it.
+    snapshots: BTreeMap<Key, Result<Value, Str>>,
 }
 
 impl Provisioner {
@@ -39,13 +43,20 @@ impl Provisioner {
     pub fn begin(place: &Place, _: Rng) -> Self {
         let driver = Driver::beside(place);
         let source = format!("{}_{}_{}", driver.name, place.pod.name(), identity(&place.pod));
-        Self { driver, source: source.into(), making: BTreeSet::new(), failures: BTreeMap::new() }
+        Self {
+            driver,
+            source: source.into(),
+            making: BTreeSet::new(),
+            failures: BTreeMap::new(),
+            snapshots: BTreeMap::new(),
+        }
     }
 
     fn on_claim(&mut self, key: &Key, work: &mut Work<'_>) {
         let Some(claim) = work.caches.get(CLAIMS, key).cloned() else {
             self.making.remove(key);
             self.failures.remove(key);
+            self.snapshots.remove(key);
             return;
         };
         let name = Str::from(format!("pvc-{}", claim.uid()));
@@ -70,10 +81,28 @@ impl Provisioner {
         if volumes::waits_for_consumer(Some(&class)) && node.is_none() {
             return;
         }
-        let message = format!("External provisioner is provisioning volume for claim \"{key}\"");
-        work.normal(&claim, "Provisioning", message);
-        match self.volume(&name, (&claim, &value), &class, node.as_deref(), work.caches) {
-            Ok(volume) => {
+        let source = value.at_path(&["spec", "dataSource"]);
+        if source.at("kind").text() == "VolumeSnapshot" && !self.snapshots.contains_key(key) {
+            let key = Key::new(claim.namespace(), source.at("name").text());
+            work.ask(Call::Get { resource: snapshots(), key, part: Part::Main });
+            return work.again_after(Duration::from_millis(50));
+        }
+        let planned = self.volume(&name, (&claim, &value), &class, node.as_deref(), work.caches);
+        if work.delivered.is_none() {
+            let message =
+                format!("External provisioner is provisioning volume for claim \"{key}\"");
+            work.normal(&claim, "Provisioning", message);
+        }
+        let made = match (planned, work.delivered.take()) {
+            (Ok((_, disk)), None) => return work.order(Order::Disk(disk)),
+            (Ok(_), Some(Err(why))) => {
+                Err(format!("rpc error: code = ResourceExhausted desc = {why}"))
+            }
+            (planned, _) => planned,
+        };
+        self.snapshots.remove(key);
+        match made {
+            Ok((volume, _)) => {
                 self.making.insert(key.clone());
                 let body = Payload::Object(Object::load(VOLUMES, &volume));
                 work.ask(Call::Create { resource: VOLUMES, namespace: Str::default(), body });
@@ -87,7 +116,7 @@ impl Provisioner {
         }
     }
 
-    /// The volume that a claim gets; an error is what the driver says.
+    /// The volume that a claim gets, and its disk; an error is what the driver says.
     fn volume(
         &self,
         name: &Str,
@@ -95,7 +124,7 @@ impl Provisioner {
         class: &Value,
         node: Option<&str>,
         caches: &Caches,
-    ) -> Result<Value, String> {
+    ) -> Result<(Value, Blank), String> {
         let (largest, size) = (self.driver.largest, volumes::request(claim));
         if size.value() > largest {
             return Err(format!(
@@ -105,9 +134,11 @@ impl Provisioner {
             ));
         }
         let source = value.at_path(&["spec", "dataSource"]);
-        if !source.is_null() {
-            self.check_source(source, (claim, &size), caches)?;
-        }
+        let source = (!source.is_null())
+            .then(|| self.original(source, (claim, &size), caches))
+            .transpose()?;
+        let mut disk =
+            Blank { name: name.clone(), bytes: size.value().unsigned_abs(), zone: None, source };
         let mut volume = self.described(name, (claim, value), class, &size);
         let options = class.at("mountOptions");
         if !options.is_null() {
@@ -115,6 +146,7 @@ impl Provisioner {
         }
         if let Some(key) = &self.driver.topology {
             let place = self.place(key, node, caches)?;
+            disk.zone = Some(place.clone());
             let expression = Value::map([
                 ("key", key.clone().into()),
                 ("operator", "In".into()),
@@ -124,7 +156,7 @@ impl Provisioner {
             let terms = Value::map([("nodeSelectorTerms", vec![term].into())]);
             *volume.entry_path(&["spec", "nodeAffinity"]) = Value::map([("required", terms)]);
         }
-        Ok(volume)
+        Ok((volume, disk))
     }
 
     /// The volume as it is wherever its disk lies.
@@ -205,21 +237,19 @@ impl Provisioner {
         })
     }
 
-    /// Whether a disk can be made of what another claim has.
-    fn check_source(
+    /// The disk of the snapshot or of the other claim that a claim is to be a copy of.
+    fn original(
         &self,
         source: &Value,
         (claim, size): (&Object, &Quantity),
         caches: &Caches,
-    ) -> Result<(), String> {
+    ) -> Result<Str, String> {
         let (kind, name) = (source.at("kind").text(), source.at("name").text());
-        if kind != "PersistentVolumeClaim" {
-            return Err(format!(
-                "error getting handle for DataSource Type {kind} by Name {name}: error getting \
-                 snapshot {name} from api server: the server could not find the requested resource"
-            ));
-        }
         let told = format!("error getting handle for DataSource Type {kind} by Name {name}: ");
+        if let Some(status) = self.snapshots.get(&claim.key()).filter(|_| kind == "VolumeSnapshot")
+        {
+            return restored(name, status, size).map_err(|why| told + &why);
+        }
         let namespace = claim.namespace();
         let Some(original) = caches.get(CLAIMS, &Key::new(namespace, name)) else {
             return Err(format!(
@@ -240,7 +270,7 @@ impl Provisioner {
                 Quantity::parse(&there).map_or(0, |there| there.value())
             ));
         }
-        Ok(())
+        Ok(value.at_path(&["spec", "volumeName"]).text().into())
     }
 
     fn on_volume(&mut self, key: &Key, work: &mut Work<'_>) {
@@ -264,6 +294,9 @@ impl Provisioner {
             // The driver refuses to delete a disk that a node has.
             return work.again_after(Duration::from_secs(1));
         }
+        if work.delivered.is_none() {
+            return work.order(Order::DeleteDisk(volume.name().into()));
+        }
         if !volume.meta().is_deleting() {
             let options = DeleteOptions::default();
             return work.ask(Call::Delete { resource: VOLUMES, key: key.clone(), options });
@@ -272,6 +305,25 @@ impl Provisioner {
             work.ask(call);
         }
     }
+}
+
+/// The disk that holds a snapshot with this status, if a volume of this size can be made of it.
+fn restored(name: &str, status: &Result<Value, Str>, size: &Quantity) -> Result<Str, String> {
+    let status = status
+        .as_ref()
+        .map_err(|why| format!("error getting snapshot {name} from api server: {why}"))?;
+    if status.at("readyToUse").as_bool() != Some(true) {
+        return Err(format!("snapshot {name} is not Ready"));
+    }
+    let (size, least) =
+        (size.value(), Quantity::parse(status.at("restoreSize").text()).map_or(0, Quantity::value));
+    if size < least {
+        return Err(format!(
+            "requested volume size {size} is less than the size {least} for the source snapshot \
+             {name}"
+        ));
+    }
+    Ok(status.at("boundVolumeSnapshotContentName").text().into())
 }
 
 /// Takes a finalizer off an object, if it has it.
@@ -311,6 +363,20 @@ impl Program for Provisioner {
             }
             Resource::STORAGECLASSES => tasks.add_all(CLAIMS, caches),
             _ => {}
+        }
+    }
+
+    fn on_answer(&mut self, (_, key): &Subject, answer: &Answer) {
+        if let Answer::Object(snapshot) = answer
+            && snapshot.resource() == snapshots()
+        {
+            self.snapshots.insert(key.clone(), Ok(snapshot.part("status").clone()));
+        }
+    }
+
+    fn on_refusal(&mut self, (resource, key): &Subject, why: &Str) {
+        if *resource == CLAIMS && !self.making.remove(key) {
+            self.snapshots.insert(key.clone(), Err(why.clone()));
         }
     }
 

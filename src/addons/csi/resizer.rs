@@ -8,7 +8,8 @@ use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
 use crate::api::rpc::{Call, Part, Patch, Selection};
 use crate::api::{Key, Quantity, Resource, Str, Timestamp, Value, volumes};
 use crate::client::Delta;
-use crate::sim::Rng;
+use crate::cloud::Order;
+use crate::sim::{Duration, Rng};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
@@ -113,6 +114,24 @@ impl Program for Resizer {
                 work.ask(patch(CLAIMS, key.clone(), Part::Status, status));
             }
             (false, true, _) => {
+                match work.delivered.take() {
+                    None => {
+                        return work.order(Order::Enlarge(
+                            volume.name().into(),
+                            wanted.value().unsigned_abs(),
+                        ));
+                    }
+                    Some(Err(why)) => {
+                        let message = format!(
+                            "resize volume \"{}\" by resizer \"{}\" failed: {why}",
+                            volume.name(),
+                            self.driver
+                        );
+                        work.warning(&claim, "VolumeResizeFailed", message);
+                        return work.again_after(Duration::from_secs(30));
+                    }
+                    Some(Ok(_)) => {}
+                }
                 let capacity = Value::map([("storage", wanted.to_string().into())]);
                 let spec = Value::map([("spec", Value::map([("capacity", capacity)]))]);
                 work.ask(patch(VOLUMES, volume.key(), Part::Main, spec));

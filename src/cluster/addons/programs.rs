@@ -25,7 +25,7 @@ impl Cluster {
         for turn in kubelet.take_turns() {
             match turn {
                 Turn::Begun(pod, container, record) => {
-                    let place = Place { pod, container };
+                    let place = Place { pod, container, user: None };
                     let Some(image) = place.manifest().map(|it| it.image.clone()) else { continue };
                     if is_proxy(&image) {
                         self.on_proxy_begun(host, place.pod.uid(), record, sink);
@@ -79,6 +79,9 @@ impl Cluster {
                     let input = kubelet::Input::Finish { prefix: pod.name().into(), code };
                     self.run_kubelet(host, input, record, sink);
                 }
+                Ask::Order(program, subject, order, record) => {
+                    self.place_order(host, (program, subject, order), record, sink);
+                }
                 Ask::Fetch(number, pod, to, request, record) => {
                     self.hand_on(host, (number, &pod), to, request, record, sink);
                 }
@@ -99,8 +102,10 @@ impl Cluster {
         addons.is_some_and(|addons| addons.answers_at(pod, port))
     }
 
-    /// The host that answers for an address on the network of the machines beside its own.
+    /// The host that answers for an address beside its own: since one of its programs says so, or
+    /// since a balancer of the cloud leads there.
     pub(in crate::cluster) fn claimant(&self, ip: Ipv4Addr) -> Option<HostId> {
-        self.claimed.get(&ip)?.last().copied()
+        let claimants = self.claimed.get(&ip);
+        claimants.and_then(|all| all.last().copied()).or_else(|| self.balanced(ip))
     }
 }

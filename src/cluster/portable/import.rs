@@ -121,7 +121,11 @@ fn machine(node: &Value) -> Machine {
     let labels = node.at_path(&["metadata", "labels"]).as_map().into_iter().flat_map(Fields::iter);
     let own = labels.filter(|(key, _)| !GIVEN_LABELS.contains(&key.as_str()));
     let taints = node.at_path(&["spec", "taints"]).items().iter();
-    let lasting = taints.filter(|taint| !taint.at("key").text().starts_with("node.kubernetes.io/"));
+    let is_passing = |taint: &&Value| {
+        let domain = taint.at("key").text().split('/').next().unwrap_or_default();
+        ["node.kubernetes.io", "node.cloudprovider.kubernetes.io"].contains(&domain)
+    };
+    let lasting = taints.filter(|taint| !is_passing(taint));
     let text = |value: &Value, field: &str| Str::from(value.at(field).text());
     Machine {
         cpu: amount("cpu", "4"),

@@ -36,6 +36,11 @@ pub const MACHINE: &str = "host:";
 /// How the names of disks begin that outlive their pods and may be seen from any machine.
 const OUTSIDE: &str = "pv:";
 
+/// The name of the disk that holds a PersistentVolume.
+pub fn disk_of_volume(name: &str) -> Str {
+    format!("{OUTSIDE}{name}").into()
+}
+
 /// A machine that nobody has changed a file of.
 pub trait Untouched: fmt::Debug + Send + Sync {
     /// Its files, by whole paths. They are made when somebody looks.

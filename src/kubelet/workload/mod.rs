@@ -26,7 +26,7 @@ pub mod usage;
 mod view;
 
 pub use call::Call;
-pub use disk::{Disk, Disks, MACHINE, Untouched};
+pub use disk::{Disk, Disks, MACHINE, Untouched, disk_of_volume};
 pub use images::{Named, flavour};
 pub use inside::{Ended, Foreseen, Inside, Outcome, is_shell};
 pub use names::server as name_server;

@@ -184,7 +184,9 @@ fn kubelet(about: &About, disk: &mut Disk) {
     const HOME: &str = "/var/lib/kubelet";
     const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
     disk.text(&format!("{HOME}/config.yaml"), 0o644, KUBELET_CONFIG);
-    disk.text(&format!("{HOME}/kubeadm-flags.env"), 0o644, "KUBELET_KUBEADM_ARGS=\"\"\n");
+    let flags = if about.is_rented { "--cloud-provider=external" } else { "" };
+    let flags = format!("KUBELET_KUBEADM_ARGS=\"{flags}\"\n");
+    disk.text(&format!("{HOME}/kubeadm-flags.env"), 0o644, flags);
     let socket = "containerRuntimeEndpoint: \"unix:///var/run/containerd/containerd.sock\"\n";
     disk.text(&format!("{HOME}/instance-config.yaml"), 0o644, socket);
     let authority = Authority::of_cluster(about);

@@ -14,7 +14,7 @@ mod openssl;
 mod packages;
 mod pods;
 mod processes;
-mod text;
+pub mod text;
 mod units;
 
 use crate::api::types::Uid;

@@ -49,7 +49,7 @@ pub fn of(timer: &Timer) -> Errand {
         Timer::Proxy(proxy::Timer::Informer(_)) => Errand::WatchAgain,
         Timer::Proxy(proxy::Timer::Write) => Errand::WriteRules,
         Timer::Addons(timer) => match timer {
-            addons::Timer::Heard(_) => Errand::HearAnswer,
+            addons::Timer::Heard(_) | addons::Timer::Delivered(_) => Errand::HearAnswer,
             addons::Timer::Wake(_, addons::Wake::Cache(_)) => Errand::WatchAgain,
             addons::Timer::Wake(_, addons::Wake::Tasks) => Errand::TakeDue,
         },

@@ -187,7 +187,9 @@ impl Pictures {
     /// What is different about the machines, the load balancer and the cables.
     fn look_at_hosts(&self, cluster: &Cluster, touched: &BTreeSet<SmolStr>) -> Vec<PictureChange> {
         let mut out = Vec::new();
-        let gone = |name: &&SmolStr| cluster.places().host(name).is_none();
+        let gone = |name: &&SmolStr| {
+            cluster.places().host(name).is_none_or(|host| !cluster.is_shown(host))
+        };
         let masters = self.shown.masters.keys().filter(gone).cloned();
         out.extend(masters.map(PictureChange::MasterGone));
         let workers = self.shown.workers.keys().filter(gone).cloned();
@@ -198,7 +200,7 @@ impl Pictures {
                 out.push(PictureChange::Master(view));
             }
         }
-        for host in cluster.places().workers() {
+        for host in cluster.places().workers().filter(|host| cluster.is_shown(*host)) {
             let mut view = nodes::worker_view(cluster, &self.keys, host);
             match self.shown.workers.get(&view.name) {
                 Some(shown) if !touched.contains(&view.name) => {

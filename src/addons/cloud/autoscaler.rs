@@ -1,0 +1,242 @@
+//! cluster-autoscaler: rents machines for pods that fit nowhere, and gives back those that have
+//! not been needed for ten minutes.
+//!
+//! Models kubernetes/autoscaler with one group of machines. It compares requests, node selectors
+//! and taints; affinities between pods and the zones of volumes it does not weigh.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::room::{Room, is_movable, stays_with_its_node};
+use super::{LEAVING, UNINITIALIZED, everything, has_taint, taints_without, update, with_taints};
+use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
+use crate::api::rpc::{Call, DeleteOptions, Selection};
+use crate::api::types::{Node, Pod, Taint};
+use crate::api::{Key, Resource, Str, Typed};
+use crate::client::Delta;
+use crate::cloud::{Delivery, Group, Order};
+use crate::sim::{Duration, Rng, Time};
+
+/// `--scan-interval`.
+const SCAN: Duration = Duration::from_secs(10);
+/// `--scale-down-unneeded-time` and `--scale-down-delay-after-add`.
+const UNNEEDED: Duration = Duration::from_secs(600);
+/// `--initial-node-group-backoff-duration`.
+const BACKOFF: Duration = Duration::from_secs(300);
+/// `--max-node-provision-time`.
+const PROVISION: Duration = Duration::from_secs(900);
+/// `--max-pod-eviction-time`.
+const EVICTION: Duration = Duration::from_secs(120);
+/// How many pods are told in one scan what was decided.
+const TOLD_MAX: usize = 20;
+
+/// The program.
+#[derive(Clone, Debug, Default)]
+pub struct Autoscaler {
+    /// Machines that have been rented and take no pods yet, and since when.
+    coming: BTreeMap<Str, Time>,
+    /// The pods for which machines are being rented, and how the group changes by that.
+    asked: Option<(Vec<Typed<Pod>>, String)>,
+    /// When the group grew last, and when it could not.
+    grown: Option<Time>,
+    failed: Option<Time>,
+    /// Since when nodes have not been needed.
+    unneeded: BTreeMap<Str, Time>,
+    /// Nodes that are being emptied, and since when.
+    leaving: BTreeMap<Key, Time>,
+}
+
+impl Autoscaler {
+    /// The program in a container that has just started.
+    pub fn begin(_: &Place, _: Rng) -> Self {
+        Self::default()
+    }
+
+    fn scan(&mut self, group: &Group, work: &mut Work<'_>) {
+        let (caches, now) = (work.caches, work.now);
+        let takes_pods = |node: Typed<Node>| node.is_ready() && !has_taint(&node, UNINITIALIZED);
+        self.coming.retain(|name, since| {
+            let is_there = caches.typed(&Key::new("", name)).is_some_and(takes_pods);
+            !is_there && group.members.contains(name) && now.since(*since) < PROVISION
+        });
+        let mut rooms = Room::all(caches);
+        rooms.extend(self.coming.keys().map(|_| Room::of_new(&group.template)));
+        let is_refused = |pod: &Typed<Pod>| {
+            let scheduled = pod.condition("PodScheduled");
+            !pod.is_assigned() && scheduled.is_some_and(|it| it.reason == "Unschedulable")
+        };
+        let pods = caches.all(Resource::PODS).iter().filter_map(|pod| pod.typed::<Pod>());
+        let homeless: Vec<_> =
+            pods.filter(is_refused).filter(|pod| !Room::place(&mut rooms, pod)).collect();
+        self.grow(group, homeless, work);
+        if self.asked.is_none() {
+            self.shrink(group, &rooms, work);
+        }
+    }
+
+    /// Orders as many machines as the pods need.
+    fn grow(&mut self, group: &Group, homeless: Vec<Typed<Pod>>, work: &mut Work<'_>) {
+        let rests = self.failed.is_some_and(|at| work.now.since(at) < BACKOFF);
+        let (size, empty) = (group.members.len(), Room::of_new(&group.template));
+        let (mut new, mut helped, mut told) = (Vec::new(), Vec::new(), 0);
+        for pod in homeless {
+            let refusal = match () {
+                () if size >= group.most => Some("max node group size reached"),
+                () if rests => Some("in backoff after failed scale-up"),
+                () => empty.refusal(&pod),
+            };
+            if let Some(why) = refusal {
+                told += 1;
+                if told <= TOLD_MAX {
+                    let message = format!("pod didn't trigger scale-up: 1 {why}");
+                    work.normal(pod.object(), "NotTriggerScaleUp", message);
+                }
+                continue;
+            }
+            if new.iter().all(|room: &Room| room.refusal(&pod).is_some())
+                && size + new.len() < group.most
+            {
+                new.push(empty.clone());
+            }
+            if Room::place(&mut new, &pod) && helped.len() < TOLD_MAX {
+                helped.push(pod);
+            }
+        }
+        if !new.is_empty() {
+            let change = format!("{{workers {size}->{} (max: {})}}", size + new.len(), group.most);
+            self.asked = Some((helped, change));
+            work.order(Order::Grow(new.len()));
+        }
+    }
+
+    /// The cloud has rented machines out, or has refused to.
+    fn on_grown(&mut self, rented: Result<Vec<Str>, Str>, work: &mut Work<'_>) {
+        let Some((pods, change)) = self.asked.take() else { return };
+        for pod in pods.iter().map(Typed::object) {
+            match &rented {
+                Ok(_) => work.normal(
+                    pod,
+                    "TriggeredScaleUp",
+                    format!("pod triggered scale-up: [{change}]"),
+                ),
+                Err(why) => work.warning(
+                    pod,
+                    "FailedToScaleUpGroup",
+                    format!("Scale-up failed for group workers: {why}"),
+                ),
+            }
+        }
+        match rented {
+            Ok(names) => {
+                self.grown = Some(work.now);
+                self.coming.extend(names.into_iter().map(|name| (name, work.now)));
+            }
+            Err(_) => self.failed = Some(work.now),
+        }
+    }
+
+    /// Notes which nodes the cluster could do without, and lets one go that has waited long enough.
+    fn shrink(&mut self, group: &Group, rooms: &[Room], work: &mut Work<'_>) {
+        let (now, mut left, mut spare) = (work.now, rooms.to_vec(), BTreeSet::new());
+        for name in group.members.iter().rev() {
+            let Some(at) = left.iter().position(|room| room.name == *name && room.is_half_empty())
+            else {
+                continue;
+            };
+            let mut others = left.clone();
+            let pods = others.remove(at).pods;
+            let mut moved = pods.iter().filter(|pod| !stays_with_its_node(pod));
+            if moved.all(|pod| is_movable(pod) && Room::place(&mut others, pod)) {
+                left = others;
+                spare.insert(name);
+                self.unneeded.entry(name.clone()).or_insert(now);
+            }
+        }
+        self.unneeded.retain(|name, _| spare.contains(name));
+        let is_calm = self.grown.is_none_or(|at| now.since(at) >= UNNEEDED);
+        let may_shrink = is_calm && self.leaving.is_empty() && group.members.len() > group.least;
+        let due = self.unneeded.iter().rev().find(|(_, since)| now.since(**since) >= UNNEEDED);
+        if let Some((name, _)) = due.filter(|_| may_shrink) {
+            self.leaving.insert(Key::new("", name), now);
+            work.add(Resource::NODES, Key::new("", name));
+        }
+    }
+
+    /// Taints a node, evicts its pods, and gives its machine back.
+    fn empty(&mut self, key: &Key, work: &mut Work<'_>) {
+        let node = work.caches.typed::<Node>(key);
+        let delivered = work.delivered.take();
+        let Some(node) = node.filter(|_| !matches!(delivered, Some(Ok(_)))) else {
+            self.leaving.remove(key);
+            return;
+        };
+        let is_late = self.leaving.get(key).is_none_or(|since| work.now.since(*since) > EVICTION);
+        if is_late {
+            if self.leaving.remove(key).is_some() {
+                self.unneeded.remove(key.name());
+                let message = "failed to drain the node, aborting ScaleDown";
+                work.warning(node.object(), "ScaleDownFailed", message);
+            }
+            if has_taint(&node, LEAVING) {
+                work.ask(update(with_taints(&node, taints_without(&node, LEAVING).to_vec())));
+            }
+            return;
+        }
+        if !has_taint(&node, LEAVING) {
+            let (value, effect) = (work.now.as_secs().to_string().into(), "NoSchedule".into());
+            let taint = Taint { key: LEAVING.into(), value, effect, ..Taint::default() };
+            let taints = node.spec.taints.iter().cloned().chain([taint]).collect();
+            work.normal(node.object(), "ScaleDown", "marked the node as toBeDeleted/unschedulable");
+            work.ask(update(with_taints(&node, taints)));
+            return work.again_after(SCAN / 2);
+        }
+        let pods = work.caches.all(Resource::PODS).iter().filter_map(|pod| pod.typed::<Pod>());
+        let goes = |pod: &Typed<Pod>| {
+            pod.spec.node_name == key.name() && !pod.is_terminal() && !stays_with_its_node(pod)
+        };
+        let pods: Vec<_> = pods.filter(goes).collect();
+        if pods.is_empty() {
+            return work.order(Order::GiveBack(key.name().into()));
+        }
+        for pod in pods.iter().filter(|pod| !pod.meta().is_deleting()) {
+            work.normal(pod.object(), "ScaleDown", "deleting pod for node scale down");
+            let options = DeleteOptions { evicts: true, ..DeleteOptions::default() };
+            work.ask(Call::Delete { resource: Resource::PODS, key: pod.key(), options });
+        }
+        work.again_after(SCAN / 2);
+    }
+}
+
+impl Program for Autoscaler {
+    fn source(&self) -> Str {
+        Str::new_static("cluster-autoscaler")
+    }
+
+    fn watches(&self) -> Vec<Selection> {
+        vec![Selection::all(Resource::NODES), Selection::all(Resource::PODS)]
+    }
+
+    fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Tasks<'_>) {}
+
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+        let (resource, key) = everything();
+        tasks.add(resource, key);
+        // Taints that an earlier run has left are taken off.
+        tasks.add_all(Resource::NODES, caches);
+    }
+
+    fn look_after(&mut self, subject: &Subject, work: &mut Work<'_>) {
+        if *subject != everything() {
+            return self.empty(&subject.1, work);
+        }
+        match work.delivered.take() {
+            None => return work.order(Order::Group),
+            Some(Ok(Delivery::Group(group))) => self.scan(&group, work),
+            Some(Ok(Delivery::Rented(names))) => self.on_grown(Ok(names), work),
+            Some(Err(why)) => self.on_grown(Err(why), work),
+            Some(Ok(_)) => {}
+        }
+        if self.asked.is_none() {
+            work.again_after(SCAN);
+        }
+    }
+}

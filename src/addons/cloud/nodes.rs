@@ -1,0 +1,146 @@
+//! Tells a node what its cloud knows of it: its number there, addresses, type, zone and region.
+//!
+//! Models node_controller.go.
+
+use std::collections::BTreeSet;
+
+use super::{UNINITIALIZED, find, has_taint, taints_without, update};
+use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
+use crate::api::rpc::{Call, Part, Patch, Selection};
+use crate::api::types::Node;
+use crate::api::{Key, Object, Resource, Str, StrMap, Typed, Value};
+use crate::client::Delta;
+use crate::cloud::{Delivery, Instance, REGION};
+use crate::sim::{Duration, Rng};
+
+/// How often the addresses of a node are compared with those that the cloud has.
+const ADDRESSES: Duration = Duration::from_secs(300);
+/// Labels, and the names that they had before.
+const LABELS: [(&str, &str); 3] = [
+    ("node.kubernetes.io/instance-type", "beta.kubernetes.io/instance-type"),
+    ("topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"),
+    ("topology.kubernetes.io/region", "failure-domain.beta.kubernetes.io/region"),
+];
+
+/// The controller.
+#[derive(Clone, Debug)]
+pub struct Nodes {
+    /// Nodes that have been told what they are, and may not have taken it in yet.
+    told: BTreeSet<Key>,
+}
+
+impl Nodes {
+    /// The controller in a container that has just started.
+    pub fn begin(_: &Place, _: Rng) -> Self {
+        Self { told: BTreeSet::new() }
+    }
+
+    /// The cloud has said which machine a node is.
+    fn on_instance(&mut self, node: &Typed<Node>, instance: &Instance, work: &mut Work<'_>) {
+        if has_taint(node, UNINITIALIZED) {
+            work.ask(update(initialized(node, instance)));
+            self.told.insert(node.key());
+        }
+        let addresses = addresses(node, instance);
+        let known = node.status.addresses.iter().map(|it| (&*it.kind, &*it.address));
+        if !known.eq(addresses.iter().map(|(kind, address)| (*kind, &**address))) {
+            let address = |(kind, address): &(&str, Str)| {
+                Value::map([("type", Value::from(*kind)), ("address", address.clone().into())])
+            };
+            let all: Vec<Value> = addresses.iter().map(address).collect();
+            let status = Value::map([("addresses", all.into())]);
+            let patch = Patch::Merge(Value::map([("status", status)]));
+            let (resource, key) = (Resource::NODES, node.key());
+            work.ask(Call::Patch { resource, key, part: Part::Status, patch });
+        }
+        work.again_after(ADDRESSES);
+    }
+}
+
+impl Program for Nodes {
+    fn source(&self) -> Str {
+        Str::new_static("cloud-node-controller")
+    }
+
+    fn watches(&self) -> Vec<Selection> {
+        vec![Selection::all(Resource::NODES)]
+    }
+
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+        let Some(after) = &delta.after else { return };
+        let is_new = |object: &Object| {
+            object.get::<Node>().is_some_and(|node| has_taint(node, UNINITIALIZED))
+        };
+        let is_same = |before: &Object| before.meta().labels == after.meta().labels;
+        if is_new(after) || !delta.before.as_ref().is_some_and(|it| is_same(it) && !is_new(it)) {
+            tasks.add(Resource::NODES, after.key());
+        }
+    }
+
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+        tasks.add_all(Resource::NODES, caches);
+    }
+
+    fn look_after(&mut self, (_, key): &Subject, work: &mut Work<'_>) {
+        let Some(node) = work.caches.typed::<Node>(key) else {
+            self.told.remove(key);
+            return;
+        };
+        match work.delivered.take() {
+            Some(Ok(Delivery::Instance(Some(instance)))) => {
+                self.on_instance(&node, &instance, work);
+            }
+            // The cloud does not know it, and may do so later.
+            Some(_) => work.again_after(ADDRESSES),
+            None => {
+                if !has_taint(&node, UNINITIALIZED) && self.told.remove(key) {
+                    work.normal(node.object(), "Synced", "Node synced successfully");
+                }
+                let labels = with_old_names(&node.meta().labels);
+                match labels == node.meta().labels {
+                    true => work.order(find(&node)),
+                    false => work.ask(update(node.with_meta(|meta| meta.labels = labels))),
+                }
+            }
+        }
+    }
+}
+
+/// A node that has been told what it is.
+fn initialized(node: &Typed<Node>, instance: &Instance) -> Typed<Node> {
+    let new = node.with(|node| {
+        let mut spec = (*node.spec).clone();
+        spec.taints = taints_without(node, UNINITIALIZED);
+        if spec.provider_id.is_empty() {
+            spec.provider_id = instance.provider_id();
+        }
+        node.spec = spec.into();
+    });
+    let values = [instance.rented.kind(), instance.rented.zone.clone(), Str::new_static(REGION)];
+    new.with_meta(|meta| {
+        let labels = std::mem::take(&mut meta.labels);
+        let all = LABELS.iter().zip(values);
+        meta.labels = all.fold(labels, |labels, ((name, old), value)| {
+            labels.with(*name, value.clone()).with(*old, value)
+        });
+    })
+}
+
+/// Labels, with those under their old names equal to those under their new ones.
+fn with_old_names(labels: &StrMap) -> StrMap {
+    LABELS.iter().fold(labels.clone(), |labels, (name, old)| match labels.get(name).cloned() {
+        Some(value) if labels.get(old).is_some_and(|known| *known != value) => {
+            labels.with(*old, value)
+        }
+        _ => labels,
+    })
+}
+
+fn addresses(node: &Typed<Node>, instance: &Instance) -> [(&'static str, Str); 3] {
+    let rented = &instance.rented;
+    [
+        ("Hostname", node.name().into()),
+        ("InternalIP", rented.internal.clone()),
+        ("ExternalIP", rented.external.clone()),
+    ]
+}

@@ -1,0 +1,264 @@
+//! Snapshots of volumes: the controller that gives each VolumeSnapshot its content, and the sidecar
+//! that has the driver copy the disk.
+//!
+//! Models kubernetes-csi/external-snapshotter 8. Snapshots that were taken outside the cluster and
+//! snapshots of groups are left out.
+
+use super::{Driver, without_finalizer};
+use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
+use crate::api::rpc::{Call, DeleteOptions, Part, Patch, Payload, Selection};
+use crate::api::{Format, Key, Object, Quantity, Resource, Str, Timestamp, Value};
+use crate::client::Delta;
+use crate::cloud::{Blank, Order};
+use crate::sim::{Duration, Rng};
+
+const GROUP: (&str, &str) = ("snapshot.storage.k8s.io", "v1");
+const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
+/// By which a content waits for the driver before it goes.
+const FINALIZER: &str = "snapshot.storage.kubernetes.io/volumesnapshotcontent-bound-protection";
+/// How long either waits after a failure.
+const RETRY: Duration = Duration::from_secs(10);
+
+/// The VolumeSnapshots.
+pub fn snapshots() -> Resource {
+    Resource::custom(GROUP, ("VolumeSnapshot", "volumesnapshots"), true)
+}
+
+fn contents() -> Resource {
+    Resource::custom(GROUP, ("VolumeSnapshotContent", "volumesnapshotcontents"), false)
+}
+
+fn classes() -> Resource {
+    Resource::custom(GROUP, ("VolumeSnapshotClass", "volumesnapshotclasses"), false)
+}
+
+fn with_status(object: &Object, status: Value) -> Call {
+    let patch = Patch::Merge(Value::map([("status", status)]));
+    Call::Patch { resource: object.resource(), key: object.key(), part: Part::Status, patch }
+}
+
+fn is_ready(object: &Object) -> bool {
+    object.part("status").at("readyToUse").as_bool() == Some(true)
+}
+
+/// snapshot-controller.
+#[derive(Clone, Debug)]
+pub struct Snapshots;
+
+impl Snapshots {
+    /// The controller in a container that has just started.
+    pub fn begin(_: &Place, _: Rng) -> Self {
+        Self
+    }
+
+    fn on_snapshot(snapshot: &Object, work: &mut Work<'_>) {
+        let (key, name) = (snapshot.key(), format!("snapcontent-{}", snapshot.uid()));
+        match work.caches.get(contents(), &Key::new("", &name)) {
+            _ if is_ready(snapshot) => {}
+            Some(content) if is_ready(content) => {
+                let bytes = content.part("status").at("restoreSize").as_int().unwrap_or_default();
+                let status = Value::map([
+                    ("boundVolumeSnapshotContentName", name.into()),
+                    ("creationTime", Timestamp::at(work.now).to_string().into()),
+                    ("error", Value::Null),
+                    ("readyToUse", true.into()),
+                    ("restoreSize", Quantity::new(bytes, Format::BinarySi).to_string().into()),
+                ]);
+                let message = format!("Snapshot {key} was successfully created by the CSI driver.");
+                work.normal(snapshot, "SnapshotCreated", message);
+                work.normal(snapshot, "SnapshotReady", format!("Snapshot {key} is ready to use."));
+                work.ask(with_status(snapshot, status));
+            }
+            Some(_) => {}
+            None => match content_for(snapshot, &name, work.caches) {
+                Ok(content) => {
+                    let message =
+                        format!("Waiting for a snapshot {key} to be created by the CSI driver.");
+                    work.normal(snapshot, "CreatingSnapshot", message);
+                    let body = Payload::Text(content);
+                    work.ask(Call::Create {
+                        resource: contents(),
+                        namespace: Str::default(),
+                        body,
+                    });
+                }
+                Err(why) => {
+                    let message = format!("Failed to create snapshot content with error {why}");
+                    if snapshot.part("status").at_path(&["error", "message"]).text() != message {
+                        work.warning(snapshot, "SnapshotContentCreationFailed", message.clone());
+                        let error = Value::map([("message", message.into())]);
+                        work.ask(with_status(
+                            snapshot,
+                            Value::map([("error", error), ("readyToUse", false.into())]),
+                        ));
+                    }
+                    work.again_after(RETRY);
+                }
+            },
+        }
+    }
+
+    fn on_content(content: &Object, work: &mut Work<'_>) {
+        let spec = content.part("spec");
+        let of = spec.at("volumeSnapshotRef");
+        let key = Key::new(of.at("namespace").text(), of.at("name").text());
+        let snapshot = work.caches.get(snapshots(), &key);
+        if snapshot.is_some_and(|it| it.uid().to_string() == of.at("uid").text()) {
+            work.add(snapshots(), key);
+        } else if spec.at("deletionPolicy").text() == "Delete" && !content.meta().is_deleting() {
+            let options = DeleteOptions::default();
+            work.ask(Call::Delete { resource: contents(), key: content.key(), options });
+        }
+    }
+}
+
+/// The content that a snapshot gets, or why it gets none.
+fn content_for(snapshot: &Object, name: &str, caches: &Caches) -> Result<Value, String> {
+    let spec = snapshot.part("spec");
+    let claim = spec.at_path(&["source", "persistentVolumeClaimName"]).text();
+    let found =
+        caches.get(Resource::PERSISTENTVOLUMECLAIMS, &Key::new(snapshot.namespace(), claim));
+    let found = found.ok_or_else(|| format!("failed to retrieve PVC {claim} from the lister"))?;
+    let volume = caches.get(VOLUMES, &Key::new("", found.part("spec").at("volumeName").text()));
+    let volume = volume.ok_or_else(|| {
+        format!("the PVC {claim} is not yet bound to a PV, will not attempt to take a snapshot")
+    })?;
+    let csi = volume.part("spec").at("csi");
+    if csi.is_null() {
+        return Err(format!("cannot find CSI PersistentVolumeSource for volume {}", volume.name()));
+    }
+    let is_default = |class: &&Object| {
+        class.meta().annotation("snapshot.storage.kubernetes.io/is-default-class") == Some("true")
+            && class.part("driver") == csi.at("driver")
+    };
+    let class = match spec.at("volumeSnapshotClassName").text() {
+        "" => caches
+            .all(classes())
+            .iter()
+            .find(is_default)
+            .ok_or("cannot find default snapshot class")?,
+        class => caches.get(classes(), &Key::new("", class)).ok_or_else(|| {
+            format!("volumesnapshotclass.snapshot.storage.k8s.io \"{class}\" not found")
+        })?,
+    };
+    let of = Value::map([
+        ("kind", "VolumeSnapshot".into()),
+        ("name", snapshot.name().into()),
+        ("namespace", snapshot.namespace().into()),
+        ("uid", snapshot.uid().to_string().into()),
+    ]);
+    let spec = Value::map([
+        ("deletionPolicy", class.part("deletionPolicy").clone()),
+        ("driver", class.part("driver").clone()),
+        ("source", Value::map([("volumeHandle", csi.at("volumeHandle").clone())])),
+        ("volumeSnapshotClassName", class.name().into()),
+        ("volumeSnapshotRef", of),
+    ]);
+    let meta = Value::map([("finalizers", vec![FINALIZER.into()].into()), ("name", name.into())]);
+    Ok(Value::map([
+        ("apiVersion", "snapshot.storage.k8s.io/v1".into()),
+        ("kind", "VolumeSnapshotContent".into()),
+        ("metadata", meta),
+        ("spec", spec),
+    ]))
+}
+
+impl Program for Snapshots {
+    fn source(&self) -> Str {
+        Str::new_static("snapshot-controller")
+    }
+
+    fn watches(&self) -> Vec<Selection> {
+        [snapshots(), contents(), classes(), Resource::PERSISTENTVOLUMECLAIMS, VOLUMES]
+            .map(Selection::all)
+            .into()
+    }
+
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+        let object = delta.object();
+        if object.resource() == snapshots() && delta.after.is_none() {
+            tasks.add(contents(), Key::new("", &format!("snapcontent-{}", object.uid())));
+        } else if [snapshots(), contents()].contains(&object.resource()) {
+            tasks.add(object.resource(), object.key());
+        }
+    }
+
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+        tasks.add_all(snapshots(), caches);
+        tasks.add_all(contents(), caches);
+    }
+
+    fn look_after(&mut self, (resource, key): &Subject, work: &mut Work<'_>) {
+        match work.caches.get(*resource, key) {
+            Some(snapshot) if *resource == snapshots() => Self::on_snapshot(snapshot, work),
+            Some(content) => Self::on_content(content, work),
+            None => {}
+        }
+    }
+}
+
+/// The sidecar csi-snapshotter.
+#[derive(Clone, Debug)]
+pub struct Snapshotter {
+    driver: Str,
+}
+
+impl Snapshotter {
+    /// The sidecar in a container that has just started.
+    pub fn begin(place: &Place, _: Rng) -> Self {
+        Self { driver: Driver::beside(place).name }
+    }
+}
+
+impl Program for Snapshotter {
+    fn source(&self) -> Str {
+        format!("csi-snapshotter {}", self.driver).into()
+    }
+
+    fn watches(&self) -> Vec<Selection> {
+        [contents(), VOLUMES].map(Selection::all).into()
+    }
+
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+        if delta.object().resource() == contents() {
+            tasks.add(contents(), delta.object().key());
+        }
+    }
+
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+        tasks.add_all(contents(), caches);
+    }
+
+    fn look_after(&mut self, (_, key): &Subject, work: &mut Work<'_>) {
+        let is_ours = |content: &&Object| content.part("spec").at("driver").text() == self.driver;
+        let Some(content) = work.caches.get(contents(), key).filter(is_ours) else { return };
+        let (name, spec) = (Str::from(content.name()), content.part("spec"));
+        if content.meta().is_deleting() {
+            if let Some(call) =
+                without_finalizer(content, FINALIZER).filter(|_| work.delivered.is_none())
+            {
+                work.ask(call);
+                work.order(Order::DeleteDisk(name));
+            }
+            return;
+        }
+        let handle = spec.at_path(&["source", "volumeHandle"]);
+        let mut volumes = work.caches.all(VOLUMES).iter();
+        let volume = volumes.find(|it| it.part("spec").at_path(&["csi", "volumeHandle"]) == handle);
+        let Some(volume) = volume.filter(|_| !is_ready(content)) else { return };
+        let size = Quantity::parse(volume.part("spec").at_path(&["capacity", "storage"]).text());
+        if work.delivered.is_none() {
+            return work.order(Order::Disk(Blank {
+                name,
+                source: Some(volume.name().into()),
+                ..Blank::default()
+            }));
+        }
+        let status = Value::map([
+            ("readyToUse", true.into()),
+            ("restoreSize", size.map_or(0, Quantity::value).into()),
+            ("snapshotHandle", super::identity(content).into()),
+        ]);
+        work.ask(with_status(content, status));
+    }
+}
