@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use super::Range;
 use super::plan::{Ctx, Extra, Refusal};
 use super::storage::{PREFIX, Stored, key_of, put};
 use crate::api::types::{ObjectMeta, Service, Uid};
@@ -13,16 +14,6 @@ use crate::api::{
     Body, Cause, Fields, Key, Object, Resource, Status, Str, StrMap, Timestamp, Value, quote,
 };
 use crate::etcd::mvcc::{self, KeyRange, Op};
-
-/// The network of Services, 10.96.0.0/12: its first address and how many there are.
-const NETWORK: (u32, u32) = (0x0a60_0000, 1 << 20);
-/// Addresses below this offset are left to those who ask for one by name.
-/// Models ipallocator calculateRangeOffset.
-const DYNAMIC_FROM: u32 = 256;
-/// The ports of nodes: the first and how many there are.
-const NODE_PORTS: (i64, i64) = (30000, 2768);
-/// Ports below this offset are left to those who ask for one by number.
-const DYNAMIC_PORTS_FROM: i64 = 86;
 
 /// The first port that is shown when nothing is really taken.
 const DRY_RUN_PORT: i64 = 32_769;
@@ -111,7 +102,16 @@ fn allocate_address(
     extra: &mut Extra,
 ) -> Result<(), Conflict> {
     if spec.at("type").text() != "ExternalName" && spec.at("clusterIP").text().is_empty() {
-        let address = taken.free_address(ctx);
+        let full = || {
+            (
+                "spec.clusterIPs".to_owned(),
+                "failed to allocate a serviceIP: range is full".to_owned(),
+            )
+        };
+        let address = ranges(ctx)
+            .into_iter()
+            .find_map(|range| taken.free_address(range, ctx))
+            .ok_or_else(full)?;
         *spec.entry("clusterIP") = address.clone().into();
         *spec.entry("clusterIPs") = vec![address.into()].into();
     }
@@ -121,12 +121,13 @@ fn allocate_address(
     if address.is_empty() || address == "None" || has_one {
         return Ok(());
     }
-    if !is_in_network(&address) {
+    if address.parse().is_ok_and(|ip| !ranges(ctx).iter().any(|range| range.has(ip))) {
         let list = quoted_list(&address);
         let why = match ctx.dry_run {
             true => format!(
                 "the provided IP ({address}) is not in the valid range. The range of valid IPs is \
-                 10.96.0.0/12"
+                 {}",
+                ctx.cache.options.services
             ),
             false => "the provided network does not match the current range".to_owned(),
         };
@@ -171,10 +172,19 @@ fn address_key(address: &str) -> mvcc::Key {
     key_of(Resource::IPADDRESSES, &Key::new("", address))
 }
 
-/// Whether an address, if it is one, belongs to the network of Services.
-fn is_in_network(address: &str) -> bool {
-    let parsed: Result<std::net::Ipv4Addr, _> = address.parse();
-    parsed.map_or(true, |ip| u32::from(ip) / NETWORK.1 == NETWORK.0 / NETWORK.1)
+/// The ranges of the ServiceCIDRs, the cluster's own first. The flag counts only until there is one.
+fn ranges(ctx: &Ctx<'_>) -> Vec<Range> {
+    let mut all: Vec<&Object> = ctx
+        .cache
+        .collection(Resource::SERVICECIDRS)
+        .into_iter()
+        .flat_map(|all| all.iter())
+        .collect();
+    all.retain(|cidr| !cidr.meta().is_deleting());
+    all.sort_by_key(|cidr| cidr.name() != "kubernetes");
+    let texts = all.iter().flat_map(|cidr| cidr.part("spec").at("cidrs").items());
+    let flag = all.is_empty().then_some(ctx.cache.options.services);
+    texts.filter_map(|text| Range::parse(text.text())).chain(flag).collect()
 }
 
 /// Gives the Service the node ports it wants, and returns all it has then. In a new one, ports of
@@ -294,26 +304,28 @@ impl Taken {
         taken
     }
 
-    fn free_address(&self, ctx: &mut Ctx<'_>) -> Str {
-        loop {
-            // The last address is the network's broadcast.
-            let offset = DYNAMIC_FROM + ctx.rng.below((NETWORK.1 - DYNAMIC_FROM - 1).into()) as u32;
-            let address = Str::from(std::net::Ipv4Addr::from(NETWORK.0 + offset).to_string());
-            if !self.addresses.contains(&address) {
-                return address;
-            }
-        }
+    /// An address nobody has. The lowest are left to those who ask for one by name for as long as there
+    /// are others. Models ipallocator calculateRangeOffset.
+    fn free_address(&self, range: Range, ctx: &mut Ctx<'_>) -> Option<Str> {
+        let kept = if range.size() <= 16 { 1 } else { (range.size() / 16).clamp(16, 256) };
+        // The last address is the network's broadcast.
+        let dynamic = range.size() - kept - 1;
+        let start = ctx.rng.below(dynamic.into()) as u32;
+        let offsets = (0..dynamic).map(|n| kept + (start + n) % dynamic).chain(1..kept);
+        offsets.map(|offset| range.at(offset)).find(|address| !self.addresses.contains(address))
     }
 
     /// Why a port cannot be had beside `more`. A dry run does not mind where it lies.
-    fn check(&self, port: i64, more: &[i64], ctx: &Ctx<'_>) -> Result<(), &'static str> {
-        let range = NODE_PORTS.0..NODE_PORTS.0 + NODE_PORTS.1;
-        if !ctx.dry_run && !range.contains(&port) {
-            return Err("provided port is not in the valid range. The range of valid ports is \
-                        30000-32767");
+    fn check(&self, port: i64, more: &[i64], ctx: &Ctx<'_>) -> Result<(), String> {
+        let (first, last) = ctx.cache.options.node_ports;
+        if !ctx.dry_run && !(first..=last).contains(&port) {
+            return Err(format!(
+                "provided port is not in the valid range. The range of valid ports is \
+                 {first}-{last}"
+            ));
         }
         match self.ports.contains(&port) || more.contains(&port) {
-            true => Err("provided port is already allocated"),
+            true => Err("provided port is already allocated".to_owned()),
             false => Ok(()),
         }
     }
@@ -330,10 +342,13 @@ impl Taken {
     /// A port nobody has; 0 when there is none left.
     fn free_port(&self, more: &[i64], ctx: &mut Ctx<'_>) -> i64 {
         let free = |port: &i64| !self.ports.contains(port) && !more.contains(port);
-        let dynamic = NODE_PORTS.1 - DYNAMIC_PORTS_FROM;
+        let (first, last) = ctx.cache.options.node_ports;
+        // The lowest are left to those who ask for one by number.
+        let kept = if last - first < 16 { 0 } else { ((last - first + 1) / 32).clamp(16, 128) };
+        let dynamic = last - first + 1 - kept;
         let start = ctx.rng.below(dynamic.unsigned_abs()) as i64;
-        let upper = (0..dynamic).map(|n| DYNAMIC_PORTS_FROM + (start + n) % dynamic);
-        let all = upper.chain(0..DYNAMIC_PORTS_FROM).map(|offset| NODE_PORTS.0 + offset);
+        let upper = (0..dynamic).map(|n| kept + (start + n) % dynamic);
+        let all = upper.chain(0..kept).map(|offset| first + offset);
         all.into_iter().find(free).unwrap_or(0)
     }
 }

@@ -39,6 +39,7 @@ impl Apiserver {
             Ok(_) => None,
         };
         self.counts.count(&what, code);
+        self.audit(&job.request, code, result.as_ref().ok(), out.now());
         let is_write = job.request.call.is_write();
         let stages = is_write.then(|| job.stages.trace(refusal.is_some())).flatten();
         let answered = Answered { user, what, code, refusal, stages };

@@ -89,7 +89,9 @@ pub fn refusal(cache: &WatchCache, request: &Request) -> Option<Status> {
             return Some(refused(&request.user, call.resource(), &access, &why));
         }
     }
-    node_restriction::refusal(cache, node_authorizer::identity(&who)?, call)
+    let node =
+        node_authorizer::identity(&who).filter(|_| cache.options.admits_by("NodeRestriction"))?;
+    node_restriction::refusal(cache, node, call)
 }
 
 /// The part of a node that a request to its kubelet is about, if it asks what is used there:
@@ -328,10 +330,11 @@ fn decide(
     access: &Access,
     fields: Option<&FieldSelector>,
 ) -> Result<String, String> {
-    if who.groups.iter().any(|group| group == MASTERS) {
+    let options = &cache.options;
+    if who.groups.iter().any(|group| group == MASTERS) || options.authorizes_by("AlwaysAllow") {
         return Ok(String::new());
     }
-    let node = node_authorizer::identity(who);
+    let node = node_authorizer::identity(who).filter(|_| options.authorizes_by("Node"));
     let mut why = Vec::new();
     if let Some(node) = node {
         match node_authorizer::decide(cache, node, access, fields) {
@@ -339,7 +342,12 @@ fn decide(
             Err(reason) => why.push(reason),
         }
     }
-    rbac::decide(cache, who, access).map_err(|reason| {
+    let decided = match options.authorizes_by("RBAC") {
+        true => rbac::decide(cache, who, access),
+        false if options.authorizes_by("AlwaysDeny") => Err("Everything is forbidden.".to_owned()),
+        false => Err(String::new()),
+    };
+    decided.map_err(|reason| {
         why.push(reason);
         why.retain(|reason| !reason.is_empty());
         why.join("\n")

@@ -23,6 +23,8 @@ const FOLLOWERS_LAG_MAX: u64 = 512;
 /// All objects, by resource, and the latest changes.
 #[derive(Clone, Debug, Default)]
 pub struct WatchCache {
+    /// The server's flags: whoever judges a request by the objects here needs them too.
+    pub options: Arc<super::Options>,
     collections: BTreeMap<Resource, Collection>,
     changes: Log<Arc<Change>>,
     revision: u64,

@@ -11,6 +11,7 @@ mod admission;
 mod aggregation;
 mod allocation;
 mod answers;
+mod audit;
 mod authentication;
 mod authorization;
 mod bootstrap;
@@ -28,6 +29,7 @@ mod http;
 mod jobs;
 mod lists;
 mod node_authorizer;
+mod options;
 mod plan;
 pub mod printers;
 mod rbac;
@@ -65,6 +67,7 @@ use http::{Counts, Form, Meant};
 use jobs::Job;
 use watchers::{WatchId, Watchers};
 
+pub use options::{Options, Range};
 pub use record::{Answered, Record, What};
 pub use stages::{Stage, Stages};
 pub use storage::{PREFIX, Stored, key_of, range_of};
@@ -118,6 +121,8 @@ pub struct Settings {
     /// Whether its store was restored from a copy: who knows of more than it does remembers another
     /// history, and has to begin anew.
     pub is_restored: bool,
+    /// The flags that change what it answers.
+    pub options: Arc<Options>,
     /// How long the work takes.
     pub costs: Costs,
 }
@@ -137,6 +142,7 @@ impl Settings {
             addons: List::default(),
             version: Str::new_static("1.36.2"),
             is_restored: false,
+            options: Arc::default(),
             costs: Costs::default(),
         }
     }
@@ -237,6 +243,8 @@ pub struct Apiserver {
     last_written: BTreeMap<(Resource, &'static str, bool), Object>,
     /// What has been answered how often.
     counts: Counts,
+    /// The latest lines of the audit log.
+    audited: crate::sim::Log<Str>,
     /// Whether it has seen to what is made once a start.
     has_begun: bool,
     identity: Identity,
@@ -274,6 +282,7 @@ impl Apiserver {
             rng,
             phase: Phase::Loading,
             cache: WatchCache::default(),
+            audited: crate::sim::Log::default(),
             watchers: Watchers::default(),
             fairness: Fairness::default(),
             jobs: BTreeMap::new(),

@@ -37,6 +37,7 @@ impl Apiserver {
             return out.timer(RECONNECT, Timer::Reconnect);
         };
         self.cache = WatchCache::load(&found.kvs, response.revision);
+        self.cache.options = self.settings.options.clone();
         self.rights = Known::default();
         out.record(Record::CacheReady { revision: response.revision });
         self.sort_flows(out);

@@ -16,7 +16,7 @@ use super::place::{Component, Places, port};
 use super::process::Slot;
 use super::run::Outboxes;
 use super::throttled::Throttled;
-use super::{Cluster, Sink, addons, static_pods};
+use super::{Cluster, Engine, Installer, Sink, addons, static_pods};
 use crate::api::types::{HostIp, ResourceList, Taint};
 use crate::api::{Format, List, Quantity, Str, StrMap};
 use crate::kubelet::cri::{Plugins, Runtime};
@@ -75,6 +75,7 @@ impl Cluster {
             rested: vec![None; hosts],
             volumes: Map::new(),
             heeded: BTreeMap::new(),
+            exercise: None,
             stand_ins: Slot::empty(),
             balancer: Arc::new(balancer),
             balancer_address,
@@ -100,7 +101,7 @@ impl Cluster {
             (0..config.founders()).for_each(|master| at(Component::Etcd(master), later(0)));
             return self.start(Component::Terminal, RecordId::NONE, sink);
         }
-        for master in 0..config.masters {
+        for master in (0..config.masters).filter(|_| config.installer != Installer::Nobody) {
             at(Component::Etcd(master), later(0));
             at(Component::Apiserver(master), later(600));
             at(Component::Scheduler(master), later(1000));
@@ -158,13 +159,27 @@ pub fn has_kubelet(config: &Config, places: &Places, host: HostId) -> bool {
 
 /// Whether a host has been a node from the start, and does not wait for `kubeadm join`.
 pub fn has_joined(config: &Config, places: &Places, host: HostId) -> bool {
-    worker(config, places, host)
-        .is_none_or(|worker| worker.has_joined || config.style != Style::Kubeadm)
+    config.installer != Installer::Nobody
+        && worker(config, places, host)
+            .is_none_or(|worker| worker.has_joined || config.style != Style::Kubeadm)
 }
 
 /// Whether nobody has rented the machine of a host when the cluster begins.
 pub fn is_spare(config: &Config, places: &Places, host: HostId) -> bool {
-    worker(config, places, host).is_some_and(|worker| worker.is_spare)
+    config.ground != Ground::Own
+        && worker(config, places, host).is_some_and(|worker| worker.is_spare)
+}
+
+/// How many bytes the disk of a host holds.
+pub fn disk(config: &Config, places: &Places, host: HostId) -> u64 {
+    let size =
+        worker(config, places, host).map_or(Machine::new("").disk, |worker| worker.disk.clone());
+    Quantity::parse(&size).map_or(0, |size| size.value().unsigned_abs())
+}
+
+/// What runs the containers of a host.
+pub fn engine(config: &Config, places: &Places, host: HostId) -> Engine {
+    worker(config, places, host).map(|worker| worker.runtime).unwrap_or_default()
 }
 
 /// The worker that is a host, if it is one.
@@ -198,6 +213,8 @@ pub fn about(config: &Config, places: &Places, host: HostId) -> About {
         has_joined: has_joined(config, places, host),
         has_network: config.has_network,
         is_rented: config.ground != Ground::Own,
+        installer: config.installer,
+        runtime: engine(config, places, host),
         luck: Rng::new(config.seed).split("keys"),
     }
 }
@@ -308,6 +325,9 @@ pub fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
     cluster.images.iter().for_each(|image| runtime.images.preload(image));
     if !cluster.has_network {
         runtime.plugins = Plugins::Missing;
+    } else if cluster.ground != Ground::Own {
+        // The cloud routes between pods, so no agent has to start.
+        runtime.set_up_network(cluster.start);
     }
     runtime
 }

@@ -127,6 +127,11 @@ pub enum Command {
         /// What.
         deed: MessageDeed,
     },
+    /// Breaks a machine for a person to mend, or ends that.
+    Drill {
+        /// What is done.
+        deed: super::DrillDeed,
+    },
     /// Ends the containers of running pods.
     Finish {
         /// How the names of the pods begin.
@@ -191,6 +196,7 @@ impl fmt::Display for Command {
             Self::Message { number, deed } => write!(f, "message {number} {deed}"),
             Self::Mend { a, b } => write!(f, "mend {a} {b}"),
             Self::Isolate { host } => write!(f, "isolate {host}"),
+            Self::Drill { deed } => write!(f, "drill {deed}"),
             Self::MendAll => f.write_str("mend all"),
             Self::Finish { prefix, code } => write!(f, "finish {prefix} exit={code}"),
             Self::Http { request, .. } => {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::{Engine, Installer};
 use crate::api::Str;
 use crate::sim::Time;
 use crate::{apiserver, controllers, etcd, kubelet, machines, network, scheduler};
@@ -32,6 +33,8 @@ pub struct Config {
     pub version: Str,
     /// On whose machines it stands.
     pub ground: Ground,
+    /// Who has put Kubernetes on them.
+    pub installer: Installer,
     /// How much of the cluster is represented in itself.
     pub style: Style,
     /// How long everything takes, room by room.
@@ -89,6 +92,8 @@ pub struct Machine {
     pub has_joined: bool,
     /// Whether nobody has rented it yet, in a cloud.
     pub is_spare: bool,
+    /// What runs its containers.
+    pub runtime: Engine,
     /// Labels beside those every node has.
     pub labels: Vec<(Str, Str)>,
     /// Taints: key, value and effect.
@@ -124,6 +129,7 @@ impl Machine {
             pods: 110,
             has_joined: true,
             is_spare: false,
+            runtime: Engine::Containerd,
             labels: Vec::new(),
             taints: Vec::new(),
         }
@@ -158,6 +164,19 @@ impl Config {
         }
     }
 
+    /// Three machines that wait for `kubeadm init`, `kubeadm join` and a pod network.
+    pub fn empty(seed: u64) -> Self {
+        let mut config = Self::teaching(seed);
+        config.workers.truncate(2);
+        Self { masters: 1, has_network: false, installer: Installer::Nobody, ..config }
+    }
+
+    /// A cluster that was installed by hand: its control plane is services, on machines that are no
+    /// nodes.
+    pub fn hard_way(seed: u64) -> Self {
+        Self { style: Style::BareControlPlane, installer: Installer::Hand, ..Self::teaching(seed) }
+    }
+
     /// The cluster on which machines were broken and mended for the recordings.
     pub fn drill(seed: u64) -> Self {
         let (cpu, memory, ip) = ("2".into(), "24Gi".into(), "192.168.1.21".into());
@@ -190,6 +209,7 @@ impl Config {
             has_network: true,
             version: Str::new_static(machines::VERSION),
             ground: Ground::Own,
+            installer: Installer::Kubeadm,
             style,
             costs,
         }
@@ -214,6 +234,9 @@ impl Config {
 
     /// How many masters have a member of etcd from the start.
     pub fn founders(&self) -> u8 {
+        if self.installer == Installer::Nobody {
+            return 1;
+        }
         self.masters.saturating_sub(self.spares).max(1)
     }
 
@@ -221,6 +244,9 @@ impl Config {
     pub fn master_names(&self) -> Arc<[Str]> {
         if self.named.len() == usize::from(self.masters) {
             return self.named.clone().into();
+        }
+        if self.installer == Installer::Hand {
+            return (0..self.masters).map(|n| format!("controller-{n}").into()).collect();
         }
         let name = match self.style {
             Style::Etcd => "m",

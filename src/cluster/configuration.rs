@@ -1,29 +1,26 @@
 //! What the files of the machines say, put into effect.
 //!
-//! Models the kubelet's watch of its folder of static pods, the container runtime that starts and
-//! ends the control plane, and systemd, which starts a kubelet again that has ended. Invariant: a
+//! Models the kubelet's watch of its folder of static pods, and the container runtime that starts
+//! and ends the control plane. Invariant: a
 //! machine that nobody has logged in to has the files of kubeadm, and they are well.
 
-use std::sync::Arc;
-
-use super::event::Event;
 use super::place::Component;
 use super::static_pods::PROCESSES;
 use super::{Cluster, Sink, bootstrap};
 use crate::api::types::Pod;
 use crate::api::{List, Str, Typed};
-use crate::etcd::Tuning;
 use crate::kubelet::cri::{Failure, Plugins};
 use crate::kubelet::{self, Kubelet};
-use crate::machines::tools::Trouble;
+use crate::machines::kubelet::Settings;
+use crate::machines::systemd::Units;
+use crate::machines::tools::{Trouble, Unit};
 use crate::machines::{self, components, manifest};
 use crate::programs::Files as _;
 use crate::scheduler;
-use crate::sim::{Address, Duration, HostId, RecordId, Time};
+use crate::sim::{Address, HostId, RecordId, Time};
 use crate::terminal::Files;
-
-/// How long systemd waits before it starts a service again.
-const RESTART: Duration = Duration::from_secs(10);
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// What has been read of the files of a machine.
 #[derive(Clone, Debug, Default)]
@@ -36,8 +33,14 @@ pub struct Heeded {
     manifests: Vec<(Str, Str, Time)>,
     /// How the pod network is configured.
     plugins: Plugins,
-    /// Why its kubelet does not run although it should, if that is so.
-    pub trouble: Option<Trouble>,
+    /// What systemd has read of its unit files.
+    pub units: Units,
+    /// Why services do not run although they should.
+    pub troubles: BTreeMap<Unit, Trouble>,
+    /// When services were started or stopped last.
+    pub switched: BTreeMap<Unit, Time>,
+    /// The file that its API server writes its audit log to.
+    pub audit_log: Option<Str>,
 }
 
 impl Heeded {
@@ -48,7 +51,8 @@ impl Heeded {
             manifests: manifest::texts(machines::MANIFESTS, files),
             version: files.version(),
             plugins: machines::network::plugins(files),
-            trouble: None,
+            units: Units::read(files),
+            ..Self::default()
         }
     }
 
@@ -106,7 +110,7 @@ impl Cluster {
     }
 
     /// The static pods of a machine whose files somebody may have changed.
-    fn manifests(&self, host: HostId) -> List<Typed<Pod>> {
+    pub(super) fn manifests(&self, host: HostId) -> List<Typed<Pod>> {
         let folder = self.heeded.get(&host).map_or(machines::MANIFESTS, |heeded| &heeded.folder);
         let known = self.terminal.host(host);
         known.into_iter().flat_map(|known| manifest::in_folder(folder, &known.files).0).collect()
@@ -123,49 +127,51 @@ impl Cluster {
             let components = self.processes_on(host).into_iter();
             let called = |component: &Component| component.static_pod() == Some(name.as_str());
             let Some(component) = components.into_iter().find(called) else { continue };
-            if starts {
-                self.mount_folders(host, &name);
-            }
-            let (mut refusal, mut is_other_data) = (None, false);
-            if starts {
-                refusal = self.refusal(host, &name);
-            }
-            if let (Component::Etcd(at), true, None) = (component, starts, &refusal) {
-                match self.change_data(at) {
-                    Ok(changed) => is_other_data = changed,
-                    Err(failure) => refusal = Some(failure),
+            if !starts {
+                if let Component::Scheduler(at) = component {
+                    self.run_scheduler(at, scheduler::Input::Terminate, record, sink);
                 }
-            }
-            match refusal {
-                Some(failure) => {
-                    let failure = Arc::new(failure);
-                    let input = kubelet::Input::Failure { name, failure };
-                    self.run_kubelet(host, input, record, sink);
-                }
-                None if starts => {
-                    if let (Component::Etcd(_), Some(tuning)) = (component, self.tuned(host)) {
-                        self.tune(tuning, record, sink);
-                    }
-                    self.start(component, record, sink);
-                    if is_other_data {
-                        self.forget_history(record, sink);
-                    }
-                }
-                None => {
-                    if let Component::Scheduler(at) = component {
-                        self.run_scheduler(at, scheduler::Input::Terminate, record, sink);
-                    }
-                    self.stop(component, record, sink);
-                }
+                self.stop(component, record, sink);
+            } else if let Err(failure) = self.start_program(component, record, sink) {
+                let input = kubelet::Input::Failure { name, failure: Arc::new(failure) };
+                self.run_kubelet(host, input, record, sink);
             }
         }
+    }
+
+    /// Starts a program of the control plane as the files of its machine say.
+    ///
+    /// # Errors
+    ///
+    /// How it ends instead.
+    pub(super) fn start_program(
+        &mut self,
+        component: Component,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) -> Result<(), Failure> {
+        let (host, name) =
+            (self.places.address(component).host, component.static_pod().unwrap_or_default());
+        self.mount_folders(host, name);
+        self.refusal(host, name).map_or(Ok(()), Err)?;
+        let mut is_other_data = false;
+        if let Component::Etcd(at) = component {
+            is_other_data = self.change_data(at)?;
+            if let Some(tuning) = self.tuned(host) {
+                self.tune(tuning, record, sink);
+            }
+        }
+        self.start(component, record, sink);
+        if is_other_data {
+            self.forget_history(record, sink);
+        }
+        Ok(())
     }
 
     /// Makes what a manifest mounts and is not there: the runtime makes folders of it, whatever was
     /// meant.
     fn mount_folders(&mut self, host: HostId, name: &str) {
-        let manifests = self.manifests(host);
-        let Some(pod) = manifests.iter().find(|pod| pod.meta().name == name) else { return };
+        let Some(pod) = self.launch(host, name).map(|(launch, _)| launch.pod) else { return };
         let Some(files) = Arc::make_mut(&mut self.terminal).files_of(host) else { return };
         for volume in pod.spec.volumes.iter() {
             let path = volume.at_path(&["hostPath", "path"]).text();
@@ -178,61 +184,32 @@ impl Cluster {
 
     /// Why a process of the control plane would end that is started now.
     fn refusal(&self, host: HostId, name: &str) -> Option<Failure> {
-        let files = &self.terminal.host(host)?.files;
-        let manifests = self.manifests(host);
-        let pod = manifests.iter().find(|pod| pod.meta().name == name)?;
+        let (launch, files) = self.launch(host, name)?;
         let wrong = || self.tuned(host).filter(|_| name == "etcd")?.check().err();
-        let failure = components::start(name, pod, files, self.now).err();
+        let failure = components::start(name, &launch.pod, files, self.now).err();
         failure.or_else(|| wrong().map(|why| components::unverified(&why.to_string())))
     }
 
-    /// The flags that a master's manifest of etcd has for how its members agree. What is said to
-    /// one member all of them follow.
-    fn tuned(&self, host: HostId) -> Option<Tuning> {
-        let manifests = self.manifests(host);
-        let pod = manifests.iter().find(|pod| pod.meta().name == "etcd")?;
-        let mut tuning = self.tuning;
-        for flag in components::flags(&pod.spec.containers.first()?.command) {
-            let value = &flag.value;
-            match flag.name.as_str() {
-                "heartbeat-interval" => tuning.heartbeat_ms = value.parse().ok()?,
-                "election-timeout" => {
-                    tuning.election_ms = value.parse().ok()?;
-                    tuning.spread_ms = tuning.election_ms;
-                }
-                "pre-vote" => tuning.pre_vote = value != "false",
-                "snapshot-count" => tuning.snapshot_count = value.parse().ok()?,
-                _ => {}
-            }
-        }
-        Some(tuning).filter(|tuning| *tuning != self.tuning)
-    }
-
     /// What a kubelet finds that starts now on a machine whose files somebody may have changed: its
-    /// static pods, if not those of kubeadm. An error is that it ends again.
+    /// settings, if not those of kubeadm. An error is that it ends again.
     pub(super) fn read_configuration(
         &mut self,
         host: HostId,
         cause: RecordId,
-    ) -> Result<Option<List<Typed<Pod>>>, ()> {
+    ) -> Result<Option<Settings>, ()> {
         if !bootstrap::has_joined(&self.config, &self.places, host) {
             self.introduce(host);
         }
         let Some(known) = self.terminal.host(host) else { return Ok(None) };
         let heeded = self.heeded.entry(host).or_default();
-        match machines::kubelet::start(&known.files) {
-            Ok(folder) => {
-                heeded.manifests = manifest::texts(&folder, &known.files);
-                (heeded.folder, heeded.trouble) = (folder, None);
-                Ok(Some(self.manifests(host)))
-            }
-            Err(why) => {
-                let count = heeded.trouble.as_ref().map_or(0, |trouble| trouble.count + 1);
-                heeded.trouble = Some(Trouble { why, at: self.now, count });
-                self.queue.push(self.now + RESTART, Event::Retry(host, cause));
-                Err(())
-            }
+        let runtime = bootstrap::engine(&self.config, &self.places, host);
+        let started = machines::kubelet::start(&heeded.units, runtime, &known.files);
+        if let Ok(settings) = &started {
+            heeded.manifests = manifest::texts(&settings.folder, &known.files);
+            heeded.folder = settings.folder.clone();
         }
+        self.note_start(Component::Kubelet(host), started.as_ref().err().cloned(), cause);
+        started.map(Some).map_err(drop)
     }
 
     /// Where programs of a master look for the API server: at their own, unless they are told
@@ -255,18 +232,12 @@ impl Cluster {
         Some(found.map_or(Address::new(self.places.balancer(), 1), |to| Address::new(to, port)))
     }
 
-    /// systemd tries again to start a kubelet that has ended, unless it has been told to stop that.
-    pub(super) fn retry_kubelet(&mut self, host: HostId, cause: RecordId, sink: &mut impl Sink) {
-        let trouble = self.heeded.get(&host).and_then(|heeded| heeded.trouble.as_ref());
-        if trouble.is_some_and(|trouble| trouble.at + RESTART == self.now) {
-            self.start(Component::Kubelet(host), cause, sink);
-        }
-    }
-
     /// The components that begin by themselves when a machine is switched on; the others wait until
     /// its kubelet starts their containers.
     pub(super) fn begins_alone(&mut self, host: HostId, component: Component) -> bool {
-        if component.static_pod().is_none() || self.terminal.host(host).is_none() {
+        let is_untouched = self.terminal.host(host).is_none()
+            && bootstrap::has_joined(&self.config, &self.places, host);
+        if component.static_pod().is_none() || self.unit_of(component).is_some() || is_untouched {
             return true;
         }
         if let Some((kubelet, _)) = &mut self.rested[usize::from(host.0)] {

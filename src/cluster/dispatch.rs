@@ -27,8 +27,8 @@ impl Cluster {
                     self.break_stream(now, broken, RecordId::NONE);
                 }
             }
-            Event::Start(component) => self.start(component, RecordId::NONE, sink),
-            Event::Retry(host, cause) => self.retry_kubelet(host, cause, sink),
+            Event::Start(component) => self.start_service(component, RecordId::NONE, sink),
+            Event::Retry(component, cause) => self.retry(component, cause, sink),
         }
         self.position += 1;
         true

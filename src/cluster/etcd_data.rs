@@ -14,8 +14,7 @@ use crate::etcd::{self, Disk};
 use crate::kubelet::cri::Failure;
 use crate::machines::components;
 use crate::machines::etcd::{Held, folder, held, write};
-use crate::machines::manifest;
-use crate::sim::{HostId, RecordId};
+use crate::sim::RecordId;
 
 /// Databases that members have run with and that lie on their machines still.
 pub type Left = BTreeMap<(u8, u16), Arc<Disk<Stored>>>;
@@ -29,11 +28,9 @@ impl Cluster {
     /// How it ends instead.
     pub(super) fn change_data(&mut self, at: u8) -> Result<bool, Failure> {
         let host = self.places.master(at);
-        let Some(known) = self.terminal.host(host) else { return Ok(false) };
-        let pods = manifest::in_folder(self.manifest_folder(host), &known.files).0;
-        let pod = pods.iter().find(|pod| pod.meta().name == "etcd");
-        let Some(folder) = pod.and_then(|pod| folder(pod, &known.files)) else { return Ok(false) };
-        let (n, found) = (usize::from(at), held(&folder, &known.files));
+        let Some((launch, files)) = self.launch(host, "etcd") else { return Ok(false) };
+        let Some(folder) = folder(&launch.pod, files) else { return Ok(false) };
+        let (n, found) = (usize::from(at), held(&folder, files));
         let before = self.stores[n].database;
         if found == Held::Database(before) {
             return Ok(false);
@@ -84,12 +81,11 @@ impl Cluster {
                 let after = self.now.since(started);
                 let failure = Failure { after, code: 137, lines: Vec::new() };
                 self.fail_container(component, failure, record, sink);
+            } else if self.is_running(component) && self.unit_of(component).is_some() {
+                self.stop(component, record, sink);
+                self.start_service(component, record, sink);
             }
         }
-    }
-
-    fn manifest_folder(&self, host: HostId) -> &str {
-        self.heeded.get(&host).map_or(crate::machines::MANIFESTS, |heeded| heeded.folder())
     }
 }
 

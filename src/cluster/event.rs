@@ -8,7 +8,7 @@ use crate::api::rpc::{FromNode, ToClient, ToNode, ToServer};
 use crate::apiserver::{self, Stored};
 use crate::etcd::{self, rpc};
 use crate::network::{Broken, Packet};
-use crate::sim::{Address, HostId, RecordId};
+use crate::sim::{Address, RecordId};
 use crate::{addons, controllers, kubelet, proxy, scheduler, terminal};
 
 /// Something that will happen.
@@ -26,8 +26,8 @@ pub enum Event {
     GiveUp(Address, Address),
     /// A process starts.
     Start(Component),
-    /// The kubelet of a host is started again that has ended, if it still should run.
-    Retry(HostId, RecordId),
+    /// A service that has ended is started again, if it still should run.
+    Retry(Component, RecordId),
 }
 
 /// A component from one start to its next end: timers of an earlier life mean nothing to a later.

@@ -8,11 +8,11 @@ use super::event::Event;
 use super::folders::Installed;
 use super::place::{Component, port};
 use super::record::Record;
+use super::static_pods::PROCESSES;
 use super::{Cluster, Sink, bootstrap};
 use crate::addons::Addons;
+use crate::api::Str;
 use crate::api::rpc::ToServer;
-use crate::api::types::Pod;
-use crate::api::{List, Str, Typed};
 use crate::apiserver::{self, Apiserver};
 use crate::network::{Action, Closed, Ends, Rule};
 use crate::scheduler::Scheduler;
@@ -64,7 +64,8 @@ impl Cluster {
                 }
             }
             Command::Partition { groups } => self.partition(groups, sink),
-            Command::Tune { tuning } => self.tune(*tuning, record, sink),
+            Command::Tune { tuning } => self.turn_dials(*tuning, record, sink),
+            Command::Drill { deed } => self.drill(deed, record, sink),
             Command::Member { host, deed } => {
                 self.on_host(host, |c, host| c.befall_member(host, *deed, record, sink));
             }
@@ -99,10 +100,10 @@ impl Cluster {
         if self.is_running(component) || !is_up || self.is_nobody(component) {
             return;
         }
-        let mut static_pods = None;
+        let mut read = None;
         if let Component::Kubelet(host) = component {
             match self.read_configuration(host, cause) {
-                Ok(read) => static_pods = read,
+                Ok(settings) => read = settings,
                 Err(()) => return,
             }
         }
@@ -115,6 +116,7 @@ impl Cluster {
                 let mut settings = bootstrap::apiserver(&self.config, &self.places, at);
                 settings.version = self.server_version(at);
                 settings.is_restored = !self.left_data.is_empty();
+                self.configure_apiserver(at, &mut settings);
                 self.apiservers[usize::from(at)].start(Apiserver::new(settings, rng));
                 self.run_apiserver(at, apiserver::Input::Start, record, sink);
             }
@@ -125,14 +127,15 @@ impl Cluster {
                 self.run_scheduler(at, scheduler::Input::Start, record, sink);
             }
             Component::ControllerManager(at) => {
-                let config = bootstrap::controllers(&self.config);
+                let mut config = bootstrap::controllers(&self.config);
+                self.configure_controllers(at, &mut config);
                 let server = self.server_of_master(at, "/etc/kubernetes/controller-manager.conf");
                 let host = self.places.name(self.places.master(at)).clone();
                 let manager = controllers::Manager::new(config.into(), &host, server, rng);
                 self.managers[usize::from(at)].start(manager);
                 self.run_controllers(at, controllers::Input::Start, record, sink);
             }
-            Component::Kubelet(host) => self.start_kubelet((host, static_pods), rng, record, sink),
+            Component::Kubelet(host) => self.start_kubelet((host, read), rng, record, sink),
             Component::Proxy(host) => {
                 let node = bootstrap::proxied(&self.places, host);
                 let mode = self.proxy_mode();
@@ -164,13 +167,15 @@ impl Cluster {
 
     fn start_kubelet(
         &mut self,
-        (host, static_pods): (HostId, Option<List<Typed<Pod>>>),
+        (host, read): (HostId, Option<machines::kubelet::Settings>),
         rng: crate::sim::Rng,
         record: RecordId,
         sink: &mut impl Sink,
     ) {
         let mut config = bootstrap::kubelet(&self.config, &self.places, host);
-        config.static_pods = static_pods.unwrap_or(config.static_pods);
+        if let Some(settings) = read {
+            self.configure_kubelet(host, settings, &mut config);
+        }
         let at = usize::from(host.0);
         if self.incarnation(Component::Kubelet(host)) > 0 {
             config.version = self.installed(host);
@@ -180,6 +185,12 @@ impl Cluster {
             None => {
                 let mut runtime = bootstrap::runtime(&config, &self.config);
                 let (config, places) = (self.config.clone(), self.places.clone());
+                runtime.engine = bootstrap::engine(&config, &places, host);
+                if places.is_master(host) && !bootstrap::has_joined(&config, &places, host) {
+                    PROCESSES
+                        .iter()
+                        .for_each(|name| runtime.processes.expect(&Str::new_static(name)));
+                }
                 runtime.disks.untouched = Some(Arc::new(Installed { config, places, host }));
                 runtime
             }
@@ -289,6 +300,7 @@ impl Cluster {
         }
         self.network.set_up(host, true);
         self.switch_instance(host, true);
+        self.reload_units(host);
         let mut components = self.processes_on(host);
         components.retain(|component| self.begins_alone(host, *component));
         for (n, component) in components.into_iter().enumerate() {

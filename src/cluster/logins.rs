@@ -12,8 +12,8 @@ use super::event::{Event, Process};
 use super::place::{Component, port};
 use super::{Cluster, Sink, Timer, bootstrap};
 use crate::api::{Collection, Quantity, Resource, Str};
-use crate::kubelet::{self, Kubelet};
-use crate::machines::tools::{self, Deed, Look, Outcome, Service, Unit};
+use crate::kubelet;
+use crate::machines::tools::{self, Deed, Look, Outcome, Unit};
 use crate::machines::{self, About, Logs, ssh};
 use crate::programs::{Flavour, Place, Stream};
 use crate::sim::{Address, Duration, HostId, RecordId, Time};
@@ -36,7 +36,10 @@ impl Cluster {
             let kubelet = self.kubelets.get(at).and_then(|slot| slot.share());
             let rested = || self.rested.get(at)?.as_ref().map(|(kubelet, _)| kubelet.clone());
             let kubelet = kubelet.or_else(rested);
-            let logs = kubelet.filter(|_| is_shown).map(|kubelet| Logs { kubelet, now });
+            let path = self.heeded.get(&host).and_then(|heeded| heeded.audit_log.clone());
+            let audit = path
+                .and_then(|path| Some((path, self.apiservers.get(at)?.get()?.audit_log().clone())));
+            let logs = is_shown.then_some(Logs { kubelet, audit, now });
             Arc::make_mut(&mut self.terminal).show(host, logs.map(|logs| Arc::new(logs) as _));
         }
     }
@@ -114,13 +117,18 @@ impl Cluster {
         let files = Files::of(machines::files(&about), terminal::ROOT_HOME, terminal::ROOT);
         let servers = self.servers_from(host);
         self.heeded.insert(host, Heeded::new(&files));
-        let known = Host { id: host, place, files, servers };
+        let disk = bootstrap::disk(&self.config, &self.places, host);
+        let known = Host { id: host, place, files, disk, servers };
         Arc::make_mut(&mut self.terminal).introduce(known);
+        self.write_tuning(host, crate::etcd::Tuning::default());
         if !about.has_joined && self.network.is_up(host) {
             // Its kubelet has been started again and again, and has found nothing.
             _ = self.read_configuration(host, RecordId::NONE);
             let tries = self.now.since(about.installed).as_secs() / 10;
-            let trouble = self.heeded.get_mut(&host).and_then(|heeded| heeded.trouble.as_mut());
+            let trouble = self
+                .heeded
+                .get_mut(&host)
+                .and_then(|heeded| heeded.troubles.get_mut(&Unit::Kubelet));
             trouble.into_iter().for_each(|trouble| trouble.count = tries as u32);
         }
     }
@@ -153,30 +161,33 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) -> (Upshot, Duration) {
+        let outcome =
+            self.look_from((here, input.as_deref()), host, |look| tools::run(words, look));
+        self.carry_out_deeds(
+            outcome.unwrap_or(Outcome { code: 1, ..Outcome::default() }),
+            host,
+            record,
+            sink,
+        )
+    }
+
+    /// Shows a machine as its tools find it, if anybody has ever touched its files.
+    pub fn look_into<T>(&self, host: HostId, see: impl FnOnce(&Look<'_>) -> T) -> Option<T> {
+        self.look_from(("/", None), host, see)
+    }
+
+    /// The same for a tool that is started in a folder, with what is piped into it.
+    fn look_from<T>(
+        &self,
+        (here, input): (&str, Option<&str>),
+        host: HostId,
+        see: impl FnOnce(&Look<'_>) -> T,
+    ) -> Option<T> {
+        let (known, heeded) = (self.terminal.host(host)?, self.heeded.get(&host)?);
         let (about, at) = (self.about(host), usize::from(host.0));
-        let Some(known) = self.terminal.host(host) else {
-            return (Upshot::Done(Vec::new(), 1), TOOL);
-        };
-        let running = self.kubelets[at].get();
-        let rested = self.rested[at].as_ref();
-        let kubelet = running.or(rested.map(|(kubelet, _)| &**kubelet));
-        let installed = about.installed;
-        let stopped = rested.map_or(installed, |(_, since)| *since);
-        let stopped = running.is_none().then_some(stopped);
-        let services = [
-            Service {
-                unit: Unit::Containerd,
-                started: installed,
-                stopped: kubelet.and_then(|kubelet| kubelet.runtime().stopped_at),
-            },
-            Service {
-                unit: Unit::Kubelet,
-                started: kubelet.map_or(installed, Kubelet::started),
-                stopped,
-            },
-        ];
+        let (kubelet, services, installed) =
+            (self.last_kubelet(host), self.services(host, &about), about.installed);
         let proxy = self.proxies[at].get().filter(|proxy| proxy.is_ready());
-        let heeded = self.heeded.get(&host);
         let memory =
             kubelet.and_then(|it| it.settings().capacity.get("memory").map(Quantity::value));
         let objects = |resource| self.answered(host, resource);
@@ -192,15 +203,14 @@ impl Cluster {
             kubelet,
             proxy: proxy.or(self.left_rules[at].as_deref()),
             files: &known.files,
-            folder: heeded.map_or(machines::MANIFESTS, Heeded::folder),
-            trouble: heeded.and_then(|heeded| heeded.trouble.as_ref()),
+            folder: heeded.folder(),
+            units: &heeded.units,
             here,
             about: &about,
             objects: &objects,
-            input: input.as_deref(),
+            input,
         };
-        let outcome = tools::run(words, &look);
-        self.carry_out_deeds(outcome, host, record, sink)
+        Some(see(&look))
     }
 
     /// All objects of a resource, as an API server tells them that answers who asks from a host.
@@ -215,7 +225,7 @@ impl Cluster {
     }
 
     /// Does what a tool wants done to its machine.
-    fn carry_out_deeds(
+    pub(super) fn carry_out_deeds(
         &mut self,
         Outcome { mut said, mut code, takes, deeds, script }: Outcome,
         host: HostId,
@@ -225,6 +235,15 @@ impl Cluster {
         for deed in deeds {
             match deed {
                 Deed::PowerOff => self.power_off(host, record, sink),
+                Deed::Reboot => {
+                    self.power_off(host, record, sink);
+                    self.power_on(host, record, sink);
+                }
+                Deed::Reload => self.reload_units(host),
+                Deed::Pull(image) => {
+                    let kubelet = self.kubelets[usize::from(host.0)].get_mut();
+                    kubelet.into_iter().for_each(|kubelet| kubelet.add_image(&image));
+                }
                 Deed::Start(unit) => self.switch(host, unit, true, record, sink),
                 Deed::Stop(unit) => self.switch(host, unit, false, record, sink),
                 Deed::Exec(pod, container, words) => {
@@ -261,35 +280,5 @@ impl Cluster {
             None => Upshot::Done(said, code),
         };
         (upshot, takes.max(TOOL))
-    }
-
-    /// Starts a service of a machine, or ends it.
-    fn switch(
-        &mut self,
-        host: HostId,
-        unit: Unit,
-        on: bool,
-        record: RecordId,
-        sink: &mut impl Sink,
-    ) {
-        let component = Component::Kubelet(host);
-        match (unit, on) {
-            (Unit::Containerd, _) if self.is_running(component) => {
-                self.run_kubelet(host, kubelet::Input::Containerd(on), record, sink);
-            }
-            (Unit::Containerd, _) => {
-                if let Some((kubelet, _)) = &mut self.rested[usize::from(host.0)] {
-                    Arc::make_mut(kubelet).set_containerd(on, self.now);
-                }
-            }
-            (Unit::Kubelet, _) if self.stands_in(host) => self.stand_in(host, on, record, sink),
-            (Unit::Kubelet, true) => self.start(component, record, sink),
-            (Unit::Kubelet, false) => {
-                if let Some(heeded) = self.heeded.get_mut(&host) {
-                    heeded.trouble = None;
-                }
-                self.stop(component, record, sink);
-            }
-        }
     }
 }

@@ -15,11 +15,13 @@ mod config;
 mod configuration;
 mod deed;
 mod dispatch;
+mod drill;
 mod etcd_data;
 mod etcd_hosts;
 mod event;
 mod exits;
 mod faults;
+mod flags;
 mod folders;
 mod leaving;
 mod life;
@@ -31,6 +33,7 @@ pub mod portable;
 mod process;
 mod record;
 mod run;
+mod services;
 mod session;
 mod static_pods;
 mod summary;
@@ -75,6 +78,7 @@ pub mod rooms {
 
 pub use command::{Command, MemberDeed, MessageDeed};
 pub use config::{Config, Costs, Ground, Machine, Style};
+pub use drill::{DrillDeed, Exercise};
 pub use event::{Payload, Timer};
 pub use origin::{Origin, Writer, led_to, request_for};
 pub use outside::{Heard, LINES_MAX, Outside, Word};
@@ -86,7 +90,8 @@ pub use traffic::{Hop, Trouble};
 
 pub use crate::api::{HttpRequest, Resource};
 pub use crate::etcd::Tuning;
-pub use crate::machines::is_release;
+pub use crate::kubelet::cri::Engine;
+pub use crate::machines::{Installer, is_release};
 pub use crate::sim::Time;
 pub use crate::timeline::{Grain, Moment};
 
@@ -169,6 +174,8 @@ pub struct Cluster {
     volumes: Map<Str, kubelet::Disk>,
     /// What has been read of the files of machines that somebody has logged in to.
     heeded: BTreeMap<HostId, Heeded>,
+    /// The fault that a person is to find, if there is one.
+    exercise: Option<Arc<Exercise>>,
     stand_ins: Slot<StandIns>,
     balancer: Arc<LoadBalancer>,
     balancer_address: Address,

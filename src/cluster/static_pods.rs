@@ -10,9 +10,7 @@ use crate::api::{List, Typed};
 use crate::machines::{self, manifest};
 use crate::sim::HostId;
 
-/// The names of the manifests whose processes are components.
-pub const PROCESSES: [&str; 4] =
-    ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+pub use machines::launch::PROGRAMS as PROCESSES;
 
 impl Component {
     /// The static pod that stands for the component on a master.

@@ -31,6 +31,8 @@ pub struct Config {
     pub unhealthy_zone_percent: usize,
     /// How many finished pods are kept (`--terminated-pod-gc-threshold`).
     pub finished_pods_max: usize,
+    /// The controllers that do not run (`--controllers`).
+    pub disabled: Vec<super::Name>,
     /// How leadership is claimed.
     pub election: Election,
     /// What work costs.
@@ -67,6 +69,7 @@ impl Default for Config {
             large_zone: 50,
             unhealthy_zone_percent: 55,
             finished_pods_max: 12_500,
+            disabled: Vec::new(),
             election: Election::default(),
             costs: Costs::default(),
         }

@@ -288,12 +288,18 @@ impl<C: Controller> Runner<C> {
 
 impl<C: Controller> Run for Runner<C> {
     fn on_change(&mut self, env: &mut Env<'_>, delta: &Delta) {
+        if env.config.disabled.contains(&self.name) {
+            return;
+        }
         let mut keys = Keys::new(env.out.now(), &mut self.queue, env.out.current());
         self.controller.on_change(delta, env.caches, &mut keys);
     }
 
     fn start_if_synced(&mut self, env: &mut Env<'_>) {
-        if self.started || !env.caches.are_synced(&C::watches()) {
+        if self.started
+            || env.config.disabled.contains(&self.name)
+            || !env.caches.are_synced(&C::watches())
+        {
             return;
         }
         self.started = true;

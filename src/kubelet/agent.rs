@@ -143,7 +143,7 @@ impl Kubelet {
             Timer::Heartbeat => {
                 self.list_drivers(out);
                 self.grow_volumes(out);
-                self.look_at_memory(out);
+                self.look_at_pressure(out);
                 let again = self.agent.beat(&mut self.host, out);
                 out.timer(again, Timer::Heartbeat);
                 self.send_owed(out);
@@ -364,7 +364,8 @@ impl Kubelet {
         }
         let active = self.workers.values().filter(|worker| worker.is_active());
         let others: Vec<&PodSpec> = active.map(|worker| &*worker.pod.spec).collect();
-        admission::check(&pod.spec, (node.meta(), node), &others).err()
+        self.refusal_under_pressure(pod)
+            .or_else(|| admission::check(&pod.spec, (node.meta(), node), &others).err())
     }
 
     /// What is left in the runtime of pods that are gone for good.

@@ -51,6 +51,23 @@ impl PodWorker {
         self.begin_stopping(grace, host, out);
     }
 
+    /// How many bytes of the node's disk each container has written, and under no name its volumes.
+    pub(super) fn on_disk(&self, runtime: &Runtime) -> Vec<(Str, u64)> {
+        let (uid, spec) = (self.uid(), &self.pod.spec);
+        if runtime.pod(uid).and_then(|pod| pod.inside()).is_none() {
+            return Vec::new();
+        }
+        let scratch = spec.volumes.iter().filter(|volume| !volume.at("emptyDir").is_null());
+        let disks =
+            scratch.filter_map(|it| runtime.disks.get(&format!("{uid}/{}", it.at("name").text())));
+        let volumes =
+            disks.filter(|disk| !disk.is_memory).map(|disk| (Str::default(), disk.bytes()));
+        all(spec)
+            .map(|it| (it.name.clone(), written(runtime, uid, &it.name)))
+            .chain(volumes)
+            .collect()
+    }
+
     /// What there is too much of in the pod, if there is.
     fn overfull(&self, runtime: &Runtime) -> Option<String> {
         let (uid, spec) = (self.uid(), &self.pod.spec);

@@ -137,6 +137,11 @@ impl Kubelet {
         runtime.stopped_at = (!runs).then(|| runtime.stopped_at.unwrap_or(now));
     }
 
+    /// Somebody has pulled an image on the machine.
+    pub fn add_image(&mut self, name: &str) {
+        self.host.runtime.images.preload(name);
+    }
+
     /// The disks that hold the volumes of its pods.
     pub fn disks(&mut self) -> &mut Disks {
         &mut self.host.runtime.disks

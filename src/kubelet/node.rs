@@ -69,7 +69,7 @@ struct Basis {
     revision: u64,
     images: u32,
     trouble: Option<&'static str>,
-    is_short: bool,
+    is_short: [bool; 2],
     /// The disks that its pods need, by a hash.
     disks: u64,
 }
@@ -275,7 +275,7 @@ impl NodeAgent {
             revision: revision(&node),
             images: host.runtime.images.version(),
             trouble: host.runtime.trouble(now),
-            is_short: host.runtime.short_until.is_some(),
+            is_short: host.runtime.short_until.map(|until| until.is_some()),
             disks: disks.finish(),
         };
         if self.computed == Some(basis) && now < self.report_due {

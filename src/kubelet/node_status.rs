@@ -93,8 +93,12 @@ pub fn status(
             status.rest.insert("volumesInUse", all.into());
         }
     }
-    status.conditions =
-        conditions(old, (runtime.trouble(now), runtime.short_until.is_some()), now, transitions);
+    status.conditions = conditions(
+        old,
+        (runtime.trouble(now), runtime.short_until.map(|until| until.is_some())),
+        now,
+        transitions,
+    );
     status
 }
 
@@ -151,6 +155,12 @@ fn system_info(config: &Config, runtime: &Runtime) -> NodeSystemInfo {
         // Another one each time the machine is switched on.
         boot_id: uuid(&format!("boot {}", runtime.boots())),
         kubelet_version: format!("v{}", config.version).into(),
+        container_runtime_version: format!(
+            "{}://{}",
+            runtime.engine.name(),
+            runtime.engine.version()
+        )
+        .into(),
         ..versions()
     }
 }
@@ -168,11 +178,11 @@ pub fn versions() -> NodeSystemInfo {
     }
 }
 
-/// The conditions of a node: ready unless there is trouble, and well unless it is short of memory;
-/// those of others stay as they are.
+/// The conditions of a node: ready unless there is trouble, and well unless it is short of memory
+/// or of room on its disk; those of others stay as they are.
 pub fn conditions(
     old: &NodeStatus,
-    (trouble, is_short): (Option<&'static str>, bool),
+    (trouble, is_short): (Option<&'static str>, [bool; 2]),
     now: Time,
     transitions: &mut Vec<Transition>,
 ) -> crate::api::List<NodeCondition> {
@@ -204,7 +214,11 @@ pub fn conditions(
     let mut own = Vec::with_capacity(4);
     for (kind, reason, message, event) in WELL {
         let (value, (reason, message, event)) = match kind {
-            "MemoryPressure" if is_short => ("True", SHORT),
+            "MemoryPressure" if is_short[0] => ("True", SHORT),
+            "DiskPressure" if is_short[1] => (
+                "True",
+                ("KubeletHasDiskPressure", "kubelet has disk pressure", "NodeHasDiskPressure"),
+            ),
             _ => ("False", (reason, message, event)),
         };
         let (condition, changed) = condition(old, (kind, value, reason, message), now);

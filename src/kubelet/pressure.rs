@@ -1,18 +1,19 @@
-//! A node whose memory runs out: its kubelet says so, and sends pods away until there is enough.
+//! A node whose memory or disk runs out: its kubelet says so, and evicts pods until there is room.
 //!
 //! Models pkg/kubelet/eviction/eviction_manager.go synchronize and helpers.go rankMemoryPressure.
 //! Departure: looked at with every heartbeat, and only where somebody could fill the memory.
 
 use std::cmp::Reverse;
 
+use super::admission::Refusal;
 use super::agent::Kubelet;
 use super::container::all;
 use super::host::Out;
 use super::node::reference;
-use super::server::stats::Used;
 use super::worker::{PodWorker, Stage};
+use super::workload::{MACHINE, usage};
 use crate::api::types::{Pod, PodCondition, Uid};
-use crate::api::{Format, Quantity, Str, Timestamp};
+use crate::api::{Format, Key, Quantity, Str, Timestamp};
 use crate::sim::Duration;
 
 /// With less free memory than this, pods have to go. Models memory.available of evictionHard.
@@ -24,32 +25,78 @@ const GRACE: Duration = Duration::from_secs(1);
 /// From this priority on pods stay. Models SystemCriticalPriority.
 const CRITICAL: i32 = 2_000_000_000;
 
+/// What can run out, in the order of `Runtime::short_until`.
+const RESOURCES: [&str; 2] = ["memory", "ephemeral-storage"];
+
+/// How much a container of a pod uses.
+type Use = (Key, Str, i64);
+
 impl Kubelet {
-    /// Looks how much memory is free, and sends one pod away if that is too little.
-    pub(super) fn look_at_memory(&mut self, out: &mut Out) {
+    /// Looks how much is free, and evicts one pod if that is too little.
+    pub(super) fn look_at_pressure(&mut self, out: &mut Out) {
         let now = out.now();
         let runtime = &mut self.host.runtime;
-        if runtime.short_until.is_some_and(|until| until <= now) {
-            runtime.short_until = None;
-        }
-        if !runtime.disks.can_fill_memory() {
+        runtime.short_until = runtime.short_until.map(|until| until.filter(|until| *until > now));
+        let own = runtime.disks.get(MACHINE).map(|disk| bounded(disk.bytes()));
+        let running: Vec<Uid> = runtime.entered().collect();
+        if running.is_empty() && own.is_none() {
             return;
         }
-        let capacity = self.host.config.capacity.get("memory").map_or(0, |all| all.value());
-        let used = self.used(now);
-        let available = capacity - used.iter().map(|it| it.memory as i64).sum::<i64>();
-        if capacity == 0 || available >= THRESHOLD.value() {
+        let [memory, disk] =
+            RESOURCES.map(|name| self.host.config.capacity.get(name).map_or(0, Quantity::value));
+        let workers = || {
+            running
+                .iter()
+                .filter_map(|uid| self.workers.get(uid))
+                .filter(|it| it.stage == Stage::Running)
+        };
+        let written = workers().flat_map(|worker| {
+            let all = worker.on_disk(&self.host.runtime).into_iter();
+            all.map(|(name, bytes)| (worker.about.pod.clone(), name, bounded(bytes)))
+        });
+        let written: Vec<Use> = written.collect();
+        let is_stressed =
+            workers().any(|worker| all(&worker.pod.spec).any(|it| usage::Stress::of(it).is_some()));
+        if memory > 0 && (is_stressed || self.host.runtime.disks.can_fill_memory()) {
+            let used: Vec<Use> = self
+                .used(now)
+                .into_iter()
+                .map(|it| (it.pod, it.container.into(), bounded(it.memory)))
+                .collect();
+            self.relieve(0, (memory, THRESHOLD), &used, out);
+        }
+        if disk > 0 {
+            // Models nodefs.available of evictionHard.
+            let threshold = Quantity::new(disk / 10, Format::DecimalSi);
+            self.relieve(1, (disk - own.unwrap_or(0), threshold), &written, out);
+        }
+    }
+
+    /// Evicts a pod if pods leave less than `threshold` of the `room` that they have.
+    fn relieve(
+        &mut self,
+        which: usize,
+        (room, threshold): (i64, Quantity),
+        used: &[Use],
+        out: &mut Out,
+    ) {
+        let available = room - used.iter().map(|it| it.2).sum::<i64>();
+        if available >= threshold.value() {
             return;
         }
-        self.host.runtime.short_until = Some(now + TRANSITION);
-        let node = reference(&self.host);
-        let message = "Attempting to reclaim memory";
-        self.host.warning(out, &node, "EvictionThresholdMet", message);
+        self.host.runtime.short_until[which] = Some(out.now() + TRANSITION);
+        let (node, resource) = (reference(&self.host), RESOURCES[which]);
+        self.host.warning(
+            out,
+            &node,
+            "EvictionThresholdMet",
+            format!("Attempting to reclaim {resource}"),
+        );
         let free = Quantity::new(available.max(0) >> 10 << 10, Format::BinarySi);
-        if let Some((uid, why)) = self.victim(&used) {
+        if let Some((uid, why)) = self.victim(resource, used) {
             let why = format!(
-                "The node was low on resource: memory. Threshold quantity: {THRESHOLD}, available: \
-                 {free}. {why}"
+                "The node was low on resource: {resource}. Threshold quantity: {threshold}, \
+                 available: {free}. {why}"
             );
             self.work(uid, out, |worker, host, out| {
                 worker.disruption = Some(PodCondition {
@@ -67,42 +114,91 @@ impl Kubelet {
     }
 
     /// The pod that has to go first, and what its containers used.
-    fn victim(&self, used: &[Used]) -> Option<(Uid, String)> {
+    fn victim(&self, resource: &str, used: &[Use]) -> Option<(Uid, String)> {
         let may_go = |worker: &PodWorker| {
             let priority = worker.pod.spec.priority.unwrap_or(0);
             worker.stage == Stage::Running && !worker.is_static && priority < CRITICAL
         };
-        let rank = |worker: &PodWorker| {
+        let judge = |worker: &PodWorker| {
             let pod = &worker.pod;
-            let own: Vec<&Used> = used.iter().filter(|it| it.pod == worker.about.pod).collect();
-            let requests: i64 = all(&pod.spec).map(|it| request(pod, &it.name)).sum();
-            let above = own.iter().map(|it| it.memory as i64).sum::<i64>() - requests;
-            let told: String = own.iter().filter_map(|it| greedy(pod, it)).collect();
-            let priority = pod.spec.priority.unwrap_or(0);
-            ((above <= 0, priority, Reverse(above), worker.about.pod.clone()), worker.uid(), told)
+            let own = || used.iter().filter(|it| it.0 == worker.about.pod);
+            let requests = all(&pod.spec)
+                .filter_map(|it| request(pod, &it.name, resource))
+                .fold(0, i64::saturating_add);
+            let rank = rank(own().map(|it| it.2).sum(), requests, pod.spec.priority.unwrap_or(0));
+            let told: String = own().filter_map(|it| greedy(pod, resource, it)).collect();
+            ((rank, worker.about.pod.clone()), worker.uid(), told)
         };
         let workers = self.workers.values().filter(|worker| may_go(worker));
-        let first = workers.map(|worker| rank(worker)).min_by(|(a, ..), (b, ..)| a.cmp(b));
+        let first = workers.map(|worker| judge(worker)).min_by(|(a, ..), (b, ..)| a.cmp(b));
         first.map(|(_, uid, told)| (uid, told))
+    }
+
+    /// Why a node under pressure does not take a pod. Models the eviction manager's Admit.
+    pub(super) fn refusal_under_pressure(&self, pod: &Pod) -> Option<Refusal> {
+        let minds_memory = || {
+            let tolerations = &pod.spec.tolerations;
+            pod.status.qos_class == "BestEffort"
+                && !tolerations
+                    .iter()
+                    .any(|it| it.key.is_empty() || it.key.ends_with("/memory-pressure"))
+        };
+        let condition = match self.host.runtime.short_until {
+            _ if pod.spec.priority.unwrap_or(0) >= CRITICAL => return None,
+            [_, Some(_)] => "DiskPressure",
+            [Some(_), _] if minds_memory() => "MemoryPressure",
+            _ => return None,
+        };
+        Some(("Evicted", format!("The node had condition: [{condition}]. ")))
     }
 }
 
+/// Bytes that can be added up, however many somebody has asked for.
+fn bounded(bytes: u64) -> i64 {
+    bytes.min(1 << 50) as i64
+}
+
+/// The least goes first: who uses more than it requests, then the lower priority, then who is
+/// furthest above its request.
+fn rank(used: i64, requested: i64, priority: i32) -> impl Ord {
+    (used <= requested, priority, Reverse(used - requested))
+}
+
 /// What is said of a container that uses more than it asks for.
-fn greedy(pod: &Pod, it: &Used) -> Option<String> {
-    let request = request(pod, &it.container);
-    let (name, used) = (&it.container, it.memory >> 10);
-    let asked = Quantity::new(request, Format::BinarySi);
-    (it.memory as i64 > request).then(|| {
+fn greedy(pod: &Pod, resource: &str, (_, name, used): &Use) -> Option<String> {
+    let request = request(pod, name, resource)?;
+    let (asked, kib) = (Quantity::new(request, Format::BinarySi), used >> 10);
+    (*used > request).then(|| {
         format!(
-            "Container {name} was using {used}Ki, request is {asked}, has larger consumption of \
-             memory. "
+            "Container {name} was using {kib}Ki, request is {asked}, has larger consumption of \
+             {resource}. "
         )
     })
 }
 
-/// How much memory a container asks for.
-fn request(pod: &Pod, name: &str) -> i64 {
-    let container = all(&pod.spec).find(|container| container.name == name);
-    let request = container.and_then(|container| container.resources.requests.get("memory"));
-    request.map_or(0, |amount| amount.value())
+/// How much a container asks for, if there is one of this name.
+fn request(pod: &Pod, name: &str, resource: &str) -> Option<i64> {
+    let container = all(&pod.spec).find(|container| container.name == name)?;
+    Some(container.resources.requests.get(resource).map_or(0, Quantity::value))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn pods_are_evicted_in_the_documented_order() {
+        // What each uses, requests, and its priority.
+        let order = [
+            (900, 100, 0),
+            (150, 0, 0),
+            (900, 100, 1000),
+            (99, 100, 0),
+            (10, 100, 0),
+            (99, 100, 1000),
+        ];
+        assert!(
+            order
+                .map(|(used, requested, priority)| super::rank(used, requested, priority))
+                .is_sorted_by(|a, b| a < b)
+        );
+    }
 }

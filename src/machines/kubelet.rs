@@ -2,15 +2,18 @@
 //!
 //! Models cmd/kubelet/app/server.go: the flags that its unit collects, and the file that they name.
 
-use super::components;
-use super::kubeadm::MANIFESTS;
+use super::components::{self, values};
+use super::systemd::{self, Units};
+use super::{Engine, text_of};
+
 use crate::api::{Str, Value, quote};
 use crate::manifest;
-use crate::programs::files::{Files, Kind};
-use crate::programs::words_of;
+use crate::programs::files::Files;
 
-const CONFIG: &str = "/var/lib/kubelet/config.yaml";
-const FLAGS: [&str; 2] = ["/var/lib/kubelet/kubeadm-flags.env", "/etc/default/kubelet"];
+/// The kubelet's configuration, where kubeadm puts it.
+pub const CONFIG: &str = "/var/lib/kubelet/config.yaml";
+/// The files of variables with more flags.
+pub const FLAGS: [&str; 2] = ["/var/lib/kubelet/kubeadm-flags.env", "/etc/default/kubelet"];
 /// Flags that people still find in old notes, and that are gone.
 const GONE: [&str; 9] = [
     "allow-privileged",
@@ -41,9 +44,7 @@ pub const KUBECONFIG: &str = "/etc/kubernetes/kubelet.conf";
 
 /// The host and the port at which a kubeconfig of a machine has the API server.
 pub fn server(kubeconfig: &str, files: &dyn Files) -> Option<(String, u16)> {
-    let Kind::Text(text) = files.entry(kubeconfig).ok()?.kind else {
-        return None;
-    };
+    let text = text_of(kubeconfig, files)?;
     let config = manifest::read(&text).0.into_iter().next()?.value;
     let cluster = config.at("clusters").items().first()?;
     let url = cluster.at_path(&["cluster", "server"]).text();
@@ -51,40 +52,86 @@ pub fn server(kubeconfig: &str, files: &dyn Files) -> Option<(String, u16)> {
     Some((host.to_owned(), port.parse().ok()?))
 }
 
-/// The folder of static pods that a kubelet reads which starts now.
+/// What a kubelet makes of its flags and its configuration.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Settings {
+    /// The folder of static pods.
+    pub folder: Str,
+    /// `maxPods`, if it is set.
+    pub pods_max: Option<i64>,
+    /// Whether it has `--cloud-provider=external`.
+    pub is_external: bool,
+    /// `--node-labels`.
+    pub labels: Vec<(Str, Str)>,
+}
+
+/// The settings of a kubelet that starts now, on a machine with this runtime.
 ///
 /// # Errors
 ///
 /// Why it ends instead: what it says after `"command failed" err=`.
-pub fn start(files: &dyn Files) -> Result<Str, String> {
-    let text = |path: &str| match files.entry(path).map(|entry| entry.kind) {
-        Ok(Kind::Text(text)) => Some(text),
-        _ => None,
-    };
-    for file in FLAGS {
-        let given = text(file).unwrap_or_default();
-        let given = given.split_once('=').map_or("", |(_, flags)| flags.trim().trim_matches('"'));
-        if let Some(flag) = components::flags(&words_of(given))
-            .iter()
-            .find(|flag| GONE.contains(&flag.name.as_str()))
-        {
-            return Err(format!("failed to parse kubelet flag: unknown flag: --{}", flag.name));
-        }
+pub fn start(units: &Units, runtime: Engine, files: &dyn Files) -> Result<Settings, String> {
+    let (_, command) = units.command("kubelet", files).unwrap_or_default();
+    systemd::not_found(&command, "/usr/bin/kubelet").map_or(Ok(()), Err)?;
+    let flags = components::flags(&command);
+    if let Some(flag) = flags.iter().find(|flag| GONE.contains(&flag.name.as_str())) {
+        return Err(format!("failed to parse kubelet flag: unknown flag: --{}", flag.name));
     }
-    let Some(config) = text(CONFIG) else {
-        return Err(format!(
-            "failed to load kubelet config file, path: {CONFIG}, error: failed to load Kubelet config \
-             file {CONFIG}, error failed to read kubelet config file {}, error: open {CONFIG}: no such \
-             file or directory",
-            quote(CONFIG)
-        ));
+    let flag = |name: &str| {
+        flags.iter().rev().find(|flag| flag.name == name).map(|flag| flag.value.as_str())
     };
-    let failed = |why: &str| {
+    let value =
+        flag("config").map(|path| configuration(path, files)).transpose()?.unwrap_or_default();
+    let authority = value.at_path(&["authentication", "x509", "clientCAFile"]).text();
+    let endpoint =
+        flag("container-runtime-endpoint").unwrap_or(value.at("containerRuntimeEndpoint").text());
+    let socket = endpoint.trim_start_matches("unix://");
+    let refusal = if !authority.is_empty() && files.entry(authority).is_err() {
+        Some(format!("open {authority}: no such file or directory"))
+    } else if files.entry(flag("kubeconfig").unwrap_or(KUBECONFIG)).is_err() {
+        let path = "/etc/kubernetes/bootstrap-kubelet.conf";
+        Some(format!("unable to load bootstrap kubeconfig: stat {path}: no such file or directory"))
+    } else if !socket.is_empty() && socket.trim_start_matches("/var") != runtime.socket() {
+        Some(no_runtime(socket))
+    } else {
+        flag("cloud-provider").and_then(values::foreign_cloud)
+    };
+    if let Some(why) = refusal {
+        return Err(format!("failed to run Kubelet: {why}"));
+    }
+    let labels =
+        flag("node-labels").unwrap_or_default().split(',').filter_map(|it| it.split_once('='));
+    let pods_max = flag("max-pods").and_then(|it| it.parse().ok()).or(value.at("maxPods").as_int());
+    Ok(Settings {
+        folder: flag("pod-manifest-path").unwrap_or(value.at("staticPodPath").text()).into(),
+        pods_max: pods_max.filter(|most| *most > 0),
+        is_external: flag("cloud-provider") == Some("external"),
+        labels: labels.map(|(key, value)| (key.into(), value.into())).collect(),
+    })
+}
+
+/// What a client of the CRI says of a socket at which nobody listens.
+pub fn no_runtime(socket: &str) -> String {
+    format!(
+        "validate service connection: validate CRI v1 runtime API for endpoint \
+         \"unix://{socket}\": rpc error: code = Unavailable desc = connection error: desc = \
+         \"transport: Error while dialing: dial unix {socket}: connect: no such file or directory\""
+    )
+}
+
+/// What is in the file of `--config`.
+fn configuration(path: &str, files: &dyn Files) -> Result<Value, String> {
+    let unloaded = |why: String| {
         format!(
-            "failed to load kubelet config file, path: {CONFIG}, error: failed to load Kubelet config \
-             file {CONFIG}, error failed to decode: {why}"
+            "failed to load kubelet config file, path: {path}, error: failed to load Kubelet \
+             config file {path}, error failed to {why}"
         )
     };
+    let Some(config) = text_of(path, files) else {
+        let why = format!("open {path}: no such file or directory");
+        return Err(unloaded(format!("read kubelet config file {}, error: {why}", quote(path))));
+    };
+    let failed = |why: &str| unloaded(format!("decode: {why}"));
     let (documents, error) = manifest::read(&config);
     if let Some(error) = error {
         return Err(failed(&error.message));
@@ -98,20 +145,5 @@ pub fn start(files: &dyn Files) -> Result<Str, String> {
             )));
         }
     }
-    let authority = value.at_path(&["authentication", "x509", "clientCAFile"]).text();
-    if !authority.is_empty() && files.entry(authority).is_err() {
-        return Err(format!("failed to run Kubelet: open {authority}: no such file or directory"));
-    }
-    if files.entry("/etc/kubernetes/kubelet.conf").is_err() {
-        let path = "/etc/kubernetes/bootstrap-kubelet.conf";
-        return Err(format!(
-            "failed to run Kubelet: unable to load bootstrap kubeconfig: stat {path}: no such file or \
-             directory"
-        ));
-    }
-    Ok(match value.at("staticPodPath").text() {
-        "" if value.at("staticPodPath").is_null() => Str::default(),
-        "" => Str::new_static(MANIFESTS),
-        path => path.into(),
-    })
+    Ok(value)
 }

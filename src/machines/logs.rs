@@ -18,7 +18,9 @@ const LINKS: &str = "/var/log/containers";
 #[derive(Clone, Debug)]
 pub struct Logs {
     /// Who has started its containers, be it running or not.
-    pub kubelet: Arc<Kubelet>,
+    pub kubelet: Option<Arc<Kubelet>>,
+    /// The path of its API server's audit log, and the lines.
+    pub audit: Option<(Str, crate::sim::Log<Str>)>,
     /// The moment.
     pub now: Time,
 }
@@ -35,12 +37,27 @@ fn link(seen: &Seen<'_>, run: &Container) -> (String, String) {
 }
 
 impl Logs {
+    fn seen(&self) -> impl Iterator<Item = Seen<'_>> {
+        self.kubelet.iter().flat_map(|kubelet| kubelet.seen())
+    }
+
+    /// The audit log, if it is in this folder.
+    fn audit_in(&self, folder: &str) -> Option<(Str, Entry)> {
+        let (path, lines) = self.audit.as_ref()?;
+        let (_, name) = path.rsplit_once('/').filter(|(own, _)| *own == folder)?;
+        let text: String = lines.iter().map(Str::as_str).collect();
+        Some((name.into(), self.at(Entry::text(text).with_mode(0o600), self.now)))
+    }
     fn at(&self, entry: Entry, changed: Time) -> Entry {
         Entry { changed, ..entry }
     }
 
     fn log(&self, seen: &Seen<'_>, run: &Container) -> Entry {
-        let text = self.kubelet.log_file(seen.uid(), run, self.now);
+        let text = self
+            .kubelet
+            .as_ref()
+            .map(|it| it.log_file(seen.uid(), run, self.now))
+            .unwrap_or_default();
         let ended = run.times().and_then(|(_, ended)| ended);
         self.at(Entry::text(text).with_mode(0o640), ended.unwrap_or(self.now).min(self.now))
     }
@@ -58,12 +75,11 @@ impl Logs {
         let (pod, container) = path.split_once('/').unwrap_or((path, ""));
         if pod.is_empty() {
             return self
-                .kubelet
                 .seen()
                 .map(|seen| (folder(&seen).into(), folder_at(seen.since())))
                 .collect();
         }
-        let Some(seen) = self.kubelet.seen().find(|seen| folder(seen) == pod) else {
+        let Some(seen) = self.seen().find(|seen| folder(seen) == pod) else {
             return Vec::new();
         };
         let runs = seen.containers().filter(|run| run.times().is_some());
@@ -80,7 +96,9 @@ impl Logs {
 impl Shown for Logs {
     fn entry(&self, path: &str) -> Option<Entry> {
         let (folder, name) = path.rsplit_once('/')?;
-        if !folder.starts_with("/var/log/") {
+        if !folder.starts_with("/var/log/")
+            && self.audit.as_ref().is_none_or(|(own, _)| own != path)
+        {
             return None;
         }
         let found = self.list(folder).into_iter().find(|(known, _)| known == name);
@@ -92,14 +110,14 @@ impl Shown for Logs {
             Some("") => self.below(""),
             Some(rest) if rest.starts_with('/') => self.below(&rest[1..]),
             _ if path == LINKS => {
-                let seen = self.kubelet.seen();
+                let seen = self.seen();
                 let runs = |seen: Seen<'_>| {
                     let runs = seen.containers().filter(|run| run.times().is_some());
                     runs.map(|run| self.link(&seen, run)).collect::<Vec<_>>()
                 };
                 seen.flat_map(runs).collect()
             }
-            _ => Vec::new(),
+            _ => self.audit_in(path).into_iter().collect(),
         };
         all.sort_by(|a, b| a.0.cmp(&b.0));
         all.dedup_by(|a, b| a.0 == b.0);

@@ -8,15 +8,19 @@
 mod certificate;
 pub mod components;
 mod der;
+pub mod diagnosis;
+pub mod drills;
 pub mod etcd;
 mod kubeadm;
 pub mod kubelet;
+pub mod launch;
 mod logs;
 pub mod manifest;
 pub mod network;
 pub mod packages;
 pub mod ssh;
 mod system;
+pub mod systemd;
 pub mod tools;
 
 pub use self::certificate::{Certificate, Name, Usage};
@@ -24,11 +28,23 @@ pub use self::kubeadm::{Authority, MANIFESTS, images, manifests, objects};
 pub use self::logs::Logs;
 pub use self::packages::is_release;
 use crate::api::Str;
-use crate::programs::files::Entry;
+use crate::kubelet::cri::Engine;
+use crate::programs::files::{Entry, Files, Kind};
 use crate::sim::{Map, Rng, Time};
 
 /// The version of Kubernetes that the packages have which are on every machine.
 pub const VERSION: &str = "1.36.2";
+
+/// Who has put Kubernetes on the machines.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Installer {
+    /// kubeadm: the control plane runs in static pods.
+    Kubeadm,
+    /// A person, "the hard way": the control plane is services of systemd.
+    Hand,
+    /// Nobody yet: the machines have the packages, and wait for `kubeadm init`.
+    Nobody,
+}
 
 /// What a machine is.
 #[derive(Clone, Debug)]
@@ -57,6 +73,25 @@ pub struct About {
     pub is_rented: bool,
     /// Where the numbers in keys come from; the same for all machines of a cluster.
     pub luck: Rng,
+    /// Who has put Kubernetes on it.
+    pub installer: Installer,
+    /// What runs its containers.
+    pub runtime: Engine,
+}
+
+impl About {
+    /// Whether it is a master whose control plane is services.
+    pub fn is_by_hand(&self) -> bool {
+        self.installer == Installer::Hand && self.master.is_some()
+    }
+}
+
+/// The text of a file.
+fn text_of(path: &str, files: &dyn Files) -> Option<Str> {
+    match files.entry(path).ok()?.kind {
+        Kind::Text(text) => Some(text),
+        _ => None,
+    }
 }
 
 /// The files of a machine, with the folders that they are in.
@@ -124,6 +159,8 @@ pub mod tests {
             has_joined: true,
             has_network: true,
             is_rented: false,
+            installer: Installer::Kubeadm,
+            runtime: Engine::Containerd,
             luck: Rng::new(1),
         }
     }

@@ -3,7 +3,7 @@
 //! Models Debian 12 with containerd, and the packages `kubelet` and `kubernetes-cni` of
 //! pkgs.k8s.io.
 
-use super::{About, Disk, etcd, packages};
+use super::{About, Disk, Engine, etcd, packages};
 use crate::programs::files::{Entry, Kind};
 
 const OS_RELEASE: &str = "PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nNAME=\"Debian GNU/Linux\"\n\
@@ -28,6 +28,8 @@ const CONTAINERD: &str = "version = 3\n\n[plugins.'io.containerd.cri.v1.images'.
     runtime_type = 'io.containerd.runc.v2'\n\n  \
     [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]\n    \
     SystemdCgroup = true\n";
+const CRIO: &str = "[crio.runtime]\ndefault_runtime = \"crun\"\ncgroup_manager = \"systemd\"\n";
+const DOCKER: &str = "{\n  \"exec-opts\": [\"native.cgroupdriver=systemd\"]\n}\n";
 const CRICTL: &str = "runtime-endpoint: unix:///run/containerd/containerd.sock\n\
     image-endpoint: unix:///run/containerd/containerd.sock\n";
 /// The programs of the pod network.
@@ -37,6 +39,8 @@ const PLUGINS: [&str; 6] = ["bridge", "host-local", "loopback", "portmap", "ptp"
 pub fn install(about: &About, disk: &mut Disk) {
     let folders = [
         "/etc/cni/net.d",
+        "/etc/default",
+        "/etc/systemd/system",
         "/home",
         "/mnt",
         "/opt",
@@ -67,8 +71,12 @@ pub fn install(about: &About, disk: &mut Disk) {
     let texts = [
         (packages::SOURCES, packages::sources()),
         (packages::STATUS, packages::status()),
-        ("/etc/containerd/config.toml", CONTAINERD.to_owned()),
-        ("/etc/crictl.yaml", CRICTL.to_owned()),
+        match about.runtime {
+            Engine::Containerd => ("/etc/containerd/config.toml", CONTAINERD.to_owned()),
+            Engine::CriO => ("/etc/crio/crio.conf.d/10-crio.conf", CRIO.to_owned()),
+            Engine::Docker => ("/etc/docker/daemon.json", DOCKER.to_owned()),
+        },
+        ("/etc/crictl.yaml", CRICTL.replace(Engine::Containerd.socket(), about.runtime.socket())),
         ("/etc/group", "root:x:0:\n".to_owned()),
         ("/etc/hostname", format!("{name}\n")),
         ("/etc/hosts", hosts),
@@ -83,7 +91,7 @@ pub fn install(about: &About, disk: &mut Disk) {
         let program = Entry { kind: Kind::Bytes(4_500_000), ..Entry::text("") };
         disk.put(&format!("/opt/cni/bin/{name}"), program.with_mode(0o755));
     }
-    if about.master.is_some() {
+    if about.master.is_some() && about.has_joined {
         // root has used kubectl there.
         disk.folder("/root/.kube/cache", 0o750);
         store(disk);

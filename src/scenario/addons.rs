@@ -18,6 +18,7 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     ("csi-snapshots", &[("csi-snapshots.yaml", include_str!("../../examples/csi-snapshots.yaml"))]),
+    ("flannel", &[("flannel.yaml", include_str!("../../examples/flannel.yaml"))]),
     (
         "metrics-server",
         &[("metrics-server.yaml", include_str!("../../examples/metrics-server.yaml"))],

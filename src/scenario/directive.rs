@@ -90,6 +90,10 @@ impl Hands<'_> {
             "type" => Command::Type { line: escape::plain(words.take_rest()) },
             "interrupt" => Command::Interrupt,
             "finish" => finish(words)?,
+            "drill" => {
+                let word = words.need("any, reveal, undo or the name of a drill")?;
+                Command::Drill { deed: word.text.parse().map_err(|why: String| word.problem(why))? }
+            }
             "stop" => match self.component(words)? {
                 Ok(component) => Command::Stop { component },
                 Err(host) => Command::PowerOff { host },
@@ -239,7 +243,7 @@ pub const OTHERS: [(&str, Component); 4] = [
 const DIRECTIVES: &str = "cluster, nodes, node, masters, spares, seed, addon, file, $, |, ~, at, branch, here, \
                           select, draft, typing, aside, type, wait, step, back, expect, stop, start, power, \
                           cut, worsen, partition, mend, isolate, etcd, etcd-flags, timers, message, \
-                          restore, finish and interrupt";
+                          restore, drill, cloud, finish and interrupt";
 
 /// The flags of etcd; those that are not named are as usual.
 fn tuning(words: &mut Words<'_>, anyway: bool) -> Result<Tuning, Problem> {

@@ -186,6 +186,7 @@ fn command(command: &Command, places: &Places) -> String {
             format!("etcd-flags{tuning}")
         }
         Command::Restore { directory } => format!("restore {}", escape::word(directory)),
+        Command::Drill { .. } => command.to_string(),
         Command::Finish { prefix, code } => format!("finish {} exit={code}", escape::word(prefix)),
         Command::Http { line, number, user, request } => {
             return outside::written((*line, *number), user, request);

@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::words::{Word, Words};
 use super::{Action, Problem, Step, escape};
 use crate::api::{Quantity, Str};
-use crate::cluster::{Config, Ground, Machine, Style, Time, is_release};
+use crate::cluster::{Config, Engine, Ground, Installer, Machine, Style, Time, is_release};
 
 /// What a cluster is to be made of, as far as it has been read.
 #[derive(Clone, Debug)]
@@ -150,12 +150,14 @@ impl Setup {
             "kubelets" => self.style(Style::BareControlPlane),
             "kubeadm" => self.style(Style::Kubeadm),
             "etcd" => self.style(Style::Etcd),
-            "teaching" | "real" | "drill" => {
+            "teaching" | "real" | "drill" | "empty" | "hard-way" => {
                 let seed = self.config.seed;
                 let is_real = word.text != "teaching";
                 let teaching = match word.text {
                     "teaching" => Config::teaching(seed),
                     "real" => Config::real(seed),
+                    "empty" => Config::empty(seed),
+                    "hard-way" => Config::hard_way(seed),
                     _ => Config::drill(seed),
                 };
                 (self.is_drill, self.is_real) = (word.text == "drill", word.text == "real");
@@ -172,7 +174,8 @@ impl Setup {
             }
             _ => {
                 return Err(word.problem(
-                    "a cluster is bare, kubelets, kubeadm, teaching, real, drill or etcd",
+                    "a cluster is bare, kubelets, kubeadm, teaching, empty, hard-way, real, drill \
+                     or etcd",
                 ));
             }
         }
@@ -206,6 +209,7 @@ impl Setup {
 
     fn style(&mut self, style: Style) {
         (self.config.style, self.config.has_dns) = (style, style == Style::Kubeadm);
+        self.config.installer = Installer::Kubeadm;
     }
 
     fn nodes(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
@@ -310,19 +314,24 @@ pub fn written(config: &Config) -> String {
     let usual = Config::teaching(*seed);
     let is_usual = (usual.style, usual.masters, &usual.named) == (*style, *masters, named)
         && usual.workers == *workers
-        && images.is_empty();
+        && images.is_empty()
+        && config.installer == Installer::Kubeadm;
     let mut said = String::new();
     if config.version != usual.version {
         said += &format!(" version={}", config.version);
     }
     if !config.has_network {
         said += " cni=no";
+    } else if config.installer == Installer::Nobody {
+        said += " cni=yes";
     }
     if let Some((word, _)) = GROUNDS[1..].iter().find(|(_, ground)| *ground == config.ground) {
         said += &format!(" cloud={word}");
     }
     let kind = match style {
         _ if is_usual => "teaching",
+        _ if config.installer == Installer::Nobody => "empty",
+        _ if config.installer == Installer::Hand => "hard-way",
         Style::Kubeadm => "kubeadm",
         Style::Bare => "bare",
         Style::BareControlPlane => "kubelets",
@@ -391,6 +400,9 @@ fn amounts(machine: &Machine) -> String {
     }
     if !machine.has_joined {
         out += " joined=no";
+    }
+    if machine.runtime != usual.runtime {
+        out += &format!(" runtime={}", machine.runtime.name());
     }
     if machine.is_spare {
         out += " rented=no";
@@ -468,8 +480,13 @@ fn amount(machine: &mut Machine, word: Word<'_>) -> Result<(), Problem> {
         machine.has_joined = is_yes(joined)?;
     } else if let Some(rented) = word.after("rented=") {
         machine.is_spare = !is_yes(rented)?;
+    } else if let Some(name) = word.after("runtime=") {
+        let found = Engine::ALL.into_iter().find(|engine| engine.name() == name.text);
+        machine.runtime =
+            found.ok_or_else(|| name.problem("a runtime is containerd, cri-o or docker"))?;
     } else {
-        return Err(word.problem("a machine has cpu=, memory=, disk=, pods=, joined= and rented="));
+        return Err(word
+            .problem("a machine has cpu=, memory=, disk=, pods=, joined=, rented= and runtime="));
     }
     Ok(())
 }

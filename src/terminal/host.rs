@@ -20,7 +20,7 @@ pub const HOME: &str = "/root";
 /// The kubeconfig of root.
 const KUBECONFIG: &str = "/root/.kube/config";
 /// The programs that work for the machine.
-const TOOLS: [&str; 24] = [
+const TOOLS: [&str; 25] = [
     "apt",
     "apt-cache",
     "apt-get",
@@ -28,6 +28,7 @@ const TOOLS: [&str; 24] = [
     "containerd",
     "crictl",
     "ctr",
+    "docker",
     "free",
     "ip",
     "iptables",
@@ -56,6 +57,8 @@ pub struct Host {
     pub place: Place,
     /// Its files.
     pub files: Files,
+    /// How many bytes its disk holds.
+    pub disk: u64,
     /// Where the URLs of kubeconfigs lead from there.
     pub servers: Arc<[(Str, Address)]>,
 }

@@ -289,7 +289,12 @@ impl programs::World for World {
     }
 
     fn device(&self, _: &str) -> (Str, u64, u64, Str) {
-        ("/dev/sda1".into(), 61_255_492, 18_482_284, "/".into())
+        let Some(host) = self.hosts.get(&self.at) else {
+            return ("/dev/sda1".into(), 61_255_492, 18_482_284, "/".into());
+        };
+        let used =
+            host.files.all().map(|(_, entry)| entry.size() >> 10).fold(0, u64::saturating_add);
+        ("/dev/sda1".into(), host.disk >> 10, used.min(host.disk >> 10), "/".into())
     }
 
     fn start(&mut self, id: u32, words: &[Str], input: Option<&str>) -> Start {

@@ -3,18 +3,18 @@
 
 use crate::api::Value;
 
-/// How long. Models --default-not-ready-toleration-seconds and its sibling.
-const SECONDS: i64 = 300;
-
-pub fn admit(pod: &mut Value) {
+/// `seconds` says how long a node may be not ready, and how long unreachable.
+pub fn admit(pod: &mut Value, seconds: [i64; 2]) {
     let tolerations = pod.entry_path(&["spec", "tolerations"]).make_list();
-    for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"] {
+    for (key, seconds) in
+        ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].into_iter().zip(seconds)
+    {
         if !tolerations.iter().any(|toleration| tolerates(toleration, key)) {
             tolerations.push(Value::map([
                 ("key", key.into()),
                 ("operator", "Exists".into()),
                 ("effect", "NoExecute".into()),
-                ("tolerationSeconds", SECONDS.into()),
+                ("tolerationSeconds", seconds.into()),
             ]));
         }
     }

@@ -11,6 +11,7 @@ mod limit_ranger;
 mod matching;
 mod namespace_lifecycle;
 pub mod node_restriction;
+mod optional;
 mod pod_resize;
 mod pod_security;
 mod pod_topology_labels;
@@ -77,7 +78,10 @@ fn note_change(plugin: &'static str, ctx: &mut Ctx<'_>) {
 
 /// Lets the plugins that are built in see, change or refuse a new object.
 fn run_plugins(resource: Resource, object: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
-    namespace_lifecycle::admit(resource, object, ctx)?;
+    let options = &ctx.cache.options;
+    if options.admits_by("NamespaceLifecycle") {
+        namespace_lifecycle::admit(resource, object, ctx)?;
+    }
     let plugins: &[Plugin] = match resource {
         Resource::PODS => &POD_PLUGINS,
         Resource::NODES => &[("TaintNodesByCondition", |node, _| {
@@ -95,7 +99,7 @@ fn run_plugins(resource: Resource, object: &mut Value, ctx: &mut Ctx<'_>) -> Res
         })],
         _ => &[],
     };
-    for (name, admit) in plugins {
+    for (name, admit) in plugins.iter().filter(|(name, _)| options.admits_by(name)) {
         let before = object.clone();
         admit(object, ctx)?;
         if before != *object {
@@ -118,7 +122,9 @@ pub fn mutate_update(
         match (resource, part) {
             (Resource::PODS, Part::Main) => {
                 priority::keep(object, old);
-                default_toleration_seconds::admit(object);
+                if ctx.cache.options.admits_by("DefaultTolerationSeconds") {
+                    default_toleration_seconds::admit(object, ctx.cache.options.tolerations);
+                }
             }
             (Resource::PODS, Part::Resize) => limit_ranger::admit(object, ctx),
             _ => {}
@@ -169,15 +175,16 @@ pub fn see(
 /// A plugin that may change an object, by upstream's name.
 type Plugin = (&'static str, fn(&mut Value, &mut Ctx<'_>) -> Result<(), Refusal>);
 
-const POD_PLUGINS: [Plugin; 6] = [
+const POD_PLUGINS: [Plugin; 7] = [
     ("LimitRanger", |pod, ctx| {
         limit_ranger::admit(pod, ctx);
         Ok(())
     }),
     ("ServiceAccount", service_account::admit),
+    ("AlwaysPullImages", optional::always_pull),
     ("Priority", |pod, ctx| priority::admit(pod, ctx)),
-    ("DefaultTolerationSeconds", |pod, _| {
-        default_toleration_seconds::admit(pod);
+    ("DefaultTolerationSeconds", |pod, ctx| {
+        default_toleration_seconds::admit(pod, ctx.cache.options.tolerations);
         Ok(())
     }),
     ("RuntimeClass", runtime_class::admit),
@@ -200,12 +207,20 @@ const CLAIM_PLUGINS: [Plugin; 2] = [
 
 /// Lets every plugin refuse an object that is valid by itself.
 pub fn validate(object: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
+    optional::validate(object.resource(), value, Value::null(), ctx)?;
     match object.resource() {
-        Resource::PODS | Resource::PERSISTENTVOLUMECLAIMS => limit_ranger::validate(object, ctx)?,
+        Resource::PODS | Resource::PERSISTENTVOLUMECLAIMS
+            if ctx.cache.options.admits_by("LimitRanger") =>
+        {
+            limit_ranger::validate(object, ctx)?
+        }
         Resource::CERTIFICATESIGNINGREQUESTS => certificates::restrict(object)?,
         Resource::PRIORITYCLASSES => priority::validate(object, ctx)?,
         Resource::NAMESPACES => pod_security::validate_namespace(value, None, ctx)?,
         _ => {}
+    }
+    if !ctx.cache.options.admits_by("PodSecurity") {
+        return Ok(());
     }
     pod_security::validate(object, value, ctx)
 }
@@ -227,6 +242,10 @@ pub fn validate_update(
             claim_resize::validate(object, value, old, ctx)?;
         }
         _ => {}
+    }
+    optional::validate(object.resource(), value, old, ctx)?;
+    if !ctx.cache.options.admits_by("PodSecurity") {
+        return Ok(());
     }
     pod_security::validate_update(object, value, old, ctx)
 }

@@ -25,7 +25,11 @@ pub fn charge(
     extra: &mut Extra,
 ) -> Result<(), Refusal> {
     let (resource, namespace) = (object.resource(), object.namespace());
-    if namespace.is_empty() || resource == Resource::EVENTS || !may_use_more(object, old) {
+    if namespace.is_empty()
+        || resource == Resource::EVENTS
+        || !ctx.cache.options.admits_by("ResourceQuota")
+        || !may_use_more(object, old)
+    {
         return Ok(());
     }
     let quotas = ctx.cache.collection(Resource::RESOURCEQUOTAS);

@@ -22,9 +22,6 @@ use crate::sim::Duration;
 
 const NAMESPACES: [&str; 4] = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
-/// The network of Services.
-const NETWORK: &str = "10.96.0.0/12";
-
 /// Says since when the use of tokens that are Secrets is noted.
 const TRACKING: &str = "kube-apiserver-legacy-service-account-token-tracking";
 
@@ -73,7 +70,10 @@ impl Apiserver {
             ];
             self.ensure(Resource::PRIORITYCLASSES, "", name, Value::map(class), out);
         }
-        let network = Value::map([("cidrs", Value::from(vec![NETWORK.into()]))]);
+        let network = Value::map([(
+            "cidrs",
+            Value::from(vec![self.settings.options.services.to_string().into()]),
+        )]);
         let network = Value::map([("metadata", named("kubernetes")), ("spec", network)]);
         self.ensure(Resource::SERVICECIDRS, "", "kubernetes", network, out);
         // Models pkg/controlplane/controller/legacytokentracking.

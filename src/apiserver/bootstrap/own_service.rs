@@ -5,15 +5,13 @@
 use crate::api::{Resource, Value};
 use crate::apiserver::{Apiserver, Out};
 
-/// The first address of the network of Services is the API's own.
-const API_ADDRESS: &str = "10.96.0.1";
-
 impl Apiserver {
     /// Creates what is missing of them.
     pub(super) fn ensure_own_service(&mut self, out: &mut Out) {
         let service = [
             ("metadata", api_metadata("kubernetes", &[("component", "apiserver")])),
-            ("spec", api_spec()),
+            // The first address of the network of Services is the API's own.
+            ("spec", api_spec(&self.settings.options.services.at(1))),
         ];
         self.ensure(Resource::SERVICES, "default", "kubernetes", Value::map(service), out);
         let labels = [("kubernetes.io/service-name", "kubernetes")];
@@ -66,12 +64,12 @@ fn labels_of(labels: &[(&str, &str)]) -> Value {
     all
 }
 
-fn api_spec() -> Value {
+fn api_spec(address: &str) -> Value {
     let mut port = port("https", 443);
     *port.entry("targetPort") = 6443.into();
     Value::map([
-        ("clusterIP", Value::from(API_ADDRESS)),
-        ("clusterIPs", vec![API_ADDRESS.into()].into()),
+        ("clusterIP", Value::from(address)),
+        ("clusterIPs", vec![address.into()].into()),
         ("ports", vec![port].into()),
         ("type", "ClusterIP".into()),
     ])

@@ -8,12 +8,14 @@
 //! then.
 
 mod catalog;
+mod engine;
 mod images;
 mod processes;
 mod reference;
 mod registry;
 mod runtime;
 
+pub use engine::Engine;
 pub use images::{ImageStore, Pull, StoredImage};
 pub use processes::{Failure, Processes};
 pub use reference::Reference;

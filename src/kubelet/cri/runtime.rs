@@ -33,6 +33,8 @@ const KILLED: i32 = 128 + 9;
 /// The state of a machine's container runtime. It outlives kubelets.
 #[derive(Clone, Debug)]
 pub struct Runtime {
+    /// Which program it is.
+    pub engine: super::Engine,
     /// The images on the machine.
     pub images: ImageStore,
     /// What the volumes of its pods hold.
@@ -54,7 +56,8 @@ pub struct Runtime {
     /// The disks that its pods need, as the status of the node tells.
     pub in_use: Arc<[Str]>,
     /// Until when the node says that its memory has run out, if it has.
-    pub short_until: Option<Time>,
+    /// The second says the same of its disk.
+    pub short_until: [Option<Time>; 2],
     /// What programs have asked of others.
     pub calls: Calls,
     /// The containers that have started and ended of late.
@@ -187,7 +190,8 @@ impl Runtime {
             drivers: Vec::new(),
             has_csi_node: false,
             in_use: Arc::new([]),
-            short_until: None,
+            short_until: [None; 2],
+            engine: super::Engine::default(),
             calls: Calls::default(),
             turns: Vec::new(),
         }
@@ -253,6 +257,7 @@ impl Runtime {
 
     /// Makes a container. The oldest runs of the same name are forgotten.
     pub fn create(&mut self, pod: Uid, name: &Str, image: Arc<StoredImage>, spec_hash: u64) {
+        let engine = self.engine.name();
         let pod_runtime = self.pod_mut(pod);
         let attempt = pod_runtime.last(name).map_or(0, |container| container.attempt + 1);
         let keep_from = attempt.saturating_sub(1);
@@ -261,7 +266,7 @@ impl Runtime {
         let id = ContainerId::new(pod, name, attempt);
         pod_runtime.containers.push(Container {
             id,
-            url: format!("containerd://{id}").into(),
+            url: format!("{engine}://{id}").into(),
             name: name.clone(),
             attempt,
             sandbox,

@@ -36,22 +36,35 @@ fn moment(time: Time) -> String {
 
 impl Kubelet {
     /// What the containers that run have used, in the order of their names.
-    pub(in crate::kubelet) fn used(&mut self, now: Time) -> Vec<Used> {
+    pub fn used(&mut self, now: Time) -> Vec<Used> {
         let mut all = Vec::new();
         for worker in self.workers.values().cloned().collect::<Vec<_>>() {
             let pod: &Pod = &worker.pod;
             let Some(runtime) = self.host.runtime.pod(worker.uid()) else { continue };
             let running = container::all(&pod.spec).filter_map(|container| {
                 let latest = runtime.latest(&container.name).filter(|run| run.is_running())?;
-                Some((container.name.clone(), latest.times()?.0, container.image.clone()))
+                Some((container.name.clone(), latest.times()?.0, container))
             });
             let running: Vec<_> = running.collect();
             let inside = self.host.runtime.within(worker.uid(), now, |inside, disks| {
                 running.iter().map(|(name, ..)| inside.used(name, disks)).collect::<Vec<_>>()
             });
             let inside = inside.unwrap_or_else(|| vec![None; running.len()]);
-            for ((name, started, image), inside) in running.into_iter().zip(inside) {
-                let (cpu, memory) = inside.unwrap_or((Duration::ZERO, usage::memory_of(&image)));
+            for ((name, started, container), inside) in running.into_iter().zip(inside) {
+                let (mut cpu, mut memory) =
+                    inside.unwrap_or((Duration::ZERO, usage::memory_of(&container.image)));
+                if let Some(stress) = usage::Stress::of(container) {
+                    let limit = container.resources.limits.get("cpu").or(self
+                        .host
+                        .config
+                        .capacity
+                        .get("cpu"));
+                    let (limit, mut meter) =
+                        (limit.map(|it| it.milli_value().unsigned_abs()), usage::Meter::default());
+                    meter.note(stress.busy, limit, started);
+                    cpu += meter.spent(limit, now);
+                    memory += stress.bytes;
+                }
                 let (pod, container) = (worker.about.pod.clone(), name.to_string());
                 all.push(Used { pod, container, started, cpu, memory });
             }

@@ -47,7 +47,7 @@ pub(super) fn node(profile: &Profile, now: Time) -> Object {
         capacity: profile.allocatable.clone(),
         conditions: node_status::conditions(
             &NodeStatus::default(),
-            (None, false),
+            (None, [false; 2]),
             now,
             &mut Vec::new(),
         ),
@@ -60,7 +60,7 @@ pub(super) fn node(profile: &Profile, now: Time) -> Object {
 
 /// The status of a node that is well.
 pub(super) fn well(old: &NodeStatus, now: Time) -> NodeStatus {
-    let conditions = node_status::conditions(old, (None, false), now, &mut Vec::new());
+    let conditions = node_status::conditions(old, (None, [false; 2]), now, &mut Vec::new());
     NodeStatus { conditions, ..old.clone() }
 }
 

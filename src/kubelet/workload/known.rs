@@ -299,9 +299,7 @@ fn cannot_bind(view: &mut View<'_>, port: u16) -> Start {
 /// `stress --vm N --vm-bytes SIZE`.
 fn stress(view: &View<'_>, args: &[&str]) -> Start {
     let value = |flag| behind(args, flag);
-    let count = value("--vm").and_then(|count| count.parse::<u64>().ok()).unwrap_or(0);
-    let size = value("--vm-bytes").and_then(crate::programs::bytes);
-    let asked = count.saturating_mul(size.unwrap_or(256 << 20));
+    let asked = super::usage::Stress::read(args).bytes;
     let ends = value("--timeout").or(value("-t"));
     let ends = ends.and_then(crate::programs::shell::duration).map(|after| (after, 0));
     match view.room().scene.memory {

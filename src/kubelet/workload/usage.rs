@@ -43,6 +43,35 @@ impl Meter {
     }
 }
 
+/// What the program `stress` is told to take.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Stress {
+    /// How many of its workers never rest.
+    pub busy: u32,
+    /// How many bytes they take together.
+    pub bytes: u64,
+}
+
+impl Stress {
+    /// What these arguments ask for.
+    pub fn read(args: &[&str]) -> Self {
+        let value = |names: &[&str]| {
+            args.windows(2).find(|pair| names.contains(&pair[0])).map(|pair| pair[1])
+        };
+        let count = |names| value(names).and_then(|it| it.parse::<u16>().ok()).map_or(0, u32::from);
+        let (cpu, vm) = (count(&["--cpu", "-c"]), count(&["--vm", "-m"]));
+        let each = value(&["--vm-bytes"]).and_then(crate::programs::bytes).unwrap_or(256 << 20);
+        let busy = if args.contains(&"--vm-hang") { cpu } else { cpu + vm };
+        Self { busy, bytes: each.saturating_mul(vm.into()).min(1 << 50) }
+    }
+
+    /// What a container takes whose command is `stress`.
+    pub fn of(container: &crate::api::types::Container) -> Option<Self> {
+        let words = container.command.iter().chain(container.args.iter()).map(|word| word.as_str());
+        (words.clone().next()? == "stress").then(|| Self::read(&words.collect::<Vec<_>>()))
+    }
+}
+
 /// The last part of the name of an image.
 fn short(image: &str) -> String {
     let path = Reference::parse(image).map(|known| known.path.to_string()).unwrap_or_default();

@@ -5,6 +5,7 @@
 //! find wrong they say in a line of their log, and end. What is well they do elsewhere.
 
 mod store;
+pub mod values;
 
 use super::manifest::Visible;
 use crate::api::types::Pod;
@@ -106,6 +107,16 @@ pub fn start(name: &str, pod: &Typed<Pod>, files: &dyn Files, now: Time) -> Resu
     let Some(container) = pod.spec.containers.first() else { return Ok(()) };
     let words = words(container, &[]);
     let program = words.first().map(|word| word.rsplit('/').next().unwrap_or_default());
+    // What has no image is a service.
+    if let Some(why) = super::systemd::not_found(&words, &format!("/usr/local/bin/{name}"))
+        .filter(|_| container.image.is_empty())
+    {
+        return Err(Failure {
+            after: Duration::ZERO,
+            code: 203,
+            lines: vec![(Duration::ZERO, why)],
+        });
+    }
     if program != Some(name) {
         let program = words.first().cloned().unwrap_or_default();
         let why = format!(
@@ -128,12 +139,22 @@ pub fn start(name: &str, pod: &Typed<Pod>, files: &dyn Files, now: Time) -> Resu
         };
         return Err(Failure { after: READ, code, lines: vec![(READ, text)] });
     }
+    if let Some(why) = given.iter().find_map(values::mistyped) {
+        return Err(Failure {
+            after: READ,
+            code: 1,
+            lines: vec![(READ, format!("Error: {why}\n"))],
+        });
+    }
     let visible = Visible { pod, files };
     if let Some(why) = given_files(name, &given).find_map(|flag| trouble(name, flag, &visible)) {
         return Err(match name {
             "etcd" => told("fatal", ("etcdmain/etcd.go:183", "discovery failed"), &why, OPENED),
             _ => failed(name, &why, OPENED, now),
         });
+    }
+    if let Some(why) = given.iter().find_map(|flag| values::invalid(flag, &visible)) {
+        return Err(failed(name, &why, OPENED, now));
     }
     let mut range = given.iter().filter(|_| name == "kube-apiserver");
     let range = range.find(|flag| flag.name == "service-cluster-ip-range");

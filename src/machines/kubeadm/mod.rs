@@ -95,15 +95,21 @@ pub fn install(about: &About, disk: &mut Disk) {
         // The package of the kubelet brings this folder.
         return disk.folder(MANIFESTS, 0o755);
     }
-    kubelet(about, disk);
+    if !about.is_by_hand() {
+        kubelet(about, disk);
+    }
     let authority = Authority::of_cluster(about);
     disk.text(&format!("{PKI}/ca.crt"), 0o644, authority.own());
     if about.master.is_none() {
         return disk.folder(MANIFESTS, 0o755);
     }
-    disk.folder(MANIFESTS, 0o755);
-    for (name, text) in manifests(about) {
-        disk.text(&format!("{MANIFESTS}/{name}.yaml"), 0o600, text);
+    if about.is_by_hand() {
+        super::systemd::install(about, disk);
+    } else {
+        disk.folder(MANIFESTS, 0o755);
+        for (name, text) in manifests(about) {
+            disk.text(&format!("{MANIFESTS}/{name}.yaml"), 0o600, text);
+        }
     }
     certificates(about, &authority, disk);
     let users = [
@@ -168,6 +174,11 @@ pub fn kubelet_config() -> &'static str {
     KUBELET_CONFIG
 }
 
+/// The same with the socket of a machine's runtime.
+pub fn kubelet_config_of(about: &About) -> String {
+    KUBELET_CONFIG.replace(super::Engine::Containerd.socket(), about.runtime.socket())
+}
+
 fn kubeconfig(about: &About, authority: &Authority<'_>, user: &str, shown: &str) -> String {
     let data = base64::encode(authority.own().as_bytes());
     let server = &about.server;
@@ -183,11 +194,11 @@ fn kubeconfig(about: &About, authority: &Authority<'_>, user: &str, shown: &str)
 fn kubelet(about: &About, disk: &mut Disk) {
     const HOME: &str = "/var/lib/kubelet";
     const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
-    disk.text(&format!("{HOME}/config.yaml"), 0o644, KUBELET_CONFIG);
+    disk.text(&format!("{HOME}/config.yaml"), 0o644, kubelet_config_of(about));
     let flags = if about.is_rented { "--cloud-provider=external" } else { "" };
     let flags = format!("KUBELET_KUBEADM_ARGS=\"{flags}\"\n");
     disk.text(&format!("{HOME}/kubeadm-flags.env"), 0o644, flags);
-    let socket = "containerRuntimeEndpoint: \"unix:///var/run/containerd/containerd.sock\"\n";
+    let socket = format!("containerRuntimeEndpoint: \"unix:///var{}\"\n", about.runtime.socket());
     disk.text(&format!("{HOME}/instance-config.yaml"), 0o644, socket);
     let authority = Authority::of_cluster(about);
     let user = format!("system:node:{}", about.name);

@@ -4,7 +4,7 @@
 //! and an API server or not.
 
 use super::text::{ago, size, table};
-use super::{Deed, Look, Outcome, Unit, pods};
+use super::{Deed, Look, Outcome, pods};
 use crate::api::{Timestamp, Value, quote};
 use crate::kubelet::cri::Container;
 use crate::kubelet::{Kubelet, Seen};
@@ -82,14 +82,9 @@ pub fn crictl(args: &[&str], look: &Look<'_>) -> Outcome {
     };
     let args = Args { all: rest };
     let Some(kubelet) = look.kubelet else { return Outcome::said("") };
-    if look.service(Unit::Containerd).is_some_and(|service| service.stopped.is_some()) {
-        return complaint(
-            "validate service connection: validate CRI v1 runtime API for endpoint \
-             \"unix:///run/containerd/containerd.sock\": rpc error: code = Unavailable desc = \
-             connection error: desc = \"transport: Error while dialing: dial unix \
-             /run/containerd/containerd.sock: connect: no such file or directory\"",
-            look.now,
-        );
+    let engine = look.about.runtime;
+    if look.is_runtime_down() {
+        return complaint(&crate::machines::kubelet::no_runtime(engine.socket()), look.now);
     }
     match *command {
         "ps" => ps(&args, kubelet, look.now),
@@ -100,14 +95,23 @@ pub fn crictl(args: &[&str], look: &Look<'_>) -> Outcome {
         "inspect" => inspect(&args, kubelet, look.now),
         "exec" => exec(&args, kubelet, look.now),
         "stop" => stop(&args, kubelet, look.now),
-        "version" => Outcome::said(
-            "Version:  0.1.0\nRuntimeName:  containerd\nRuntimeVersion:  2.1.0\nRuntimeApiVersion:  v1\n",
-        ),
+        "version" => Outcome::said(format!(
+            "Version:  0.1.0\nRuntimeName:  {}\nRuntimeVersion:  {}\nRuntimeApiVersion:  v1\n",
+            engine.name(),
+            engine.version()
+        )),
+        "pull" => match super::foreign::find(args.words().first().unwrap_or(&"")) {
+            Ok((name, digest)) => Outcome {
+                deeds: vec![Deed::Pull(name)],
+                ..Outcome::said(format!("Image is up to date for {digest}\n"))
+            },
+            Err(why) => complaint(&format!("pulling image: {why}"), look.now),
+        },
         "inspecti" => pods::image(&args, kubelet, look.now),
         "inspectp" => pods::sandbox(&args, kubelet, look),
-        "stats" => pods::stats(&args, kubelet),
-        "attach" | "create" | "port-forward" | "pull" | "rm" | "rmi" | "rmp" | "run" | "runp"
-        | "start" | "statsp" | "stopp" | "update" => {
+        "stats" => pods::stats(&args, kubelet, look.now),
+        "attach" | "create" | "port-forward" | "rm" | "rmi" | "rmp" | "run" | "runp" | "start"
+        | "statsp" | "stopp" | "update" => {
             let text = format!("crictl {command}: this command is not simulated\n");
             pods::refused(command, &args, kubelet, look.now)
                 .unwrap_or_else(|| Outcome::failed(1, text))

@@ -1,16 +1,12 @@
-//! `ctr` and `nerdctl`: the containers of a machine as containerd and its own clients name them.
+//! `ctr`: the containers of a machine as containerd itself names them.
 //!
-//! Models containerd 2's ctr, and nerdctl as far as it shows what is there. Containers of pods are
-//! in the namespace `k8s.io`; any other is empty.
+//! Models containerd 2's ctr. Containers of pods are in the namespace `k8s.io`, or in `moby` where
+//! Docker has made them.
 
-use super::text::{ago, size, table};
-use super::{Look, Outcome, Unit, crictl, processes};
-use crate::kubelet::Seen;
-use crate::kubelet::cri::Container;
-use crate::sim::Time;
+use super::foreign::{self, Listed};
+use super::{Deed, Look, Outcome, crictl};
+use crate::kubelet::cri::Engine;
 
-const KUBERNETES: &str = "k8s.io";
-const PAUSE: &str = "registry.k8s.io/pause:3.10.2";
 const RUNTIME: &str = "io.containerd.runc.v2";
 const MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";
 
@@ -29,12 +25,18 @@ fn columns(rows: &[Vec<String>], gap: usize) -> String {
     rows.iter().map(line).collect()
 }
 
-fn head<const N: usize>(names: [&str; N]) -> Vec<String> {
+/// The namespace of containerd that has the containers of pods.
+pub fn namespace_of_pods(look: &Look<'_>) -> &'static str {
+    if look.about.runtime == Engine::Docker { "moby" } else { "k8s.io" }
+}
+
+/// A row of texts.
+pub fn head<const N: usize>(names: [&str; N]) -> Vec<String> {
     names.map(str::to_owned).to_vec()
 }
 
 /// The namespace that flags name, and the words beside them.
-fn words<'a>(args: &[&'a str], otherwise: &'a str) -> (&'a str, Vec<&'a str>) {
+pub fn words<'a>(args: &[&'a str], otherwise: &'a str) -> (&'a str, Vec<&'a str>) {
     let (mut namespace, mut words, mut rest) = (otherwise, Vec::new(), args.iter());
     while let Some(arg) = rest.next() {
         match arg.split_once('=') {
@@ -49,32 +51,11 @@ fn words<'a>(args: &[&'a str], otherwise: &'a str) -> (&'a str, Vec<&'a str>) {
     (namespace, words)
 }
 
-fn is_down(look: &Look<'_>) -> bool {
-    look.service(Unit::Containerd).is_some_and(|service| service.stopped.is_some())
-}
-
-/// All containers there are: identity, image, and since when its process runs, if it does.
-fn containers(look: &Look<'_>) -> Vec<(String, String, Option<Time>)> {
-    let mut all = Vec::new();
-    for seen in look.kubelet.into_iter().flat_map(|kubelet| kubelet.seen()) {
-        if let Some(sandbox) = seen.sandbox() {
-            let since = sandbox.ready.then(|| seen.since());
-            all.push((sandbox.id.to_string(), PAUSE.to_owned(), since));
-        }
-        for run in seen.containers() {
-            let since = run.times().filter(|_| run.is_running()).map(|(started, _)| started);
-            all.push((run.id.to_string(), run.image.name.to_string(), since));
-        }
-    }
-    all.sort();
-    all
-}
-
 /// `ctr [-n NAMESPACE] COMMAND`.
 pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
     let (namespace, words) = words(args, "default");
     let socket = "/run/containerd/containerd.sock";
-    if is_down(look) {
+    if look.is_runtime_down() {
         return Outcome::failed(
             1,
             format!(
@@ -83,7 +64,9 @@ pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
             ),
         );
     }
-    let is_ours = namespace == KUBERNETES;
+    let is_ours = namespace == "k8s.io" && look.about.runtime == Engine::Containerd;
+    let mut all = foreign::with_pods(namespace, look);
+    all.sort_by(|a, b| a.id.cmp(&b.id));
     let quiet = words.iter().any(|word| matches!(*word, "-q" | "--quiet"));
     match words[..] {
         ["version" | "v", ..] => Outcome::said(
@@ -91,24 +74,28 @@ pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
              2.1.0\n  Revision: \n",
         ),
         ["namespaces" | "namespace" | "ns", "ls" | "list", ..] => {
-            Outcome::said(columns(&[head(["NAME", "LABELS"]), head([KUBERNETES, ""])], 1))
+            let others = foreign::all(look).into_iter().map(|it| it.namespace);
+            let names: std::collections::BTreeSet<String> =
+                others.chain([namespace_of_pods(look).to_owned()]).collect();
+            let rows = std::iter::once(head(["NAME", "LABELS"]))
+                .chain(names.iter().map(|name| head([name, ""])));
+            Outcome::said(columns(&rows.collect::<Vec<_>>(), 1))
         }
         ["containers" | "container" | "c", "ls" | "list", ..] => {
-            let all = containers(look).into_iter().filter(|_| is_ours);
+            let all = all.into_iter();
             if quiet {
-                return Outcome::said(all.map(|(id, ..)| id + "\n").collect::<String>());
+                return Outcome::said(all.map(|it| it.id + "\n").collect::<String>());
             }
-            let rows = all.map(|(id, image, _)| vec![id, image, RUNTIME.to_owned()]);
+            let rows = all.map(|Listed { id, image, .. }| vec![id, image, RUNTIME.to_owned()]);
             let rows: Vec<_> =
                 std::iter::once(head(["CONTAINER", "IMAGE", "RUNTIME"])).chain(rows).collect();
             Outcome::said(columns(&rows, 4))
         }
         ["tasks" | "task" | "t", "ls" | "list", ..] => {
-            let all = containers(look).into_iter().filter(|_| is_ours);
-            let rows = all.filter_map(|(id, _, since)| {
-                let pid = look.pid(&id, since?).to_string();
-                Some(vec![id, pid, "RUNNING".to_owned()])
-            });
+            let all = all.into_iter();
+            let rows = all
+                .filter(|it| it.ended.is_none())
+                .map(|it| head([&it.id, &look.pid(&it.id, it.since).to_string(), "RUNNING"]));
             let rows: Vec<_> =
                 std::iter::once(head(["TASK", "PID", "STATUS"])).chain(rows).collect();
             let text = columns(&rows, 4);
@@ -121,11 +108,34 @@ pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
             "NAME:\n   ctr - \n        __\n  _____/ /______\n / ___/ __/ ___/\n/ /__/ /_/ /\n\\___/\\__/_/\n\n\
              containerd CLI\n\n\nUSAGE:\n   ctr [global options] command [command options]\n",
         ),
-        _ => {
-            let called = words.iter().take(2).copied().collect::<Vec<_>>().join(" ");
-            Outcome::failed(1, format!("ctr {called}: this is not simulated\n"))
-        }
+        _ => change(namespace, &words, look)
+            .unwrap_or_else(|why| Outcome::failed(1, format!("ctr: {why}\n"))),
     }
+}
+
+/// The commands that change something.
+fn change(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
+    let plain: Vec<&str> = words.iter().copied().filter(|word| !word.starts_with('-')).collect();
+    Ok(match plain[..] {
+        ["images" | "image" | "i", "pull", image] => {
+            let (name, digest) = foreign::find(image)?;
+            let deeds = (namespace == "k8s.io").then_some(Deed::Pull(name)).into_iter().collect();
+            Outcome { deeds, ..Outcome::said(format!("unpacking linux/amd64 {digest}...\ndone\n")) }
+        }
+        ["run", image, id, ref command @ ..] if words.contains(&"-d") => Outcome::does(
+            Listed { id: id.to_owned(), ..foreign::new(namespace, id, image, command, look)? }
+                .kept(),
+        ),
+        ["tasks" | "task" | "t", "kill", id] => {
+            Outcome::does(foreign::called(namespace, id, look)?.stopped(look))
+        }
+        ["containers" | "container" | "c", "rm" | "delete" | "del", id] => {
+            Outcome::does(foreign::called(namespace, id, look)?.removed(false)?)
+        }
+        _ => {
+            return Err(format!("{}: this is not simulated", plain[..plain.len().min(2)].join(" ")));
+        }
+    })
 }
 
 /// `2.9 MiB`, as images are measured.
@@ -161,74 +171,6 @@ fn images(look: &Look<'_>, is_ours: bool, quiet: bool) -> Outcome {
     }
     rows.insert(0, head(["REF", "TYPE", "DIGEST", "SIZE", "PLATFORMS", "LABELS"]));
     Outcome::said(columns(&rows, 1))
-}
-
-/// `nerdctl [-n NAMESPACE] COMMAND`.
-pub fn nerdctl(args: &[&str], look: &Look<'_>) -> Outcome {
-    let (namespace, words) = words(args, "default");
-    if is_down(look) {
-        return Outcome::failed(
-            1,
-            "time=\"\" level=fatal msg=\"cannot access containerd socket \
-             \\\"/run/containerd/containerd.sock\\\": no such file or directory\"\n",
-        );
-    }
-    let is_ours = namespace == KUBERNETES;
-    match words[..] {
-        ["ps", ref flags @ ..] => {
-            let is_all = flags.iter().any(|flag| matches!(*flag, "-a" | "--all"));
-            let seen = look.kubelet.into_iter().flat_map(|kubelet| kubelet.seen());
-            let seen = seen.filter(|_| is_ours);
-            let runs = |seen: Seen<'_>| {
-                let runs = seen.containers().filter(|run| is_all || run.is_running());
-                runs.map(|run| row(&seen, run, look)).collect::<Vec<_>>()
-            };
-            let mut rows: Vec<Vec<String>> = seen.flat_map(runs).collect();
-            rows.sort_by(|a, b| a[6].cmp(&b[6]));
-            let names = ["CONTAINER ID", "IMAGE", "COMMAND", "CREATED", "STATUS", "PORTS", "NAMES"];
-            rows.insert(0, head(names));
-            Outcome::said(columns(&rows, 4))
-        }
-        ["images", ..] => {
-            let all = look.kubelet.map(|kubelet| kubelet.runtime().images.list());
-            let mut rows = vec![head(["REPOSITORY", "TAG", "IMAGE ID", "PLATFORM", "SIZE"])];
-            for image in all.unwrap_or_default().iter().filter(|_| is_ours) {
-                let name = image.names.last().map_or("", |name| name.as_str());
-                let (name, tag) = name.rsplit_once(':').unwrap_or((name, "latest"));
-                let id = image.names.first().map_or("", |id| crictl::digest(id));
-                let bytes = u64::try_from(image.size_bytes).unwrap_or_default();
-                let id = id.get(..12).unwrap_or(id);
-                rows.push(head([name, tag, id, "linux/amd64", &size(bytes)]));
-            }
-            Outcome::said(table(&rows))
-        }
-        ["logs" | "stop" | "exec", ..] if is_ours => crictl::crictl(&words, look),
-        _ => {
-            let called = words.iter().take(1).copied().collect::<String>();
-            Outcome::failed(1, format!("nerdctl {called}: this is not simulated\n"))
-        }
-    }
-}
-
-fn row(seen: &Seen<'_>, run: &Container, look: &Look<'_>) -> Vec<String> {
-    let started = run.times().map_or(seen.since(), |(started, _)| started);
-    let status = match run.exited() {
-        Some(ending) => {
-            format!("Exited ({}) {}", ending.code, ago(look.now.since(ending.at)))
-        }
-        None => "Up".to_owned(),
-    };
-    let (key, id) = (seen.key(), run.id.to_string());
-    let command = processes::command(seen, run);
-    vec![
-        id.get(..12).unwrap_or(&id).to_owned(),
-        run.image.name.to_string(),
-        format!("\"{}\"", command.chars().take(18).collect::<String>()),
-        ago(look.now.since(started)),
-        status,
-        String::new(),
-        format!("k8s://{}/{}/{}", key.namespace(), key.name(), run.name),
-    ]
 }
 
 #[cfg(test)]

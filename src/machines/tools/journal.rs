@@ -31,8 +31,13 @@ pub fn journalctl(args: &[&str], look: &Look<'_>) -> Outcome {
         });
         at.and_then(|at| args.get(at + 1).copied()).or(inline.filter(|it| !it.is_empty()))
     };
-    let wanted = value("-u", "--unit").map(|name| name.trim_end_matches(".service"));
-    let units = [Unit::Containerd, Unit::Kubelet].into_iter();
+    // `-xeu kubelet` ends with the flag that has a value.
+    let bundled = args
+        .windows(2)
+        .find(|pair| pair[0].starts_with('-') && pair[0].ends_with('u'))
+        .map(|pair| pair[1]);
+    let wanted = value("-u", "--unit").or(bundled).map(|name| name.trim_end_matches(".service"));
+    let units = look.services.iter().map(|service| service.unit);
     let units = units.filter(|unit| wanted.is_none_or(|name| unit.name() == name));
     let lines: Vec<Str> = units.flat_map(|unit| lines(unit, look)).collect();
     let count = value("-n", "--lines").and_then(|count| count.parse().ok()).unwrap_or(usize::MAX);
@@ -45,12 +50,11 @@ pub fn journalctl(args: &[&str], look: &Look<'_>) -> Outcome {
 
 /// What a service has said, and what systemd has said of it.
 pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
-    let Some(Service { started, stopped, .. }) = look.service(unit) else { return Vec::new() };
-    let (name, host) = (unit.name(), look.hostname);
-    let what = match unit {
-        Unit::Kubelet => "kubelet.service - kubelet: The Kubernetes Node Agent",
-        Unit::Containerd => "containerd.service - containerd container runtime",
+    let Some(&Service { started, stopped, ref trouble, .. }) = look.service(unit) else {
+        return Vec::new();
     };
+    let (name, host) = (unit.name(), look.hostname);
+    let what = format!("{name}.service - {}", unit.about().0);
     let systemd = |at: Time, text: String| {
         Str::from(format!("{} {host} systemd[1]: {text}", journal_date(at)))
     };
@@ -63,7 +67,7 @@ pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
         said.sort_by_key(|said| said.at);
         lines.extend(said.iter().map(|said| line(said, (host, name, pid))));
     }
-    if let Some(Trouble { why, at, count }) = look.trouble.filter(|_| unit == Unit::Kubelet) {
+    if let Some(trouble @ Trouble { why, at, count }) = trouble {
         let text = format!("\"command failed\" err={}", quote(why));
         let pid = look.pid(name, *at);
         if *count > 0 {
@@ -72,9 +76,19 @@ pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
         }
         lines.push(systemd(*at, format!("Started {what}.")));
         let said = Said { at: *at, level: 'E', from: "run.go:72", text };
-        lines.push(line(&said, (host, name, pid)));
+        match unit {
+            _ if trouble.is_not_found() => {
+                lines.push(systemd(*at, format!("{name}.service: {why}")))
+            }
+            Unit::Kubelet => lines.push(line(&said, (host, name, pid))),
+            _ => {
+                lines.extend(why.lines().map(|text| {
+                    format!("{} {host} {name}[{pid}]: {text}", journal_date(*at)).into()
+                }))
+            }
+        }
         let ends = [
-            "Main process exited, code=exited, status=1/FAILURE",
+            &format!("Main process exited, code=exited, status={}", trouble.status()),
             "Failed with result 'exit-code'.",
         ];
         lines.extend(ends.map(|text| systemd(*at, format!("{name}.service: {text}"))));

@@ -6,14 +6,17 @@
 
 mod crictl;
 mod ctr;
+mod docker;
+mod foreign;
 mod iptables;
-mod journal;
+pub mod journal;
 mod kubeadm;
 mod network;
 mod openssl;
 mod packages;
 mod pods;
 mod processes;
+mod service;
 pub mod text;
 mod units;
 
@@ -22,11 +25,11 @@ use crate::api::{Collection, Resource, Str};
 use crate::kubelet::Kubelet;
 use crate::machines::About;
 use crate::programs::Stream;
-use crate::programs::files::{Entry, Files, Kind, whole};
+use crate::programs::files::{Entry, Files, whole};
 use crate::proxy;
 use crate::sim::{Duration, Fingerprint, Rng, Time};
 
-pub use units::Service;
+pub use service::{Service, Trouble, Unit};
 
 /// A machine at a moment, as its tools find it.
 #[derive(Clone, Copy)]
@@ -55,8 +58,8 @@ pub struct Look<'a> {
     pub files: &'a dyn Files,
     /// The folder of static pods that its kubelet reads.
     pub folder: &'a str,
-    /// Why its kubelet does not run although it should, if that is so.
-    pub trouble: Option<&'a Trouble>,
+    /// What systemd has read of its unit files.
+    pub units: &'a super::systemd::Units,
     /// The folder in which the tool is started.
     pub here: &'a str,
     /// What the machine is.
@@ -68,31 +71,17 @@ pub struct Look<'a> {
     pub input: Option<&'a str>,
 }
 
-/// A service of a machine.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Unit {
-    /// The kubelet.
-    Kubelet,
-    /// The container runtime.
-    Containerd,
-}
-
-/// Why a service does not run that systemd starts again and again.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Trouble {
-    /// What it says before it ends.
-    pub why: String,
-    /// When it was started last.
-    pub at: Time,
-    /// How often it has been started again.
-    pub count: u32,
-}
-
 /// What a tool wants done to the machine.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Deed {
     /// It is to be switched off.
     PowerOff,
+    /// It is to be switched off and on.
+    Reboot,
+    /// systemd is to read its unit files anew.
+    Reload,
+    /// Its runtime is to have this image.
+    Pull(Str),
     /// A service is to run.
     Start(Unit),
     /// A service is to end.
@@ -145,8 +134,13 @@ impl Outcome {
 
 impl Look<'_> {
     /// How a service is, if the machine has it.
-    fn service(&self, unit: Unit) -> Option<Service> {
-        self.services.iter().copied().find(|service| service.unit == unit)
+    fn service(&self, unit: Unit) -> Option<&Service> {
+        self.services.iter().find(|service| service.unit == unit)
+    }
+
+    /// Whether its container runtime has been stopped.
+    pub fn is_runtime_down(&self) -> bool {
+        self.services.iter().any(|it| matches!(it.unit, Unit::Runtime(_)) && it.stopped.is_some())
     }
 
     /// The number of a process that has run since then.
@@ -159,10 +153,7 @@ impl Look<'_> {
 
     /// The text of a file.
     fn read(&self, name: &str) -> Option<Str> {
-        match self.files.entry(&whole(self.here, name)).ok()?.kind {
-            Kind::Text(text) => Some(text),
-            _ => None,
-        }
+        super::text_of(&whole(self.here, name), self.files)
     }
 }
 
@@ -173,7 +164,12 @@ pub fn run(words: &[Str], look: &Look<'_>) -> Outcome {
     match name.rsplit('/').next().unwrap_or_default() {
         name @ ("apt" | "apt-cache" | "apt-get" | "apt-mark") => packages::run(name, &args, look),
         "crictl" => crictl::crictl(&args, look),
+        name @ ("ctr" | "nerdctl" | "docker") if !docker::is_installed(name, look) => {
+            Outcome::failed(127, format!("bash: {name}: command not found\n"))
+        }
         "ctr" => ctr::ctr(&args, look),
+        "docker" => docker::docker(&args, look),
+        "reboot" => Outcome::does(Deed::Reboot),
         "free" => processes::free(&args, look),
         "ip" => network::ip(&args, look),
         "iptables" => iptables::iptables(&args, look),
@@ -184,7 +180,7 @@ pub fn run(words: &[Str], look: &Look<'_>) -> Outcome {
             Outcome::said(format!("Kubernetes v{version}\n"))
         }
         "kubeadm" => kubeadm::kubeadm(&args, look),
-        "nerdctl" => ctr::nerdctl(&args, look),
+        "nerdctl" => docker::nerdctl(&args, look),
         "nft" => iptables::nft(&args, look),
         "openssl" => openssl::openssl(&args, look),
         "poweroff" => Outcome::does(Deed::PowerOff),

@@ -78,17 +78,24 @@ pub fn image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     Outcome::said(text)
 }
 
-/// `crictl stats [ID]`: what containers take. Departure: the numbers are made up, and stay.
-pub fn stats(args: &Args<'_>, kubelet: &Kubelet) -> Outcome {
+/// `crictl stats [ID]`: what containers take. Departure: the processor is the mean since
+/// the start, and the numbers of the disk are made up.
+pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
+    let used = kubelet.clone().used(now);
     let id = args.words().first().copied().unwrap_or_default();
     let mut rows: Vec<Vec<String>> = Vec::new();
-    for (_, run) in kubelet.containers_called(id).filter(|(_, run)| run.is_running()) {
+    for (seen, run) in kubelet.containers_called(id).filter(|(_, run)| run.is_running()) {
+        let Some(used) = used.iter().find(|it| it.pod == *seen.key() && it.container == run.name)
+        else {
+            continue;
+        };
+        let share = used.cpu.as_secs_f64() / now.since(used.started).as_secs_f64().max(1.0);
         let luck = Fingerprint::of_str(&run.id.to_string());
         rows.push(vec![
             short(run.id),
             run.name.to_string(),
-            format!("0.{:02}", luck % 20),
-            size(240_000 + luck % 40_000_000),
+            format!("{:.2}", share * 100.0),
+            size(used.memory),
             size(40_960 + luck % 5 * 4096),
             (13 + luck % 5).to_string(),
             "0B".to_owned(),
@@ -100,7 +107,7 @@ pub fn stats(args: &Args<'_>, kubelet: &Kubelet) -> Outcome {
     Outcome::said(table(&rows))
 }
 
-/// What `crictl rm`, `rmi` and `pull` say where there is nothing to do.
+/// What `crictl rm` and `rmi` say where there is nothing to do.
 pub fn refused(command: &str, args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Option<Outcome> {
     let words = args.words();
     let wanted = *words.first()?;
@@ -125,10 +132,7 @@ pub fn refused(command: &str, args: &Args<'_>, kubelet: &Kubelet, now: Time) -> 
             Some(complaint(&why, now))
         }
         "rmi" if known.is_none() => Some(complaint(&format!("no such image {wanted}"), now)),
-        "pull" => {
-            let id = known?.names.first().map(|id| digest(id).to_owned())?;
-            Some(Outcome::said(format!("Image is up to date for sha256:{id}\n")))
-        }
+
         _ => None,
     }
 }

@@ -3,10 +3,10 @@
 //! Models procps. The processes are those of systemd, of the services, and of every container with
 //! its shim.
 
-use super::units::Service;
-use super::{Look, Outcome, Unit};
+use super::{Look, Outcome, Service, ctr, foreign};
 use crate::kubelet::Seen;
 use crate::kubelet::cri::Container;
+use crate::kubelet::cri::Engine;
 use crate::kubelet::workload;
 use crate::sim::{Duration, Time};
 
@@ -44,24 +44,24 @@ pub fn all(look: &Look<'_>) -> Vec<Process> {
     let mut all =
         vec![Process { pid: 1, parent: 0, since: boot, command: "/sbin/init".to_owned() }];
     all.push(one("sshd", 1, boot, "sshd: /usr/sbin/sshd -D [listener]".to_owned()));
-    for unit in [Unit::Containerd, Unit::Kubelet] {
-        let running = look.service(unit).filter(|service| service.stopped.is_none());
-        if let Some(Service { started, .. }) = running {
-            all.push(one(unit.name(), 1, started, unit.command().to_owned()));
-        }
+    for Service { unit, started, .. } in look.services.iter().filter(|it| it.stopped.is_none()) {
+        all.push(one(unit.name(), 1, *started, unit.command(look)));
+    }
+    let keeper = |namespace: &str, id: &str| match look.about.runtime {
+        Engine::CriO => format!("/usr/libexec/crio/conmon -c {id} -r /usr/libexec/crio/crun"),
+        _ => format!(
+            "/usr/bin/containerd-shim-runc-v2 -namespace {namespace} -id {id} -address \
+             /run/containerd/containerd.sock"
+        ),
+    };
+    for it in foreign::all(look).into_iter().filter(|it| it.ended.is_none()) {
+        let shim = one(&it.name, 1, it.since, keeper(&it.namespace, &it.id));
+        all.extend([one(&it.id, shim.pid, it.since, it.command), shim]);
     }
     for seen in look.kubelet.into_iter().flat_map(|kubelet| kubelet.seen()) {
         let Some(sandbox) = seen.sandbox().filter(|sandbox| sandbox.ready) else { continue };
         let id = sandbox.id.to_string();
-        let shim = one(
-            &id,
-            1,
-            seen.since(),
-            format!(
-                "/usr/bin/containerd-shim-runc-v2 -namespace k8s.io -id {id} -address \
-                 /run/containerd/containerd.sock"
-            ),
-        );
+        let shim = one(&id, 1, seen.since(), keeper(ctr::namespace_of_pods(look), &id));
         let parent = shim.pid;
         all.push(shim);
         all.push(one(&format!("pause {id}"), parent, seen.since(), "/pause".to_owned()));

@@ -1,70 +1,15 @@
 //! `systemctl`: the services of a machine.
 //!
-//! Models systemd 252 for the two services a node needs, kubelet and containerd. Others are not
-//! simulated, and said to be unknown.
+//! Models systemd 252 for the services that Kubernetes needs. Others are not simulated, and
+//! said to be unknown.
 
 use super::journal;
 use super::processes::{self, Process};
 use super::text::{date, lasting};
-use super::{Deed, Look, Outcome, Trouble, Unit};
+use super::{Deed, Look, Outcome, Service, Unit};
 use crate::api::Str;
-use crate::sim::Time;
-
-/// A service and how it is.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Service {
-    /// Which.
-    pub unit: Unit,
-    /// Since when it runs, or ran last.
-    pub started: Time,
-    /// When it ended, if it does not run.
-    pub stopped: Option<Time>,
-}
-
-impl Unit {
-    /// The unit of this name, with or without its ending.
-    fn named(name: &str) -> Option<Self> {
-        match name.strip_suffix(".service").unwrap_or(name) {
-            "kubelet" => Some(Self::Kubelet),
-            "containerd" => Some(Self::Containerd),
-            _ => None,
-        }
-    }
-
-    /// Its name.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Kubelet => "kubelet",
-            Self::Containerd => "containerd",
-        }
-    }
-
-    /// What it is, where it is described, and how it is started.
-    fn about(self) -> (&'static str, &'static str, &'static str) {
-        match self {
-            Self::Kubelet => (
-                "kubelet: The Kubernetes Node Agent",
-                "https://kubernetes.io/docs/",
-                "/usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS \
-                 $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS",
-            ),
-            Self::Containerd => {
-                ("containerd container runtime", "https://containerd.io", "/usr/bin/containerd")
-            }
-        }
-    }
-
-    /// What it is called with when it runs.
-    pub fn command(self) -> &'static str {
-        match self {
-            Self::Kubelet => {
-                "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
-                 --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml"
-            }
-            Self::Containerd => "/usr/bin/containerd",
-        }
-    }
-}
+use crate::machines::systemd::Units;
+use crate::programs::Stream;
 
 /// `systemctl COMMAND [UNIT]...`.
 pub fn systemctl(args: &[&str], look: &Look<'_>) -> Outcome {
@@ -72,8 +17,12 @@ pub fn systemctl(args: &[&str], look: &Look<'_>) -> Outcome {
     let Some((command, names)) = words.split_first() else {
         return Outcome::failed(1, "systemctl: name a command, such as status kubelet\n");
     };
-    if matches!(*command, "daemon-reload" | "reset-failed") {
-        return Outcome::default();
+    match *command {
+        "daemon-reload" => return Outcome::does(Deed::Reload),
+        "reboot" => return Outcome::does(Deed::Reboot),
+        "reset-failed" => return Outcome::default(),
+        "list-units" => return list(look),
+        _ => {}
     }
     if ![
         "start",
@@ -95,13 +44,32 @@ pub fn systemctl(args: &[&str], look: &Look<'_>) -> Outcome {
     }
     let mut outcome = Outcome::default();
     for name in names {
-        let unit = Unit::named(name).filter(|unit| look.service(*unit).is_some());
-        let Some(service) = unit.and_then(|unit| look.service(unit)) else {
+        let short = name.trim_end_matches(".service");
+        let Some(service) = look.services.iter().find(|it| it.unit.name() == short) else {
             return unknown(command, name);
         };
+        if !command.starts_with("is-")
+            && Units::read(look.files).files(short) != look.units.files(short)
+        {
+            let warning = format!(
+                "Warning: The unit file, source configuration file or drop-ins of {short}.service \
+                 changed on disk. Run 'systemctl daemon-reload' to reload units.\n"
+            );
+            outcome.said.push((Stream::Err, warning));
+        }
         one(command, service, args, look, &mut outcome);
     }
     outcome
+}
+
+fn list(look: &Look<'_>) -> Outcome {
+    let row = |it: &Service| {
+        let ((active, sub), name) = (it.state(), format!("{}.service", it.unit.name()));
+        [&name, "loaded", active, sub, it.unit.about().0].map(str::to_owned).to_vec()
+    };
+    let head = ["UNIT", "LOAD", "ACTIVE", "SUB", "DESCRIPTION"].map(str::to_owned).to_vec();
+    let rows: Vec<_> = std::iter::once(head).chain(look.services.iter().map(row)).collect();
+    Outcome::said(super::text::columns(&rows, 0))
 }
 
 fn unknown(command: &str, name: &str) -> Outcome {
@@ -119,26 +87,29 @@ fn unknown(command: &str, name: &str) -> Outcome {
     }
 }
 
-fn one(command: &str, service: Service, args: &[&str], look: &Look<'_>, outcome: &mut Outcome) {
-    let Service { unit, stopped, .. } = service;
-    let mut say = |text: String| outcome.said.push((crate::programs::Stream::Out, text));
+fn one(command: &str, service: &Service, args: &[&str], look: &Look<'_>, outcome: &mut Outcome) {
+    let Service { unit, stopped, .. } = *service;
+    let mut say = |text: String| outcome.said.push((Stream::Out, text));
     match command {
         "status" => {
             say(status(service, args, look));
             outcome.code = if stopped.is_some() { 3 } else { 0 };
         }
         "is-active" => {
-            say(if stopped.is_some() { "inactive\n" } else { "active\n" }.to_owned());
+            say(format!("{}\n", service.state().0));
             outcome.code = if stopped.is_some() { 3 } else { 0 };
         }
         "is-enabled" => say("enabled\n".to_owned()),
         "cat" => {
-            let path = format!("/usr/lib/systemd/system/{}.service", unit.name());
-            let text = look.read(&path).unwrap_or_default();
-            say(format!("# {path}\n{text}"));
+            let units = Units::read(look.files);
+            let files =
+                units.files(unit.name()).iter().map(|(path, text)| format!("# {path}\n{text}"));
+            say(files.collect::<Vec<_>>().join("\n"));
         }
+        "enable" if args.contains(&"--now") => one("start", service, args, look, outcome),
+        "disable" if args.contains(&"--now") => one("stop", service, args, look, outcome),
         "start" if stopped.is_some() => outcome.deeds.push(Deed::Start(unit)),
-        "stop" if stopped.is_none() || fails(unit, look).is_some() => {
+        "stop" if stopped.is_none() || service.trouble.is_some() => {
             outcome.deeds.push(Deed::Stop(unit));
         }
         "restart" => {
@@ -151,11 +122,6 @@ fn one(command: &str, service: Service, args: &[&str], look: &Look<'_>, outcome:
     }
 }
 
-/// Why a service does not run although it should.
-fn fails<'a>(unit: Unit, look: &Look<'a>) -> Option<&'a Trouble> {
-    look.trouble.filter(|_| unit == Unit::Kubelet)
-}
-
 /// The processes of containerd: its own, if it runs, and the shims of all sandboxes.
 fn group(own: Option<u32>, look: &Look<'_>) -> String {
     let is_shim = |process: &Process| process.command.contains("containerd-shim");
@@ -164,7 +130,7 @@ fn group(own: Option<u32>, look: &Look<'_>) -> String {
         .filter(is_shim)
         .map(|process| (process.pid, process.command))
         .collect();
-    all.extend(own.map(|pid| (pid, Unit::Containerd.command().to_owned())));
+    all.extend(own.map(|pid| (pid, Unit::CONTAINERD.command(look))));
     all.sort();
     let tasks = 11 * all.len();
     let limit = if own.is_some() { " (limit: 28907)" } else { "" };
@@ -179,15 +145,14 @@ fn group(own: Option<u32>, look: &Look<'_>) -> String {
     out
 }
 
-fn status(service: Service, args: &[&str], look: &Look<'_>) -> String {
-    let Service { unit, started, stopped } = service;
-    let (what, docs, command) = unit.about();
-    let name = unit.name();
-    let trouble = fails(unit, look);
+fn status(service: &Service, args: &[&str], look: &Look<'_>) -> String {
+    let Service { unit, started, stopped, ref trouble } = *service;
+    let ((what, docs), name, command) = (unit.about(), unit.name(), unit.written(look));
+    let folder = if matches!(unit, Unit::Control(_)) { "etc" } else { "lib" };
     let sign = if stopped.is_some() && trouble.is_none() { '○' } else { '●' };
     let mut out = format!(
-        "{sign} {name}.service - {what}\n     Loaded: loaded (/lib/systemd/system/{name}.service; \
-         enabled; preset: enabled)\n"
+        "{sign} {name}.service - {what}\n     Loaded: loaded \
+         (/{folder}/systemd/system/{name}.service; enabled; preset: enabled)\n"
     );
     if unit == Unit::Kubelet {
         out += "    Drop-In: /usr/lib/systemd/system/kubelet.service.d\n             └─10-kubeadm.conf\n";
@@ -195,10 +160,11 @@ fn status(service: Service, args: &[&str], look: &Look<'_>) -> String {
     let pid = look.pid(name, started);
     match (trouble, stopped) {
         (Some(trouble), _) => {
+            let code = trouble.status();
             out += &format!(
                 "     Active: activating (auto-restart) (Result: exit-code) since {}; {} ago\n       \
                  Docs: {docs}\n    Process: {pid} ExecStart={command} (code=exited, \
-                 status=1/FAILURE)\n   Main PID: {pid} (code=exited, status=1/FAILURE)\n",
+                 status={code})\n   Main PID: {pid} (code=exited, status={code})\n",
                 date(trouble.at),
                 lasting(look.now.since(trouble.at)),
             );
@@ -213,7 +179,7 @@ fn status(service: Service, args: &[&str], look: &Look<'_>) -> String {
                 lasting(at.since(started)),
             );
             // What containerd has started goes on without it.
-            if unit == Unit::Containerd {
+            if unit == Unit::CONTAINERD {
                 out += &group(None, look);
             }
         }
@@ -225,11 +191,11 @@ fn status(service: Service, args: &[&str], look: &Look<'_>) -> String {
                 lasting(look.now.since(started)),
             );
             out += &match unit {
-                Unit::Containerd => group(Some(pid), look),
-                Unit::Kubelet => format!(
+                Unit::CONTAINERD => group(Some(pid), look),
+                _ => format!(
                     "      Tasks: 12 (limit: 28907)\n     Memory: 41.3M\n     CGroup: \
                      /system.slice/{name}.service\n             └─{pid} {}\n",
-                    unit.command(),
+                    unit.command(look),
                 ),
             };
         }

@@ -275,3 +275,17 @@ pub fn realpath(call: &mut Call<'_>) -> Outcome {
     }
     Ok(0)
 }
+
+/// `fallocate -l SIZE FILE`: a file that takes room and holds nothing.
+pub fn fallocate(call: &mut Call<'_>) -> Outcome {
+    let (size, name) = match &call.args[..] {
+        [flag, size, name] if *flag == "-l" => (crate::programs::bytes(size), name.to_string()),
+        _ => return call.fail(1, "no length argument specified"),
+    };
+    let Some(size) = size else { return call.fail(1, "invalid length value specified") };
+    let path = call.path(&name);
+    match call.world.write(&path, crate::programs::files::Kind::Bytes(size)) {
+        Ok(()) => Ok(0),
+        Err(fault) => call.fail(1, &format!("cannot open {name}: {}", fault.text())),
+    }
+}

@@ -75,6 +75,7 @@ const TOOLS: &[(&str, Tool)] = &[
     ("egrep", grep::grep),
     ("env", machine::env),
     ("expr", test::expr),
+    ("fallocate", look::fallocate),
     ("false", |_| Ok(1)),
     ("fgrep", grep::grep),
     ("find", find::find),

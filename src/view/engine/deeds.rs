@@ -235,6 +235,7 @@ pub fn command_deed(command: &Command, places: &Places) -> Deed {
         Command::Isolate { host } => Deed::Fault(Fault::Isolate(name(host))),
         Command::MendAll => Deed::Fault(Fault::HealAll),
         Command::Finish { .. }
+        | Command::Drill { .. }
         | Command::CutOneWay { .. }
         | Command::Worsen { .. }
         | Command::Partition { .. }

@@ -213,6 +213,9 @@ pub fn is_up(cluster: &Cluster) -> bool {
     if cluster.config().style == Style::Etcd {
         return members_are_up(cluster);
     }
+    if cluster.config().installer == crate::cluster::Installer::Nobody {
+        return true;
+    }
     let masters = || 0..cluster.places().masters();
     cluster.store().is_some_and(|store| {
         nodes_are_ready(cluster, store.keys())
@@ -238,7 +241,8 @@ fn members_are_up(cluster: &Cluster) -> bool {
 
 fn nodes_are_ready(cluster: &Cluster, keys: &Keys) -> bool {
     let (places, has_network) = (cluster.places(), cluster.config().has_network);
-    let machines = places.hosts().take_while(|host| *host < places.balancer());
+    let machines =
+        places.hosts().filter(|host| *host < places.balancer() && cluster.is_there(*host));
     // The masters of a bare cluster are no nodes.
     let mut hosts = machines.filter(|host| !places.is_master(*host) || cluster.has_kubelet(*host));
     let waits = |taint: &Taint| taint.key.starts_with("node.kubernetes.io/");

@@ -40,7 +40,8 @@ impl EngineHost {
         let cluster = self.session.cluster();
         let places = cluster.places();
         let machines = places.hosts().take_while(|host| *host < places.balancer());
-        let off = machines.filter(|host| !cluster.network().is_up(*host));
+        let off =
+            machines.filter(|host| !cluster.network().is_up(*host) && cluster.is_there(*host));
         let on = off.map(|host| Command::PowerOn { host: places.name(host).to_string() });
         let stopped = cluster.stopped().map(|component| Command::Start { component });
         let held = cluster

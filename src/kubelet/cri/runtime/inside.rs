@@ -14,6 +14,10 @@ use crate::programs::Input;
 use crate::sim::{Duration, Time};
 
 impl Runtime {
+    /// The pods in which programs really run, and so can take memory and fill disks.
+    pub fn entered(&self) -> impl Iterator<Item = Uid> {
+        self.pods.iter().filter(|(_, pod)| pod.inside().is_some()).map(|(uid, _)| *uid)
+    }
     /// The run of a container leaves this behind.
     pub fn leave(&mut self, pod: Uid, name: &str, note: Note) {
         if let Some(container) = self.pod_mut(pod).latest_mut(name) {

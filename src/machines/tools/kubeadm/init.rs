@@ -2,7 +2,7 @@
 //!
 //! Models cmd/kubeadm/app/cmd/init.go and its phases. The files are those of any master; the
 //! kubelet starts the control plane from them, and that makes what every cluster begins with.
-//! Departure: only a machine that has been a master before, and was reset, can become one.
+//! Departure: which machines can be masters is said when the cluster is made.
 
 use super::phase;
 use super::preflight::{self, Check};
@@ -73,8 +73,9 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
         Ok(script) => script,
         Err(outcome) => return Ok(outcome),
     };
-    if look.about.master.is_none() || look.about.masters.len() > 1 {
-        return Err("only the one master of a cluster can be made anew here".to_owned());
+    if look.about.master != Some(0) || is_answered(look) {
+        return Err("only the first master can found a cluster here, and only while there is none"
+            .to_owned());
     }
     if number(version) > number(&own) {
         return Err(format!(

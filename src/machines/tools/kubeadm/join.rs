@@ -266,8 +266,7 @@ fn signing_request(look: &Look<'_>) -> String {
 
 /// Waits until the kubelet is well and has its certificate.
 fn wait(look: &Look<'_>) -> Outcome {
-    let runs = look.trouble.is_none()
-        && look.service(Unit::Kubelet).is_some_and(|service| service.stopped.is_none());
+    let runs = look.service(Unit::Kubelet).is_some_and(|service| service.stopped.is_none());
     let script = Script::default().say(HEALTH);
     if !runs {
         let why = "error execution phase kubelet-wait-bootstrap: failed while waiting for the kubelet to \

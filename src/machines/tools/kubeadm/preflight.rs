@@ -3,13 +3,12 @@
 //! Models cmd/kubeadm/app/preflight/checks.go: the checks that can fail here, in their order.
 
 use super::{Look, used_ports};
-use crate::machines::tools::Unit;
 
-/// What a client says of a containerd that does not run.
-pub const NO_RUNTIME: &str = "failed to create new CRI runtime service: validate service connection: validate CRI v1 runtime API for endpoint \
-    \"unix:///var/run/containerd/containerd.sock\": rpc error: code = Unavailable desc = connection \
-    error: desc = \"transport: Error while dialing: dial unix /var/run/containerd/containerd.sock: \
-    connect: no such file or directory\"";
+/// What kubeadm says of a runtime that does not run.
+pub fn no_runtime(look: &Look<'_>) -> String {
+    let why = crate::machines::kubelet::no_runtime(&format!("/var{}", look.about.runtime.socket()));
+    format!("failed to create new CRI runtime service: {why}")
+}
 const ADVICE: &str = "[preflight] If you know what you are doing, you can make a check non-fatal with \
                       `--ignore-preflight-errors=...`\n";
 
@@ -71,9 +70,9 @@ impl Check {
                 .contains(&port)
                 .then(|| (format!("Port-{port}"), format!("Port {port} is in use"))),
             Self::Runtime => {
-                let runs = look.service(Unit::Containerd).is_none_or(|it| it.stopped.is_none());
-                let why = || format!("could not connect to the container runtime: {NO_RUNTIME}");
-                (!runs).then(|| ("CRI".to_owned(), why()))
+                let why =
+                    || format!("could not connect to the container runtime: {}", no_runtime(look));
+                look.is_runtime_down().then(|| ("CRI".to_owned(), why()))
             }
         }
     }

@@ -134,10 +134,10 @@ fn clean(given: &Arguments<'_>, look: &Look<'_>) -> Outcome {
         .say("[reset] Stopping the kubelet service\n")
         .say(&format!("[reset] Unmounting mounted directories in \"{KUBELET}\"\n"));
     let mut deeds = vec![Deed::Stop(Unit::Kubelet)];
-    if look.service(Unit::Containerd).is_none_or(|service| service.stopped.is_none()) {
+    if !look.is_runtime_down() {
         deeds.push(Deed::Clear);
     } else {
-        let text = format!("[reset] Failed to remove containers: {}", preflight::NO_RUNTIME);
+        let text = format!("[reset] Failed to remove containers: {}", preflight::no_runtime(look));
         script = script.complain(&warning("cleanupnode.go:105", &text, look));
     }
     deeds.extend(folders.iter().flat_map(|folder| emptied(folder, look)));

@@ -1,0 +1,113 @@
+//! The audit log: a line for each request that the policy asks for.
+//!
+//! Models apiserver/pkg/audit with the log backend. Departure: only the stage ResponseComplete is
+//! written, and the log holds the latest [`LINES_MAX`] lines of the process that runs.
+
+use super::{Apiserver, authorization};
+use crate::api::rpc::{Access, Answer, Call, Patch, Payload, Request, Subject};
+use crate::api::{MicroTime, Str, Value};
+use crate::sim::{Log, Time};
+
+const LINES_MAX: u64 = 2000;
+
+impl Apiserver {
+    /// The lines of the audit log.
+    pub fn audit_log(&self) -> &Log<Str> {
+        &self.audited
+    }
+
+    /// Writes down a request that has been answered, as far as the policy wants it.
+    pub(super) fn audit(
+        &mut self,
+        request: &Request,
+        code: u16,
+        answer: Option<&Answer>,
+        now: Time,
+    ) {
+        let rules = self.settings.options.audit.at("rules").items();
+        if rules.is_empty() {
+            return;
+        }
+        let (who, access) = (authorization::who(request), authorization::access(&request.call));
+        let rule = rules.iter().find(|rule| matches(rule, &who, &access));
+        let Some(level) = rule.map(|rule| rule.at("level").text()).filter(|it| *it != "None")
+        else {
+            return;
+        };
+        let groups = who.groups.iter().map(|group| Value::Str(group.clone())).collect();
+        let mut event = Value::map([
+            ("apiVersion", "audit.k8s.io/v1".into()),
+            ("kind", "Event".into()),
+            ("level", level.into()),
+            ("responseStatus", Value::map([("code", i64::from(code).into())])),
+            ("stage", "ResponseComplete".into()),
+            ("stageTimestamp", MicroTime::at(now).to_string().into()),
+            ("user", Value::map([("groups", groups), ("username", who.user.into())])),
+            ("userAgent", request.agent.clone().into()),
+            ("verb", access.verb.into()),
+        ]);
+        let Access { group, name, namespace, resource, subresource, path, .. } = access;
+        let about = [
+            ("apiGroup", group),
+            ("name", name),
+            ("namespace", namespace),
+            ("resource", resource),
+            ("subresource", subresource),
+        ];
+        for (field, text) in about.into_iter().filter(|(_, text)| !text.is_empty()) {
+            *event.entry_path(&["objectRef", field]) = text.into();
+        }
+        if !path.is_empty() {
+            *event.entry("requestURI") = path.into();
+        }
+        if let Some(body) = level.starts_with("Request").then(|| body(&request.call)).flatten() {
+            *event.entry("requestObject") = body;
+        }
+        if let (Some(Answer::Object(object)), "RequestResponse") = (answer, level) {
+            *event.entry("responseObject") = object.to_value();
+        }
+        let number = self.audited.push((event.to_json() + "\n").into());
+        self.audited.cut_front((number + 1).saturating_sub(LINES_MAX));
+    }
+}
+
+fn body(call: &Call) -> Option<Value> {
+    match call {
+        Call::Create { body, .. } | Call::Update { body, .. } => Some(match body {
+            Payload::Object(object) => object.to_value(),
+            Payload::Text(value) => value.clone(),
+        }),
+        Call::Patch {
+            patch: Patch::Merge(it) | Patch::Strategic(it) | Patch::Json(it) | Patch::Apply(it, _),
+            ..
+        } => Some(it.clone()),
+        _ => None,
+    }
+}
+
+/// Models policy/checker.go ruleMatches.
+fn matches(rule: &Value, who: &Subject, access: &Access) -> bool {
+    let allows = |list: &Value, text: &str| {
+        let fits = |it: &Value| {
+            it.text().strip_suffix('*').map_or(it.text() == text, |start| text.starts_with(start))
+        };
+        list.is_empty() || list.items().iter().any(fits)
+    };
+    let is_asker = allows(rule.at("users"), &who.user)
+        && who.groups.iter().any(|group| allows(rule.at("userGroups"), group))
+        && allows(rule.at("verbs"), &access.verb);
+    let (groups, namespaces) = (rule.at("resources"), rule.at("namespaces"));
+    if groups.is_empty() && namespaces.is_empty() {
+        return is_asker && allows(rule.at("nonResourceURLs"), &access.path);
+    }
+    let whole = format!("{}/{}", access.resource, access.subresource);
+    let names = |group: &Value| {
+        group.at("group").text() == access.group
+            && allows(group.at("resources"), whole.trim_end_matches('/'))
+            && allows(group.at("resourceNames"), &access.name)
+    };
+    is_asker
+        && access.path.is_empty()
+        && allows(namespaces, &access.namespace)
+        && (groups.is_empty() || groups.items().iter().any(names))
+}

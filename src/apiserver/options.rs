@@ -1,0 +1,97 @@
+//! The flags of kube-apiserver that change what it answers.
+//!
+//! Models cmd/kube-apiserver/app/options. The defaults are those of kubeadm's manifest.
+
+use std::net::Ipv4Addr;
+
+use crate::api::{Str, Value};
+
+/// The plugins of admission that run only where they are enabled.
+const OPTIONAL: [&str; 4] =
+    ["AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "NodeRestriction"];
+
+/// What the flags say.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Options {
+    /// `--authorization-mode`.
+    pub authorizers: Vec<Str>,
+    /// `--enable-admission-plugins`.
+    pub enabled: Vec<Str>,
+    /// `--disable-admission-plugins`.
+    pub disabled: Vec<Str>,
+    /// `--service-cluster-ip-range`.
+    pub services: Range,
+    /// `--service-node-port-range`: the first port and the last.
+    pub node_ports: (i64, i64),
+    /// `--default-not-ready-toleration-seconds` and `--default-unreachable-toleration-seconds`.
+    pub tolerations: [i64; 2],
+    /// What is in the file of `--audit-policy-file`.
+    pub audit: Value,
+}
+
+/// A range of addresses for Services.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Range {
+    first: u32,
+    prefix: u32,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            authorizers: vec!["Node".into(), "RBAC".into()],
+            enabled: vec!["NodeRestriction".into()],
+            disabled: Vec::new(),
+            services: Range { first: Ipv4Addr::new(10, 96, 0, 0).into(), prefix: 12 },
+            node_ports: (30_000, 32_767),
+            tolerations: [300; 2],
+            audit: Value::Null,
+        }
+    }
+}
+
+impl Options {
+    /// Whether a plugin of admission runs.
+    pub fn admits_by(&self, plugin: &str) -> bool {
+        self.enabled.iter().any(|name| name == plugin)
+            || !OPTIONAL.contains(&plugin) && self.disabled.iter().all(|name| name != plugin)
+    }
+
+    /// Whether an authorizer is asked.
+    pub fn authorizes_by(&self, mode: &str) -> bool {
+        self.authorizers.iter().any(|name| name == mode)
+    }
+}
+
+impl Range {
+    /// Reads `10.96.0.0/12`. A range has at least four addresses.
+    pub fn parse(text: &str) -> Option<Self> {
+        let (ip, prefix) = text.split_once('/')?;
+        let prefix: u32 = prefix.parse().ok().filter(|prefix| (1..=30).contains(prefix))?;
+        Some(Self {
+            first: u32::from(ip.parse::<Ipv4Addr>().ok()?) & u32::MAX << (32 - prefix),
+            prefix,
+        })
+    }
+
+    /// How many addresses it has.
+    pub fn size(self) -> u32 {
+        1 << (32 - self.prefix)
+    }
+
+    /// The address at an offset below [`Self::size`].
+    pub fn at(self, offset: u32) -> Str {
+        Ipv4Addr::from(self.first + offset).to_string().into()
+    }
+
+    /// Whether an address is in it.
+    pub fn has(self, ip: Ipv4Addr) -> bool {
+        u32::from(ip).wrapping_sub(self.first) < self.size()
+    }
+}
+
+impl std::fmt::Display for Range {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}/{}", self.at(0), self.prefix)
+    }
+}

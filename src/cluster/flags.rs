@@ -1,0 +1,171 @@
+//! What the flags of the control plane's programs do, as the files of their machine have them.
+//!
+//! Values that a program refuses never come here: it has ended before
+//! (`machines::components::start`).
+
+use std::sync::Arc;
+
+use super::{Cluster, Sink};
+use crate::api::{Format, Quantity, Str, parse_duration};
+use crate::apiserver::{self, Options, Range};
+use crate::controllers;
+use crate::etcd::Tuning;
+use crate::kubelet;
+use crate::machines::components::{Flag, values};
+use crate::machines::kubelet::Settings;
+use crate::machines::launch::Launch;
+use crate::machines::manifest::Visible;
+use crate::sim::{Duration, HostId, RecordId};
+use crate::terminal::Files;
+
+/// Nobody looks at nodes more often than this, whatever a flag says.
+const PERIOD_MIN: Duration = Duration::from_millis(100);
+
+/// Takes a value that could be read.
+fn set<T>(place: &mut T, value: Option<T>) {
+    if let Some(value) = value {
+        *place = value;
+    }
+}
+
+impl Cluster {
+    /// How a program of the control plane is started on a machine whose files somebody may have
+    /// changed, and those files.
+    pub(super) fn launch(&self, host: HostId, name: &str) -> Option<(Launch, &Files)> {
+        let (files, heeded) = (&self.terminal.host(host)?.files, self.heeded.get(&host)?);
+        Some((Launch::of(name, heeded.folder(), &heeded.units, files)?, files))
+    }
+
+    /// Changes the settings of a master's API server as its flags say.
+    pub(super) fn configure_apiserver(&mut self, at: u8, settings: &mut apiserver::Settings) {
+        let host = self.places.master(at);
+        let Some((launch, files)) = self.launch(host, "kube-apiserver") else { return };
+        let visible = Visible { pod: &launch.pod, files };
+        let (authorizers, mut log) = (vec!["AlwaysAllow".into()], None);
+        let mut options = Options { authorizers, enabled: Vec::new(), ..Options::default() };
+        for Flag { name, value } in launch.flags() {
+            let list = value.split(',').map(Str::from);
+            match name.as_str() {
+                "authorization-mode" => options.authorizers = list.collect(),
+                "enable-admission-plugins" => options.enabled.extend(list),
+                "disable-admission-plugins" => options.disabled.extend(list),
+                "service-cluster-ip-range" => {
+                    set(&mut options.services, value.split(',').find_map(Range::parse))
+                }
+                "service-node-port-range" => set(&mut options.node_ports, values::ports(&value)),
+                "default-not-ready-toleration-seconds" => {
+                    set(&mut options.tolerations[0], value.parse().ok())
+                }
+                "default-unreachable-toleration-seconds" => {
+                    set(&mut options.tolerations[1], value.parse().ok())
+                }
+                "event-ttl" => set(
+                    &mut settings.event_ttl,
+                    parse_duration(&value).ok().filter(|it| it.as_secs() > 0),
+                ),
+                "audit-policy-file" => {
+                    set(&mut options.audit, values::audit_policy(&value, &visible).ok())
+                }
+                "audit-log-path" => log = visible.path(&value),
+                _ => {}
+            }
+        }
+        settings.options = options.into();
+        self.heeded.entry(host).or_default().audit_log = log.map(Str::from);
+    }
+
+    /// Changes the configuration of a master's controllers as their flags say.
+    pub(super) fn configure_controllers(&self, at: u8, config: &mut controllers::Config) {
+        let launch = self.launch(self.places.master(at), "kube-controller-manager");
+        for Flag { name, value } in launch.iter().flat_map(|(launch, _)| launch.flags()) {
+            let time = parse_duration(&value).ok();
+            match name.as_str() {
+                "controllers" => {
+                    let all = controllers::Name::all();
+                    config.disabled =
+                        all.filter(|it| !values::is_enabled(it.as_str(), &value)).collect();
+                }
+                "allocate-node-cidrs" if value == "false" => config.node_cidrs = None,
+                "node-monitor-period" => {
+                    set(&mut config.node_monitor_period, time.map(|it| it.max(PERIOD_MIN)))
+                }
+                "node-monitor-grace-period" => set(&mut config.node_monitor_grace_period, time),
+                "node-startup-grace-period" => set(&mut config.node_startup_grace_period, time),
+                "large-cluster-size-threshold" => set(&mut config.large_zone, value.parse().ok()),
+                "terminated-pod-gc-threshold" => {
+                    config.finished_pods_max =
+                        value.parse().ok().filter(|it| *it > 0).unwrap_or(usize::MAX);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Changes the configuration of a kubelet as its files say.
+    pub(super) fn configure_kubelet(
+        &self,
+        host: HostId,
+        settings: Settings,
+        config: &mut kubelet::Config,
+    ) {
+        (config.static_pods, config.is_external) = (self.manifests(host), settings.is_external);
+        for (key, value) in settings.labels {
+            config.labels = config.labels.clone().with(key, value);
+        }
+        let most = settings.pods_max.map(|most| Quantity::new(most, Format::DecimalSi));
+        let amount = |(name, usual): (&Str, Quantity)| {
+            (name.clone(), most.filter(|_| name == "pods").unwrap_or(usual))
+        };
+        config.capacity = config.capacity.iter().map(amount).collect();
+    }
+
+    /// A person turns the dials of etcd: its members follow at once, and its files say the same.
+    pub(super) fn turn_dials(&mut self, tuning: Tuning, record: RecordId, sink: &mut impl Sink) {
+        let before = self.tuning;
+        self.tune(tuning, record, sink);
+        for at in 0..self.places.masters() {
+            self.write_tuning(self.places.master(at), before);
+            self.reload_units(self.places.master(at));
+        }
+        self.heed_files(record, sink);
+    }
+
+    /// The flags of a master's etcd for how its members agree, if they are new. What is said to one
+    /// member all of them follow.
+    pub(super) fn tuned(&self, host: HostId) -> Option<Tuning> {
+        let mut tuning = self.tuning;
+        for Flag { name, value } in self.launch(host, "etcd")?.0.flags() {
+            match name.as_str() {
+                "heartbeat-interval" => tuning.heartbeat_ms = value.parse().ok()?,
+                "election-timeout" if value != tuning.election_ms.to_string() => {
+                    tuning.election_ms = value.parse().ok()?;
+                    tuning.spread_ms = tuning.election_ms;
+                }
+                "pre-vote" => tuning.pre_vote = value != "false",
+                "snapshot-count" => tuning.snapshot_count = value.parse().ok()?,
+                _ => {}
+            }
+        }
+        Some(tuning).filter(|tuning| *tuning != self.tuning)
+    }
+
+    /// Writes the flags that the page's dials have changed since `before` into the file from which a
+    /// machine starts etcd.
+    pub(super) fn write_tuning(&mut self, host: HostId, before: Tuning) {
+        let flags = |it: Tuning| {
+            [
+                ("heartbeat-interval", it.heartbeat_ms.to_string()),
+                ("election-timeout", it.election_ms.to_string()),
+                ("pre-vote", it.pre_vote.to_string()),
+                ("snapshot-count", it.snapshot_count.to_string()),
+            ]
+        };
+        for (name, value) in flags(self.tuning).into_iter().filter(|it| !flags(before).contains(it))
+        {
+            let Some((launch, files)) = self.launch(host, "etcd") else { return };
+            let text = launch.with_flag(name, &value, files);
+            let files = Arc::make_mut(&mut self.terminal).files_of(host);
+            _ = files.map(|files| files.put(&launch.file, text.into()));
+        }
+    }
+}

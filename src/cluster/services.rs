@@ -1,0 +1,156 @@
+//! The services of a machine, as systemd starts, stops and restarts them.
+//!
+//! Those are the kubelet and the container runtime, and the control plane where it was installed
+//! by hand.
+
+use std::sync::Arc;
+
+use super::event::Event;
+use super::place::Component;
+use super::{Cluster, Sink};
+use crate::kubelet::{self, Kubelet};
+use crate::machines::systemd::Units;
+use crate::machines::tools::{Service, Trouble, Unit};
+use crate::machines::{About, Installer};
+use crate::sim::{Duration, HostId, RecordId};
+
+/// How long systemd waits before it starts a service again.
+const RESTART: Duration = Duration::from_secs(10);
+
+impl Cluster {
+    /// The kubelet of a host that runs, or that ran last.
+    pub fn last_kubelet(&self, host: HostId) -> Option<&Kubelet> {
+        self.kubelet(host).or_else(|| Some(&*self.rested[usize::from(host.0)].as_ref()?.0))
+    }
+
+    /// The service that a component is, if it is one.
+    pub(super) fn unit_of(&self, component: Component) -> Option<Unit> {
+        match component {
+            Component::Kubelet(_) => Some(Unit::Kubelet),
+            _ => component
+                .static_pod()
+                .filter(|_| self.config.installer == Installer::Hand)
+                .map(Unit::Control),
+        }
+    }
+
+    /// How the services of a machine are.
+    pub(super) fn services(&self, host: HostId, about: &About) -> Vec<Service> {
+        let (installed, heeded) = (about.installed, self.heeded.get(&host));
+        let trouble = |unit| heeded.and_then(|heeded| heeded.troubles.get(&unit)).cloned();
+        if about.is_by_hand() {
+            let service = |component| {
+                let unit = self.unit_of(component)?;
+                let since =
+                    heeded.and_then(|it| it.switched.get(&unit)).map_or(installed, |at| *at);
+                let (started, stopped) = if self.is_running(component) {
+                    (since, None)
+                } else {
+                    (installed, Some(since))
+                };
+                Some(Service { unit, started, stopped, trouble: trouble(unit) })
+            };
+            return self.processes_on(host).into_iter().filter_map(service).collect();
+        }
+        let kubelet = self.last_kubelet(host);
+        let stopped = kubelet.and_then(|kubelet| kubelet.runtime().stopped_at);
+        let runtime = Unit::of(about.runtime).map(|unit| Service {
+            unit,
+            started: installed,
+            stopped,
+            trouble: None,
+        });
+        let rested =
+            self.rested[usize::from(host.0)].as_ref().map_or(installed, |(_, since)| *since);
+        let own = Service {
+            unit: Unit::Kubelet,
+            started: kubelet.map_or(installed, Kubelet::started),
+            stopped: self.kubelet(host).is_none().then_some(rested),
+            trouble: trouble(Unit::Kubelet),
+        };
+        runtime.chain([own]).collect()
+    }
+
+    /// Starts a service of a machine, or ends it.
+    pub(super) fn switch(
+        &mut self,
+        host: HostId,
+        unit: Unit,
+        on: bool,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let component =
+            self.processes_on(host).into_iter().find(|it| self.unit_of(*it) == Some(unit));
+        if let Some(heeded) = self.heeded.get_mut(&host) {
+            heeded.switched.insert(unit, self.now);
+            heeded.troubles.retain(|other, _| on || *other != unit);
+        }
+        match (unit, component) {
+            (Unit::Runtime(_), _) if self.kubelet(host).is_some() => {
+                self.run_kubelet(host, kubelet::Input::Containerd(on), record, sink);
+            }
+            (Unit::Runtime(_), _) => {
+                if let Some((kubelet, _)) = &mut self.rested[usize::from(host.0)] {
+                    Arc::make_mut(kubelet).set_containerd(on, self.now);
+                }
+            }
+            (Unit::Kubelet, _) if self.stands_in(host) => self.stand_in(host, on, record, sink),
+            (_, Some(component)) if on => self.start_service(component, record, sink),
+            (_, Some(component)) => self.stop(component, record, sink),
+            (_, None) => {}
+        }
+    }
+
+    /// Starts a component. One that is a service of the control plane may refuse its flags.
+    pub(super) fn start_service(
+        &mut self,
+        component: Component,
+        cause: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let host = self.places.address(component).host;
+        match self.unit_of(component) {
+            Some(Unit::Control(_)) if !self.is_running(component) && self.network.is_up(host) => {
+                let failure = self.start_program(component, cause, sink).err();
+                let said = failure.map(|it| it.lines.into_iter().map(|(_, line)| line).collect());
+                self.note_start(component, said, cause);
+            }
+            _ => self.start(component, cause, sink),
+        }
+    }
+
+    /// Notes that a service has started, or with which words it has ended and is to be retried.
+    pub(super) fn note_start(
+        &mut self,
+        component: Component,
+        failure: Option<String>,
+        cause: RecordId,
+    ) {
+        let host = self.places.address(component).host;
+        let Some((unit, heeded)) = self.unit_of(component).zip(self.heeded.get_mut(&host)) else {
+            return;
+        };
+        let count = heeded.troubles.remove(&unit).map_or(0, |trouble| trouble.count + 1);
+        if let Some(why) = failure {
+            heeded.troubles.insert(unit, Trouble { why, at: self.now, count });
+            self.queue.push(self.now + RESTART, Event::Retry(component, cause));
+        }
+    }
+
+    /// systemd starts a service again that has ended, unless it has been told to stop that.
+    pub(super) fn retry(&mut self, component: Component, cause: RecordId, sink: &mut impl Sink) {
+        let heeded = self.heeded.get(&self.places.address(component).host);
+        let trouble = heeded.and_then(|heeded| heeded.troubles.get(&self.unit_of(component)?));
+        if trouble.is_some_and(|trouble| trouble.at + RESTART == self.now) {
+            self.start_service(component, cause, sink);
+        }
+    }
+
+    /// systemd reads the unit files of a machine anew.
+    pub(super) fn reload_units(&mut self, host: HostId) {
+        if let Some((known, heeded)) = self.terminal.host(host).zip(self.heeded.get_mut(&host)) {
+            heeded.units = Units::read(&known.files);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! The values of flags: which a program refuses, and which flags change nothing here.
+//!
+//! Models pflag, and Validate of the programs' options.
+
+use super::{Flag, flags_of};
+use crate::api::{Value, parse_duration, quote};
+use crate::machines::manifest::Visible;
+use crate::manifest;
+use crate::programs::files::Kind;
+
+/// What the programs say of a cloud that is named in `--cloud-provider`.
+pub fn foreign_cloud(name: &str) -> Option<String> {
+    (!matches!(name, "" | "external")).then(|| {
+        format!(
+            "cloud provider {} was specified, but built-in cloud providers are disabled. Please \
+             set --cloud-provider=external and migrate to an external cloud provider",
+            quote(name)
+        )
+    })
+}
+
+/// Why a value is not of the type of its flag.
+pub fn mistyped(Flag { name, value }: &Flag) -> Option<String> {
+    let is = |list: &str| flags_of(list).contains(&name.as_str());
+    let why = match name.as_str() {
+        _ if is("durations") => parse_duration(value).err()?,
+        _ if is("numbers") && value.parse::<i64>().is_err() => {
+            format!("strconv.ParseInt: parsing {}: invalid syntax", quote(value))
+        }
+        "service-node-port-range" if ports(value).is_none() => {
+            format!("unable to parse port range: {value}")
+        }
+        "feature-gates" => {
+            let gate = value.split(',').find(|gate| !gate.is_empty() && !gate.contains('='))?;
+            format!("missing bool value for {gate}")
+        }
+        _ => return None,
+    };
+    Some(format!("invalid argument {} for \"--{name}\" flag: {why}", quote(value)))
+}
+
+/// Why a program cannot work with a value.
+pub fn invalid(Flag { name, value }: &Flag, visible: &Visible<'_>) -> Option<String> {
+    let stranger = |list: &str| {
+        let known: Vec<&str> = flags_of(list).into_iter().flat_map(|it| it.split('=')).collect();
+        let mut all = value.split(',').map(|it| it.trim_start_matches('-'));
+        all.find(|it| !it.is_empty() && *it != "*" && !known.contains(it)).map(quote)
+    };
+    Some(match name.as_str() {
+        "authorization-mode" => {
+            format!("authorization-mode {} is not a valid mode", stranger("modes")?)
+        }
+        "enable-admission-plugins" | "disable-admission-plugins" => {
+            format!("{name} plugin {} is unknown", stranger("plugins")?)
+        }
+        "controllers" => {
+            format!("{} is not in the list of known controllers", stranger("controllers")?)
+        }
+        "cloud-provider" => foreign_cloud(value)?,
+        "audit-policy-file" => {
+            format!(
+                "loading audit policy file: {}: from file {value}",
+                audit_policy(value, visible).err()?
+            )
+        }
+        _ => return None,
+    })
+}
+
+/// The first and the last port of `30000-32767`.
+pub fn ports(value: &str) -> Option<(i64, i64)> {
+    let (first, last) = value.split_once('-')?;
+    let (first, last): (u16, u16) = (first.parse().ok()?, last.parse().ok()?);
+    (0 < first && first <= last).then_some((first.into(), last.into()))
+}
+
+/// The audit policy in a file.
+///
+/// # Errors
+///
+/// Why it is none.
+pub fn audit_policy(path: &str, visible: &Visible<'_>) -> Result<Value, String> {
+    let Ok(Kind::Text(text)) = visible.entry(path).map(|entry| entry.kind) else {
+        return Err("failed to read file".to_owned());
+    };
+    let (documents, error) = manifest::read(&text);
+    let policy = documents.into_iter().next().map(|it| it.value).unwrap_or_default();
+    match error {
+        Some(error) => Err(format!("failed decoding: {}", error.message)),
+        None if policy.at("rules").is_empty() => {
+            Err("loaded illegal policy with 0 rules".to_owned())
+        }
+        None => Ok(policy),
+    }
+}
+
+/// Whether `--controllers` lets the controller of this name run. Models IsControllerEnabled.
+pub fn is_enabled(controller: &str, value: &str) -> bool {
+    let plain = |name: &str| name.trim_end_matches("-controller").replace('-', "");
+    let mut known = flags_of("controllers").into_iter();
+    // What runs in another program upstream cannot be switched off here.
+    let Some(names) = known.find(|names| names.split('=').any(|it| plain(it) == plain(controller)))
+    else {
+        return true;
+    };
+    let said =
+        value.split(',').find(|it| names.split('=').any(|name| name == it.trim_start_matches('-')));
+    let is_usual =
+        !matches!(controller, "bootstrap-signer-controller" | "token-cleaner-controller");
+    said.map_or(is_usual && value.split(',').any(|it| it == "*"), |it| !it.starts_with('-'))
+}
+
+/// Whether the simulation heeds all that a flag says.
+pub fn has_effect(flag: &Flag) -> bool {
+    let heeded = flags_of("heeded");
+    let is_list = flag.name.ends_with("-admission-plugins") || flag.name == "authorization-mode";
+    match is_list {
+        true => flag.value.split(',').all(|it| heeded.contains(&it)),
+        false => heeded.contains(&flag.name.as_str()),
+    }
+}

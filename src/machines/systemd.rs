@@ -1,0 +1,114 @@
+//! Unit files: what systemd has read of them, and which command they come to.
+//!
+//! Models systemd.service(5) and systemd.exec(5) for `ExecStart`, `Environment` and
+//! `EnvironmentFile`. systemd reads units when the machine boots and on `daemon-reload`, files of
+//! variables at every start.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::{About, Disk, manifest, text_of};
+use crate::api::Str;
+use crate::programs::files::Files;
+use crate::programs::words_of;
+
+/// Where units are; the first that has one counts.
+const FOLDERS: [&str; 2] = ["/etc/systemd/system", "/usr/lib/systemd/system"];
+/// A command has no more words than this.
+const WORDS_MAX: usize = 1000;
+
+/// The services that systemd knows: for each its file and its drop-ins, with their texts.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Units(Arc<BTreeMap<Str, Vec<(Str, Str)>>>);
+
+impl Units {
+    /// Reads all of them.
+    pub fn read(files: &dyn Files) -> Self {
+        let within = |folder: String| {
+            let all = manifest::texts(&folder, files).into_iter();
+            all.map(move |(name, text, _)| {
+                (name.clone(), (Str::from(format!("{folder}/{name}")), text))
+            })
+        };
+        let both = |below: &str| -> BTreeMap<Str, (Str, Str)> {
+            FOLDERS.iter().rev().flat_map(|folder| within(format!("{folder}{below}"))).collect()
+        };
+        let unit = |(file, own): (Str, (Str, Str))| {
+            let name = Str::from(file.strip_suffix(".service")?);
+            let drop_ins = both(&format!("/{file}.d"))
+                .into_values()
+                .filter(|(path, _)| path.ends_with(".conf"));
+            Some((name, std::iter::once(own).chain(drop_ins).collect()))
+        };
+        Self(Arc::new(both("").into_iter().filter_map(unit).collect()))
+    }
+
+    /// The files of a service, with their texts.
+    pub fn files(&self, name: &str) -> &[(Str, Str)] {
+        self.0.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// The file that says how a service is started, and the words of its command.
+    pub fn command(&self, name: &str, files: &dyn Files) -> Option<(Str, Vec<Str>)> {
+        let (mut variables, mut start) = (BTreeMap::new(), None);
+        let mut assign = |line: &str| {
+            if let Some((name, value)) = line.trim().trim_matches('"').split_once('=') {
+                variables.insert(name.to_owned(), value.trim_matches(['"', '\'']).to_owned());
+            }
+        };
+        for (path, text) in self.files(name) {
+            for line in text.replace("\\\n", " ").lines() {
+                match line.trim().split_once('=') {
+                    Some(("Environment", value)) => assign(value),
+                    Some(("EnvironmentFile", file)) => {
+                        text_of(file.trim_start_matches('-'), files)
+                            .unwrap_or_default()
+                            .lines()
+                            .for_each(&mut assign);
+                    }
+                    Some(("ExecStart", command)) => start = Some((path.clone(), words_of(command))),
+                    _ => {}
+                }
+            }
+        }
+        let expand = |word: Str| match word.strip_prefix('$') {
+            Some(name) => {
+                variables.get(name.trim_matches(['{', '}'])).map(words_of).unwrap_or_default()
+            }
+            None => vec![word],
+        };
+        start.map(|(path, words)| {
+            (path, words.into_iter().flat_map(expand).take(WORDS_MAX).collect())
+        })
+    }
+}
+
+/// Why systemd cannot run a command, if it does not name the program where it is installed.
+pub fn not_found(command: &[Str], installed: &str) -> Option<String> {
+    let program = command.first().map_or("", Str::as_str);
+    (program != installed)
+        .then(|| format!("Failed to locate executable {program}: No such file or directory"))
+}
+
+/// Puts the control plane on a master as somebody does who installs it by hand: as services, with
+/// the flags that kubeadm would give it.
+pub(super) fn install(about: &About, disk: &mut Disk) {
+    let member = |(name, ip): &(Str, Str)| format!("{name}=https://{ip}:2380");
+    let members = about.masters.iter().map(member).collect::<Vec<_>>().join(",");
+    for (name, text) in super::manifests(about) {
+        let flags = text.lines().filter_map(|line| line.trim().strip_prefix("- --"));
+        let line = |flag: &str| match flag.split('=').next() {
+            Some("initial-cluster") => {
+                format!(" \\\n  --initial-cluster {members} \\\n  --initial-cluster-state new")
+            }
+            Some("initial-cluster-state") => String::new(),
+            _ => format!(" \\\n  --{flag}"),
+        };
+        let unit = format!(
+            "[Unit]\nDescription={name}\n\n[Service]\nExecStart=/usr/local/bin/{name}{}\n\
+             Restart=on-failure\nRestartSec=10\n\n[Install]\nWantedBy=multi-user.target\n",
+            flags.map(line).collect::<String>()
+        );
+        disk.text(&format!("{}/{name}.service", FOLDERS[0]), 0o644, unit);
+    }
+}
