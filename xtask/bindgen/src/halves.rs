@@ -84,7 +84,7 @@ pub fn watched(module: &[u8]) -> anyhow::Result<Vec<u8>> {
 pub fn cut(module: &[u8], first: &BTreeSet<u32>) -> anyhow::Result<Halves> {
     let engine = Engine::read(module)?;
     let (early, late): (Vec<u32>, Vec<u32>) =
-        (0..engine.count()).partition(|function| first.contains(function));
+        engine.alike_together()?.into_iter().partition(|function| first.contains(function));
     // What each part calls in the other.
     let mut ahead: BTreeSet<u32> =
         engine.places.values().copied().filter(|function| !first.contains(function)).collect();
@@ -255,6 +255,21 @@ impl<'a> Engine<'a> {
 
     fn count(&self) -> u32 {
         self.functions.len() as u32
+    }
+
+    /// All functions, in the order of their instructions: those that are alike, such as the copies
+    /// of one generic function, compress better side by side.
+    fn alike_together(&self) -> anyhow::Result<Vec<u32>> {
+        let mut shapes = Vec::new();
+        for (body, function) in self.bodies.iter().zip(0..) {
+            let (mut operators, mut shape) = (body.get_operators_reader()?, Vec::new());
+            while !operators.eof() {
+                shape.push(body.as_bytes()[operators.read_with_offset()?.1 - body.range().start]);
+            }
+            shapes.push((shape, function));
+        }
+        shapes.sort();
+        Ok(shapes.into_iter().map(|(_, function)| function).collect())
     }
 
     /// The functions that one calls by name.
