@@ -1,7 +1,7 @@
 //! Kinds that Kubernetes v1.36 serves, whether they are served here or not: a manifest of one is
 //! right, even where the simulation does nothing with it.
 
-use crate::api::{Body, Resource, Value};
+use crate::api::Resource;
 
 /// What becomes of the objects of a kind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,9 +26,17 @@ pub(super) fn service(api_version: &str, kind: &str) -> Service {
     }
 }
 
-/// Whether the simulation has a Rust struct for the kind: what it reads has one.
+/// Whether a component of the simulation acts on objects of the kind.
 fn is_read(resource: Resource) -> bool {
-    !matches!(Body::load(resource, &Value::Null), Body::Other(..))
+    const UNREAD: [&str; 5] = [
+        "CSIStorageCapacity",
+        "FlowSchema",
+        "PodTemplate",
+        "PriorityLevelConfiguration",
+        "VolumeAttributesClass",
+    ];
+    !resource.api_version().starts_with("resource.k8s.io/")
+        && !UNREAD.contains(&resource.info().kind)
 }
 
 /// Every known pair of API version and kind.

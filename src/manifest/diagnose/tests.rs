@@ -122,16 +122,13 @@ fn finds_unknown_kinds() {
         &["2:7-18 warning TokenReview is valid but not simulated here"],
     );
     check(
-        "apiVersion: storage.k8s.io/v1\nkind: StorageClass\nnope: 1\n",
+        "apiVersion: v1\nkind: PodTemplate\nnope: 1\n",
         &[
-            "2:7-19 warning StorageClass is stored, but nothing here acts on it",
+            "2:7-18 warning PodTemplate is stored, but nothing here acts on it",
             "3:1-5 error unknown field \"nope\"",
         ],
     );
-    check(
-        "apiVersion: v1\nkind: ServiceAccount\n",
-        &["2:7-21 warning ServiceAccount is stored, but nothing here acts on it"],
-    );
+    check("apiVersion: v1\nkind: ServiceAccount\n", &[]);
 }
 
 #[test]
