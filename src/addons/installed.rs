@@ -1,7 +1,7 @@
 //! Which images hold such programs.
 
 use super::program::{Place, Program};
-use super::{certgen, cloud, csi, gateway, metallb, metrics, nginx};
+use super::{certgen, cloud, collector, csi, gateway, metallb, metrics, nginx};
 use crate::sim::Rng;
 
 /// Lists the programs by the repositories of their images, as these end.
@@ -58,6 +58,7 @@ installed! {
     Snapshots(csi::Snapshots) "sig-storage/snapshot-controller",
     Snapshotter(csi::Snapshotter) "sig-storage/csi-snapshotter",
     Autoscaler(cloud::Autoscaler) "cluster-autoscaler",
+    Collector(collector::Collector) "fluent/fluent-bit",
     CloudNodes(cloud::Nodes) "cloud-controller-manager",
     CloudLifecycle(cloud::Lifecycle) "cloud-controller-manager",
     CloudRoutes(cloud::Routes) "cloud-controller-manager",

@@ -69,6 +69,8 @@ pub enum Ask {
     End(Key, i32),
     /// A storage driver is there for the node, or is so no longer.
     Driver(volumes::Driver, bool),
+    /// What the containers of the machine have printed goes to the store on this node.
+    Logs(Str),
     /// A container prints a line.
     Print(Arc<Place>, Str),
     /// The program with this number orders something from the cloud for an object, because of a
@@ -138,8 +140,8 @@ impl Addons {
         }
     }
 
-    /// Says what comes of an order that a program has placed for an object. The program learns of it
-    /// with [`Timer::Delivered`] of the number that is returned.
+    /// Says what comes of an order that a program has placed for an object. The program learns of
+    /// it with [`Timer::Delivered`] of the number that is returned.
     pub fn deliver(
         &mut self,
         program: u8,

@@ -18,6 +18,7 @@
 mod caches;
 mod certgen;
 mod cloud;
+mod collector;
 mod csi;
 mod gateway;
 mod hosts;

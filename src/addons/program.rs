@@ -108,6 +108,8 @@ pub struct Work<'a> {
     pub(super) driver: Option<volumes::Driver>,
     /// What it orders from the cloud.
     pub(super) order: Option<Order>,
+    /// The node whose store gets the logs of this one.
+    pub(super) logs_to: Option<Str>,
     /// What else has to be looked after.
     pub(super) others: Vec<Subject>,
     /// After how long this has to be looked after again.
@@ -183,6 +185,7 @@ impl<'a> Work<'a> {
             claims: Vec::new(),
             driver: None,
             order: None,
+            logs_to: None,
             others: Vec::new(),
             again: None,
         }

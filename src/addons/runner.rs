@@ -246,7 +246,8 @@ impl Runner {
     ) {
         let mut work = Work { delivered, ..Work::new(out.now(), &self.caches) };
         self.program.program_mut().look_after(&subject, &mut work);
-        let Work { calls, told, claims, driver, order, others, again, .. } = work;
+        let Work { calls, told, claims, driver, order, others, again, logs_to, .. } = work;
+        self.asks.extend(logs_to.map(Ask::Logs));
         let is_idle = calls.is_empty()
             && told.is_empty()
             && claims.is_empty()

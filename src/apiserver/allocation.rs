@@ -172,7 +172,8 @@ fn address_key(address: &str) -> mvcc::Key {
     key_of(Resource::IPADDRESSES, &Key::new("", address))
 }
 
-/// The ranges of the ServiceCIDRs, the cluster's own first. The flag counts only until there is one.
+/// The ranges of the ServiceCIDRs, the cluster's own first. The flag counts only until there is
+/// one.
 fn ranges(ctx: &Ctx<'_>) -> Vec<Range> {
     let mut all: Vec<&Object> = ctx
         .cache
@@ -304,8 +305,8 @@ impl Taken {
         taken
     }
 
-    /// An address nobody has. The lowest are left to those who ask for one by name for as long as there
-    /// are others. Models ipallocator calculateRangeOffset.
+    /// An address nobody has. The lowest are left to those who ask for one by name for as long as
+    /// there are others. Models ipallocator calculateRangeOffset.
     fn free_address(&self, range: Range, ctx: &mut Ctx<'_>) -> Option<Str> {
         let kept = if range.size() <= 16 { 1 } else { (range.size() / 16).clamp(16, 256) };
         // The last address is the network's broadcast.

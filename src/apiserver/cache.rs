@@ -44,6 +44,10 @@ fn place(object: &Object) -> Option<(Str, Key)> {
 }
 
 impl WatchCache {
+    /// The resources of which there are objects, or have been.
+    pub fn resources(&self) -> impl Iterator<Item = Resource> {
+        self.collections.keys().copied()
+    }
     /// The cache of everything that was in the store at `revision`.
     pub fn load(kvs: &[Arc<KeyValue<Stored>>], revision: u64) -> Self {
         let mut cache = Self { revision, forgotten: revision, ..Self::default() };

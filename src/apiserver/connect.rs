@@ -27,6 +27,8 @@ use crate::sim::{Address, Duration, Time};
 pub(super) const SILENCE: Duration = Duration::from_secs(10);
 /// The port of a kubelet, as its node tells it.
 const KUBELET_PORT: u16 = 10250;
+/// Where etcd, kube-proxy, the controllers and the scheduler tell their figures.
+const METRICS_PORTS: [i64; 4] = [2381, 10249, 10257, 10259];
 
 /// A request that has been handed to a node.
 #[derive(Clone, Debug)]
@@ -347,7 +349,9 @@ impl Apiserver {
             return Err(Status::not_found(Resource::NODES, name));
         };
         let asked = options.port.parse::<i64>().ok();
-        if asked.is_none_or(|port| port == i64::from(KUBELET_PORT)) {
+        let has_figures =
+            |port| options.request.path == "/metrics" && METRICS_PORTS.contains(&port);
+        if asked.is_none_or(|port| port == i64::from(KUBELET_PORT) || has_figures(port)) {
             let how = Arc::new(Connect::Proxy(options.clone()));
             let request = NodeRequest { pod: Key::default(), container: Str::default(), how };
             return Ok(Some(Target { node: name.into(), request, pod: None }));

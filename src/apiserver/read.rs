@@ -11,6 +11,10 @@ use crate::api::{Clock, Codec, Object, Reason, Resource, Status, Str, StrMap, Ti
 use crate::sim::Time;
 
 impl Apiserver {
+    /// The resources of which it has objects, or has had.
+    pub fn resources(&self) -> impl Iterator<Item = Resource> {
+        self.cache.resources()
+    }
     /// The objects that are selected, in order.
     pub(super) fn selected(&self, selection: &Selection) -> Vec<Object> {
         let collection = self.cache.collection(selection.resource);
@@ -41,7 +45,7 @@ impl Apiserver {
     }
 
     /// The table that shows `objects`, all of `resource`, at `now`, to someone with this clock.
-    pub(super) fn table<'a>(
+    pub fn table<'a>(
         &self,
         resource: Resource,
         objects: impl IntoIterator<Item = &'a Object>,

@@ -87,6 +87,11 @@ impl Record {
         }
     }
 
+    /// Whether it belongs in a log: all but requests that went as requests go.
+    pub fn is_remarkable(&self) -> bool {
+        !matches!(self, Self::Answered(it) if matches!(it.code, ..400 | 404 | 409))
+    }
+
     /// What it is about.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         match self {

@@ -9,6 +9,7 @@ mod editor;
 mod history;
 mod http;
 mod large;
+mod machines;
 mod members;
 mod requests;
 mod scheduling;
@@ -21,7 +22,7 @@ use std::time::Duration;
 pub use editor::{TYPED, keystrokes};
 
 /// The names of all figures, in the order in which they are measured best.
-pub const NAMES: [&str; 19] = [
+pub const NAMES: [&str; 21] = [
     "deploy-1000",
     "idle-100-nodes",
     "events-per-second",
@@ -41,6 +42,8 @@ pub const NAMES: [&str; 19] = [
     "dns-lookups",
     "scheduling-basic-5000",
     "endpoint-change-5000",
+    "install-3-machines",
+    "search-1000000-lines",
 ];
 
 /// What is needed to measure.
@@ -122,6 +125,8 @@ impl Suite {
             "dns-lookups" => (self.talking().lookups_per_second(meter), "1/s"),
             "scheduling-basic-5000" => (scheduling::pods_per_second(meter), "1/s"),
             "endpoint-change-5000" => (services::change_ms(meter), "ms"),
+            "install-3-machines" => (machines::install_seconds(meter), "s"),
+            "search-1000000-lines" => (machines::search_ms(meter), "ms"),
             _ => unreachable!("every name has its figure"),
         };
         Some(Figure { name, value, unit })

@@ -32,7 +32,8 @@ pub use order::{Calls, Delivery, Order};
 pub struct Cloud {
     /// By their names.
     instances: BTreeMap<Str, Instance>,
-    /// The workers that the customer's quota allows, rented or not, in the order in which they are rented out.
+    /// The workers that the customer's quota allows, rented or not, in the order in which they are
+    /// rented out.
     workers: Vec<(Str, Rented)>,
     /// How many of them the group keeps at least.
     least: usize,

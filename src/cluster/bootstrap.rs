@@ -76,6 +76,7 @@ impl Cluster {
             volumes: Map::new(),
             heeded: BTreeMap::new(),
             exercise: None,
+            logs: super::LogStore::default(),
             stand_ins: Slot::empty(),
             balancer: Arc::new(balancer),
             balancer_address,

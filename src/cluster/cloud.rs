@@ -1,5 +1,5 @@
-//! The cloud in which the machines of a cluster stand, if they do: who is rented, who asks the cloud
-//! for something, and what a person does to it.
+//! The cloud in which the machines of a cluster stand, if they do: who is rented, who asks the
+//! cloud for something, and what a person does to it.
 //!
 //! The cloud itself is [`crate::cloud`]. Invariant: a cluster on machines of its own has none.
 

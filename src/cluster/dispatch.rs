@@ -44,7 +44,9 @@ impl Cluster {
                     self.on_broken(broken, packet.cause, sink);
                 }
                 let record = self.record(cause, Record::Message(summary), sink);
-                self.receive(packet, record, sink);
+                if !self.answer_metrics(&packet, record, sink) {
+                    self.receive(packet, record, sink);
+                }
             }
             Arrival::Refused => {
                 let record = self.record(cause, Record::Lost(summary), sink);

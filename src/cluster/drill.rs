@@ -15,7 +15,7 @@ use crate::api::{Key, Resource};
 use crate::machines::diagnosis::{self, Ailment, Finding};
 use crate::machines::drills::{DRILLS, Drill};
 use crate::machines::tools::{Deed, Outcome};
-use crate::sim::{HostId, RecordId, Time};
+use crate::sim::{HostId, RecordId};
 
 /// What a person does about drills.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -35,8 +35,7 @@ pub enum DrillDeed {
 pub struct Exercise {
     /// The machine that was broken.
     pub host: HostId,
-    /// When.
-    pub since: Time,
+
     /// Whether the person has asked what is wrong.
     pub is_revealed: bool,
     undoing: Vec<Deed>,
@@ -90,8 +89,7 @@ impl Cluster {
             self.introduce(host);
             if let Some([harm, undoing]) = self.look_into(host, |look| drill.deeds(look)).flatten()
             {
-                self.exercise =
-                    Some(Exercise { host, since: self.now, is_revealed: false, undoing }.into());
+                self.exercise = Some(Exercise { host, is_revealed: false, undoing }.into());
                 return self.befall(host, harm, record, sink);
             }
         }

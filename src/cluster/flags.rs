@@ -149,8 +149,8 @@ impl Cluster {
         Some(tuning).filter(|tuning| *tuning != self.tuning)
     }
 
-    /// Writes the flags that the page's dials have changed since `before` into the file from which a
-    /// machine starts etcd.
+    /// Writes the flags that the page's dials have changed since `before` into the file from which
+    /// a machine starts etcd.
     pub(super) fn write_tuning(&mut self, host: HostId, before: Tuning) {
         let flags = |it: Tuning| {
             [

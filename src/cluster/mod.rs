@@ -26,6 +26,8 @@ mod folders;
 mod leaving;
 mod life;
 mod logins;
+mod logs;
+mod metrics;
 mod origin;
 mod outside;
 mod place;
@@ -80,6 +82,7 @@ pub use command::{Command, MemberDeed, MessageDeed};
 pub use config::{Config, Costs, Ground, Machine, Style};
 pub use drill::{DrillDeed, Exercise};
 pub use event::{Payload, Timer};
+pub use logs::{LogLine, LogStore, Search};
 pub use origin::{Origin, Writer, led_to, request_for};
 pub use outside::{Heard, LINES_MAX, Outside, Word};
 pub use place::{Component, Places, port};
@@ -176,6 +179,7 @@ pub struct Cluster {
     heeded: BTreeMap<HostId, Heeded>,
     /// The fault that a person is to find, if there is one.
     exercise: Option<Arc<Exercise>>,
+    logs: LogStore,
     stand_ins: Slot<StandIns>,
     balancer: Arc<LoadBalancer>,
     balancer_address: Address,
@@ -265,8 +269,12 @@ impl Cluster {
     /// All objects of a resource, as the apiserver that is furthest has them; `None` when there are
     /// none, or no apiserver runs.
     pub fn collection(&self, resource: Resource) -> Option<&Collection> {
-        let running = self.apiservers.iter().filter_map(Slot::get);
-        running.max_by_key(|apiserver| apiserver.revision())?.collection(resource)
+        self.furthest_apiserver()?.collection(resource)
+    }
+
+    /// The apiserver that knows most, of those that run.
+    pub fn furthest_apiserver(&self) -> Option<&Apiserver> {
+        self.apiservers.iter().filter_map(Slot::get).max_by_key(|apiserver| apiserver.revision())
     }
 
     /// The scheduler on a master, if it runs.

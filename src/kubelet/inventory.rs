@@ -9,7 +9,7 @@ use super::cri::{Container, ContainerId, Plugins, PodRuntime, Sandbox};
 use super::host::Out;
 use super::static_pods::KILLED;
 use super::text::exec_error;
-use super::worker::PodWorker;
+use super::worker::{PodWorker, Step};
 use super::workload::{Disks, Foreseen};
 use super::{Config, Kubelet, Timer};
 use crate::api::types::{Pod, Uid};
@@ -86,7 +86,7 @@ impl Kubelet {
         &'a self,
         id: &'a str,
     ) -> impl Iterator<Item = (Seen<'a>, &'a Container)> {
-        let is_meant = move |id_of: ContainerId| id_of.to_string().starts_with(id);
+        let is_meant = move |id_of: ContainerId| id.is_empty() || id_of.to_string().starts_with(id);
         let all = self.seen().flat_map(|seen| seen.containers().map(move |run| (seen, run)));
         all.filter(move |(_, run)| is_meant(run.id))
     }
@@ -135,6 +135,29 @@ impl Kubelet {
     pub fn set_containerd(&mut self, runs: bool, now: Time) {
         let runtime = &mut self.host.runtime;
         runtime.stopped_at = (!runs).then(|| runtime.stopped_at.unwrap_or(now));
+    }
+
+    /// A call of the CRI that is under way, and for which pod.
+    pub fn runtime_call(&self) -> Option<(&Key, &'static str)> {
+        self.workers.values().find_map(|worker| {
+            let call = match worker.step.as_ref()? {
+                Step::Sandbox => "RunPodSandbox",
+                Step::StopSandbox => "StopPodSandbox",
+                Step::Pull(..) => "PullImage",
+                Step::Create(..) => "CreateContainer",
+                Step::Start(_) => "StartContainer",
+                Step::Kill(_) => "StopContainer",
+                _ => return None,
+            };
+            Some((&worker.about.pod, call))
+        })
+    }
+
+    /// Lets the programs in all pods run up to now, so that their logs are written.
+    pub fn catch_up(&mut self, now: Time) {
+        for pod in self.host.runtime.entered().collect::<Vec<_>>() {
+            self.host.runtime.within(pod, now, |_, _| ());
+        }
     }
 
     /// Somebody has pulled an image on the machine.

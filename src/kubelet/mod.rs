@@ -75,6 +75,7 @@ pub use inventory::Seen;
 pub use message::Timer;
 pub use probe::ProbeKind;
 pub use record::{About, ContainerRecord, NodeRecord, PodRecord, Record};
+pub use server::stats::Used;
 pub use standin::StandIns;
 pub use turns::Turn;
 pub use workload::{Disk, Untouched};

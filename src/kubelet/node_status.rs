@@ -234,7 +234,7 @@ pub fn conditions(
     // Of a node that was never ready nothing is told until it is.
     let was_told = old.conditions.iter().any(|condition| condition.kind == "Ready");
     let event = if trouble.is_none() { "NodeReady" } else { "NodeNotReady" };
-    transitions.extend((changed && was_told).then_some(event));
+    transitions.extend((changed && (was_told || trouble.is_none())).then_some(event));
     let is_own = |condition: &NodeCondition| own.iter().any(|o| o.kind == condition.kind);
     let foreign = old.conditions.iter().filter(|condition| !is_own(condition)).cloned();
     foreign.collect::<Vec<_>>().into_iter().chain(own).collect()
@@ -276,20 +276,20 @@ mod tests {
             NodeCondition { kind: "NetworkUnavailable".into(), ..NodeCondition::default() };
         let old = NodeStatus { conditions: [foreign].into(), ..NodeStatus::default() };
         let mut told = Vec::new();
-        let first = conditions(&old, (Some(NETWORK_NOT_READY), false), at(0), &mut told);
+        let first = conditions(&old, (Some(NETWORK_NOT_READY), [false; 2]), at(0), &mut told);
         let pressure = ["NodeHasSufficientMemory", "NodeHasNoDiskPressure", "NodeHasSufficientPID"];
         assert_eq!(told, pressure);
         assert_eq!(first.len(), 5);
         assert_eq!(first[4].message, NETWORK_NOT_READY);
         let old = NodeStatus { conditions: first, ..NodeStatus::default() };
         told.clear();
-        let second = conditions(&old, (None, false), at(5), &mut told);
+        let second = conditions(&old, (None, [false; 2]), at(5), &mut told);
         assert_eq!(told, ["NodeReady"]);
         assert_eq!(second[4].last_transition_time, Some(Timestamp::at(at(5))));
         assert_eq!(second[1].last_transition_time, Some(Timestamp::at(at(0))));
         let new = NodeStatus { conditions: second, ..NodeStatus::default() };
         told.clear();
-        let third = conditions(&new, (None, false), at(15), &mut told);
+        let third = conditions(&new, (None, [false; 2]), at(15), &mut told);
         assert!(told.is_empty());
         let later = NodeStatus { conditions: third, ..NodeStatus::default() };
         assert!(is_same(&new, &later) && !is_same(&old, &new) && new != later);

@@ -139,6 +139,27 @@ impl Agent {
         health::answer(port, &self.portals())
     }
 
+    /// How many Services want traffic from outside on the nodes of their pods, and have none here.
+    pub fn without_local_endpoints(&self) -> usize {
+        let portals = self.portals();
+        let port = |service: &Object| {
+            service
+                .get::<crate::api::types::Service>()?
+                .spec
+                .other("healthCheckNodePort")?
+                .as_int()?
+                .try_into()
+                .ok()
+        };
+        let answers = self
+            .written
+            .services
+            .iter()
+            .filter_map(port)
+            .filter_map(|port| health::answer(port, &portals));
+        answers.filter(|answer| answer.code != 200).count()
+    }
+
     fn portals(&self) -> Vec<Portal> {
         let Written { services, slices, .. } = &self.written;
         let directory = Directory::of(&Collection::default(), slices);

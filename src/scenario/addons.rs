@@ -18,6 +18,14 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     ("csi-snapshots", &[("csi-snapshots.yaml", include_str!("../../examples/csi-snapshots.yaml"))]),
+    (
+        "csi-disk",
+        &[
+            ("csi-disk.yaml", include_str!("../../examples/csi-disk.yaml")),
+            ("class.yaml", include_str!("../../examples/class.yaml")),
+        ],
+    ),
+    ("logging", &[("logging.yaml", include_str!("../../examples/logging.yaml"))]),
     ("flannel", &[("flannel.yaml", include_str!("../../examples/flannel.yaml"))]),
     (
         "metrics-server",

@@ -82,6 +82,12 @@ impl Terminal {
         self.world.hosts.remove(&host::place_of(host));
     }
 
+    /// The machine on which the person types, or on which something of theirs runs.
+    pub fn logged_in(&self) -> Option<HostId> {
+        let typed = self.machine.reader(self.shell).map(|(place, _)| place);
+        typed.into_iter().chain(self.machine.places()).find_map(host::host_at)
+    }
+
     /// The machines on which processes of the person are, or are about to be.
     pub fn visited(&self) -> BTreeSet<HostId> {
         if self.world.hosts.is_empty() {

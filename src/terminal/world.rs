@@ -325,7 +325,7 @@ impl programs::World for World {
                 }
             }
             "ssh" => return self.run_errand(id, words, None),
-            "cloud" if self.at == 0 => return self.run_errand(id, words, None),
+            "cloud" => return self.run_errand(id, words, None),
             "openssl" if self.at > 0 && input.is_none() && host::reads(args) => {
                 return Start::Reads;
             }

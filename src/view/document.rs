@@ -65,9 +65,28 @@ pub struct Make {
     pub has_network: bool,
     /// Where its luck comes from; none for where it comes from now.
     pub seed: Option<u64>,
+    /// What its machines are.
+    pub machines: Machines,
+    /// What runs the containers of its workers: one of [`Make::RUNTIMES`].
+    pub runtime: &'static str,
+}
+
+/// What the machines of a new cluster are.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Machines {
+    /// The person's own, as kubeadm leaves them.
+    Kubeadm,
+    /// Rented in a cloud, with metrics-server, a storage driver and a class.
+    Cloud,
+    /// Machines that wait for `kubeadm init`.
+    Empty,
+    /// Machines whose control plane is services of systemd.
+    ByHand,
 }
 
 impl Make {
+    /// The container runtimes.
+    pub const RUNTIMES: [&str; 3] = ["containerd", "cri-o", "docker"];
     /// As many workers as a page can show.
     pub const WORKERS_MAX: u16 = 500;
     /// As many zones as letters.
@@ -77,7 +96,17 @@ impl Make {
 impl Default for Make {
     fn default() -> Self {
         let (cpu, memory) = (SmolStr::new_static("2"), SmolStr::new_static("4Gi"));
-        Self { masters: 3, workers: 3, cpu, memory, zones: 1, has_network: true, seed: None }
+        Self {
+            masters: 3,
+            workers: 3,
+            cpu,
+            memory,
+            zones: 1,
+            has_network: true,
+            seed: None,
+            machines: Machines::Kubeadm,
+            runtime: Self::RUNTIMES[0],
+        }
     }
 }
 

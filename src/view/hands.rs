@@ -102,6 +102,10 @@ pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<HandGroup> {
         _ if leads => stop(lang.hand_stop_leader(name), name),
         _ => stop(lang.hand_stop(name), name),
     };
+    let drill = (!picture.workers.is_empty()).then(|| Hand {
+        act: Act::Send(Intent::Drill("any".into())),
+        ..Hand::run(lang.drill_begin(), String::new())
+    });
     let masters = picture.masters.values();
     let workers = picture.workers.values();
     let groups = [
@@ -114,6 +118,7 @@ pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<HandGroup> {
             hands: masters.map(|m| power(&m.name, m.power, m.leads())).collect(),
         },
         HandGroup { title: lang.menu_links().to_string(), hands: master_links(picture, lang) },
+        HandGroup { title: lang.drill_menu().to_string(), hands: drill.into_iter().collect() },
         HandGroup { title: String::new(), hands: heal_all(picture, lang).into_iter().collect() },
     ];
     groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
@@ -172,6 +177,7 @@ fn host_hands(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<HandGroup> {
             vec![
                 Hand::fault(lang.hand_restart(name), command, fault),
                 stop(lang.hand_stop(name), name),
+                Hand::run(lang.hand_log_in(name), format!("ssh {name}")),
             ]
         }
     };

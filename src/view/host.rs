@@ -22,8 +22,10 @@ use super::manuscript::{Caret, Diagnostic, ExampleGroup, FileView, Suggestions};
 use super::network::NetworkView;
 use super::picture::PictureChange;
 use super::raft::RaftView;
+use super::sheet::{Sheet, Topic};
 use super::stream::StreamWindow;
 use super::subject::Subject;
+use super::words::Lang;
 
 /// What one slice of work did.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -65,6 +67,9 @@ pub trait Host {
 
     /// What the containers of a pod have printed so far.
     fn logs(&self, subject: &Subject) -> String;
+
+    /// The sheet of a topic, at the moment that is shown.
+    fn sheet(&mut self, topic: &Topic, lang: Lang) -> Sheet;
 
     /// The cluster as a script that builds it on a real machine.
     fn export(&self) -> String;

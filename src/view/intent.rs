@@ -93,6 +93,8 @@ pub enum Intent {
     Interrupt,
     /// Break or mend something.
     Fault(Fault),
+    /// Begin or end a drill, by its word in scripts: `any`, `reveal` or `undo`.
+    Drill(SmolStr),
     /// Select something, or nothing.
     Select(Option<Subject>),
     /// Show a part of the record.
@@ -124,7 +126,10 @@ impl Intent {
 
     /// Whether it does something to the cluster that a report of a failure must tell of.
     pub const fn gives_command(&self) -> bool {
-        matches!(self, Self::Apply { .. } | Self::Run(_) | Self::Fault(_) | Self::Raft(_))
+        matches!(
+            self,
+            Self::Apply { .. } | Self::Run(_) | Self::Fault(_) | Self::Raft(_) | Self::Drill(_)
+        )
     }
 
     /// Whether there is something to keep afterwards: that a person did something, rather than

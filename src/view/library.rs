@@ -49,6 +49,8 @@ const INSTALLED: &[Example] = examples! {
     "disk" "A disk that follows its pod (install the driver first)" "파드를 따라다니는 디스크(위의 드라이버를 먼저 설치)",
     "csi-snapshots" "Snapshots of disks (install the driver first)" "디스크 스냅샷(위의 드라이버를 먼저 설치)",
     "csi-disk" "CSI driver whose disks belong to a zone" "디스크가 가용 영역에 속하는 CSI 드라이버",
+    "class" "Default StorageClass for that driver" "위 드라이버를 쓰는 기본 스토리지클래스",
+    "logging" "Fluent Bit and Loki: logs that outlive pods" "Fluent Bit과 Loki: 중앙 로그 수집",
     "ingress-nginx" "ingress-nginx: a controller for Ingresses" "ingress-nginx: 인그레스 컨트롤러",
     "ingress" "Ingress with two paths" "경로가 2개인 인그레스",
     "gateway-api" "Gateway API with NGINX Gateway Fabric" "Gateway API와 NGINX Gateway Fabric",
@@ -101,6 +103,8 @@ const TOLD: &[Lesson] = lessons! {
     "stuck-update",
     "over-quota",
     "lost-master",
+    "bare-metal",
+    "cloud",
 };
 
 /// What is told of etcd and Raft.

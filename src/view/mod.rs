@@ -7,7 +7,8 @@
 //! - `subject`, `story`: what there is and what happened, before it has words; `words` gives them
 //!   Korean and English; `telling`: what happened step by step.
 //! - `pod`, `node`, `object`, `owners`, `picture`: the cluster; `flight`: messages under way.
-//! - `network`: who asks whom. `raft`: the members of etcd.
+//! - `network`: who asks whom. `raft`: the members of etcd. `sheet`: machines, logs, use, the
+//!   cloud.
 //! - `clock`, `lanes`, `pace`: time; `stream`: the record; `inspector`: one thing in full.
 //! - `compare`: two branches side by side.
 //! - `console`, `manuscript`, `library`, `highlight`: text in and out; `document`: the session as
@@ -53,6 +54,7 @@ pub mod relay;
 #[cfg(test)]
 mod sample;
 pub mod share;
+pub mod sheet;
 pub mod stage;
 pub mod story;
 pub mod stream;

@@ -14,7 +14,9 @@ use super::host::{Change, Host, Slice};
 use super::intent::Intent;
 use super::library;
 use super::manuscript::{Caret, FileView, Suggestions};
+use super::sheet::{Sheet, Topic};
 use super::subject::Subject;
+use super::words::Lang;
 
 /// So many intents are kept; nobody gives more in the seconds that it takes.
 const ASKED_MAX: usize = 1000;
@@ -265,6 +267,11 @@ impl Host for Relay {
 
     fn logs(&self, subject: &Subject) -> String {
         self.whole().map_or_else(String::new, |engine| engine.logs(subject))
+    }
+
+    fn sheet(&mut self, topic: &Topic, lang: Lang) -> Sheet {
+        let engine = self.engine.as_mut().filter(|_| self.is_whole);
+        engine.map(|engine| engine.sheet(topic, lang)).unwrap_or_default()
     }
 
     fn export(&self) -> String {

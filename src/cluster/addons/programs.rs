@@ -75,6 +75,7 @@ impl Cluster {
                         kubelet.print(place.pod.uid(), &place.container, &line, self.now);
                     }
                 }
+                Ask::Logs(store) => self.collect_logs(host, &store),
                 Ask::End(pod, code) => {
                     let input = kubelet::Input::Finish { prefix: pod.name().into(), code };
                     self.run_kubelet(host, input, record, sink);

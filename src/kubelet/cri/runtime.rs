@@ -5,22 +5,22 @@
 //! Invariant: a container's end is decided when it is started or told to stop; [`Runtime::advance`]
 //! lets what has happened by a time have happened.
 
+mod id;
 mod inside;
 mod network;
 mod readiness;
 
-use std::fmt;
 use std::sync::Arc;
 
+pub use self::id::ContainerId;
 use self::network::Network;
 use super::images::{ImageStore, StoredImage};
 use super::processes::Processes;
-use super::registry::digest_text;
 use crate::api::types::Uid;
 use crate::api::{Str, volumes};
 use crate::kubelet::workload::{Disks, Inside, Program};
 use crate::kubelet::{Calls, Turn};
-use crate::sim::{Fingerprint, Map, Time};
+use crate::sim::{Map, Time};
 
 /// What containers exit with when the machine loses its power under them, as containerd tells
 /// after the next start.
@@ -169,10 +169,6 @@ pub struct Ending {
     /// With what code.
     pub code: i32,
 }
-
-/// The identity of a container or sandbox; printed as 64 hexadecimal digits.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct ContainerId(u64);
 
 impl Runtime {
     /// The runtime of a machine whose pods get addresses that begin with `prefix`.
@@ -483,23 +479,6 @@ impl Ending {
             LOST => "Unknown",
             _ => "Error",
         }
-    }
-}
-
-impl ContainerId {
-    fn new(pod: Uid, name: &str, attempt: u32) -> Self {
-        let mut hash = Fingerprint::new();
-        hash.u64(pod.0 as u64);
-        hash.u64((pod.0 >> 64) as u64);
-        hash.str(name);
-        hash.u64(attempt.into());
-        Self(hash.finish())
-    }
-}
-
-impl fmt::Display for ContainerId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&digest_text(self.0)["sha256:".len()..])
     }
 }
 

@@ -22,6 +22,7 @@ pub fn config(name: &str) -> Config {
         [("cpu", "4"), ("ephemeral-storage", "100Gi"), ("memory", "8Gi"), ("pods", "110")];
     let quantity = |(name, text): (&str, &str)| (Str::from(name), Quantity::parse(text).unwrap());
     Config {
+        is_external: false,
         name: name.into(),
         address: "192.168.1.101".into(),
         pod_network: [10, 244, 1],

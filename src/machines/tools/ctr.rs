@@ -133,7 +133,10 @@ fn change(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, S
             Outcome::does(foreign::called(namespace, id, look)?.removed(false)?)
         }
         _ => {
-            return Err(format!("{}: this is not simulated", plain[..plain.len().min(2)].join(" ")));
+            return Err(format!(
+                "{}: this is not simulated",
+                plain[..plain.len().min(2)].join(" ")
+            ));
         }
     })
 }

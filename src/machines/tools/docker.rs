@@ -88,14 +88,8 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
             let apart = flags.windows(2).find(|pair| pair[0] == "--name").map(|pair| pair[1]);
             let name = apart.or_else(|| flags.iter().find_map(|it| it.strip_prefix("--name=")));
             let new = foreign::new(namespace, name.unwrap_or_default(), image, command, look)?;
-            done(
-                is_shared
-                    .then(|| Deed::Pull((*image).into()))
-                    .into_iter()
-                    .chain([new.kept()])
-                    .collect(),
-                &new.id,
-            )
+            let pull = is_shared.then(|| Deed::Pull((*image).into()));
+            done(pull.into_iter().chain([new.kept()]).collect(), &new.id)
         }
         ("run", _) => return Err("only run -d IMAGE is simulated".to_owned()),
         ("stop" | "kill", [_, ..]) => done(
@@ -115,7 +109,9 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
                 crictl::crictl(&[&[command], flags, &[&id], more].concat(), look)
             }
             _ => {
-                return Err("programs in containers outside Kubernetes are not simulated".to_owned());
+                return Err(
+                    "programs in containers outside Kubernetes are not simulated".to_owned()
+                );
             }
         },
         _ => return Err(format!("{command}: this is not simulated")),

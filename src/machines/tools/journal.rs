@@ -41,7 +41,10 @@ pub fn journalctl(args: &[&str], look: &Look<'_>) -> Outcome {
     let units = units.filter(|unit| wanted.is_none_or(|name| unit.name() == name));
     let lines: Vec<Str> = units.flat_map(|unit| lines(unit, look)).collect();
     let count = value("-n", "--lines").and_then(|count| count.parse().ok()).unwrap_or(usize::MAX);
-    let shown = &lines[lines.len().saturating_sub(count)..];
+    let mut shown = lines[lines.len().saturating_sub(count)..].to_vec();
+    if args.contains(&"-r") || args.contains(&"--reverse") {
+        shown.reverse();
+    }
     if shown.is_empty() {
         return Outcome::said("-- No entries --\n");
     }

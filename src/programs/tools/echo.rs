@@ -58,7 +58,8 @@ fn unescaped(text: &str) -> (String, bool) {
 
 /// `printf FORMAT [VALUE]...`.
 pub fn printf(call: &mut Call<'_>) -> Outcome {
-    let Some((format, values)) = call.args.split_first() else {
+    let start = usize::from(call.args.first().is_some_and(|first| *first == "--"));
+    let Some((format, values)) = call.args[start..].split_first() else {
         return call.fail(2, "usage: printf format [arguments]");
     };
     match filled(format, values) {

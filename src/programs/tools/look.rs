@@ -278,7 +278,7 @@ pub fn realpath(call: &mut Call<'_>) -> Outcome {
 
 /// `fallocate -l SIZE FILE`: a file that takes room and holds nothing.
 pub fn fallocate(call: &mut Call<'_>) -> Outcome {
-    let (size, name) = match &call.args[..] {
+    let (size, name) = match call.args {
         [flag, size, name] if *flag == "-l" => (crate::programs::bytes(size), name.to_string()),
         _ => return call.fail(1, "no length argument specified"),
     };

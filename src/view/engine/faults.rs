@@ -2,9 +2,10 @@
 
 use smol_str::SmolStr;
 
-use crate::cluster::{self, Command};
+use crate::cluster::{self, Command, DrillDeed};
 use crate::view::story::Fault;
 
+use super::drive::Work;
 use super::host::EngineHost;
 use super::names::component_at;
 
@@ -33,6 +34,15 @@ impl EngineHost {
             Fault::HealAll => self.mending(),
         };
         commands.into_iter().for_each(|command| self.execute(command));
+    }
+
+    /// Begins or ends a drill. Time runs then, so that there is something to see.
+    pub(super) fn drill(&mut self, word: &str) {
+        let Ok(deed) = word.parse() else { return };
+        if deed != DrillDeed::Reveal {
+            (self.work, self.step_from) = (Work::Play, None);
+        }
+        self.execute(Command::Drill { deed });
     }
 
     /// What mends everything that is broken: cables, hosts, processes, disks, messages held back.

@@ -1,7 +1,5 @@
 //! The host: intents in, changes out, once a frame.
 
-use smol_str::SmolStr;
-
 use crate::cluster::portable::Export;
 use crate::cluster::{Command, Config, Session};
 use crate::scenario;
@@ -14,7 +12,9 @@ use crate::view::host::{Change, Host, Notice, Slice};
 use crate::view::intent::{Intent, SeekTo};
 use crate::view::library;
 use crate::view::manuscript::{Caret, Suggestions};
+use crate::view::sheet::{Sheet, Topic};
 use crate::view::subject::Subject;
+use crate::view::words::Lang;
 
 use super::compare::Comparing;
 use super::console::{self, Console};
@@ -26,6 +26,7 @@ use super::network::Net;
 use super::open::{Aside, Opening};
 use super::picture::Pictures;
 use super::raft::Bench;
+use super::sheets::Sheets;
 use super::stream::Stream;
 use super::trickle::Trickle;
 use super::walk::Walk;
@@ -63,11 +64,12 @@ pub struct EngineHost {
     pub(super) inspector: Inspector,
     pub(super) bench: Bench,
     pub(super) network: Net,
+    sheets: Sheets,
     /// The person's cluster, while others are on the bench.
     pub(super) aside: Option<Aside>,
     /// The document that is being opened.
     pub(super) opening: Option<Box<Opening>>,
-    diagnoser: Diagnoser,
+    pub(super) diagnoser: Diagnoser,
     /// Where a step has come, until it is known whether it leads anywhere.
     ahead: Option<Box<Session>>,
     /// The record before which the step that is shown began; none while no step is shown.
@@ -102,6 +104,7 @@ impl EngineHost {
             inspector: Inspector::default(),
             bench: Bench::default(),
             network: Net::default(),
+            sheets: Sheets::default(),
             aside: None,
             opening: None,
             diagnoser: Diagnoser::default(),
@@ -130,32 +133,6 @@ impl EngineHost {
     pub(super) fn tell_terminal(&mut self, command: Command) {
         self.execute(command);
         self.work.line_typed(self.session.cluster());
-    }
-
-    /// Says that time is held, for nothing comes of what was applied until it runs. An empty map
-    /// says so itself.
-    fn tell_if_held(&mut self) {
-        let picture = self.pictures.shown();
-        let is_on_worker = |node: &SmolStr| picture.workers.contains_key(node);
-        let shown = picture.pods.values().filter(|pod| !pod.is_of_system());
-        let mut nodes = shown.map(|pod| pod.node.as_ref());
-        if self.work != Work::Play && nodes.any(|node| node.is_none_or(is_on_worker)) {
-            self.out.push(Change::Notice(Notice::Held));
-        }
-    }
-
-    /// Writes a file for the terminal, unless that is how it was written last.
-    fn save(&mut self, file: SmolStr, text: String) {
-        let done = self.session.done().iter().rev();
-        let last = done.map(|given| &*given.command).find_map(|command| match command {
-            Command::Write { name, text } if *name == file => Some(text.as_str()),
-            _ => None,
-        });
-        // Writing what `kubectl edit` waits for would end it.
-        let is_edited = self.session.cluster().terminal().editing() == Some(&file);
-        if last.unwrap_or_default() != text && !is_edited {
-            self.execute(Command::Write { name: file.into(), text });
-        }
     }
 
     fn complete(&mut self, typed: String) {
@@ -382,21 +359,9 @@ impl Host for EngineHost {
                 self.session.switch(branch as usize);
                 self.follow_seek();
             }
-            Intent::Check { file, text } => {
-                let found = manuscript::check(&mut self.diagnoser, &text);
-                self.out.push(Change::Diagnostics(file, found));
-            }
-            Intent::Apply { file, text }
-                if self.session.cluster().terminal().editing() == Some(&file) =>
-            {
-                self.tell_terminal(Command::Write { name: file.into(), text });
-            }
-            Intent::Apply { file, text } => {
-                let line = format!("kubectl apply -f {file}");
-                self.save(file, text);
-                self.tell_terminal(Command::Type { line });
-                self.tell_if_held();
-            }
+            Intent::Check { file, text } => self.check(file, &text),
+            Intent::Apply { file, text } => self.apply(file, text),
+            Intent::Drill(word) => self.drill(&word),
             Intent::Save { file, text } => self.save(file, text),
             Intent::Run(line) => self.tell_terminal(Command::Type { line }),
             Intent::Open(text) => self.open(&text),
@@ -472,6 +437,11 @@ impl Host for EngineHost {
 
     fn logs(&self, subject: &Subject) -> String {
         inspect::logs::of(&self.pictures, self.session.cluster(), subject)
+    }
+
+    fn sheet(&mut self, topic: &Topic, lang: Lang) -> Sheet {
+        let running = (self.work == Work::Play).then_some(self.frame);
+        self.sheets.look(&self.session, topic, lang, running)
     }
 
     fn export(&self) -> String {

@@ -7,7 +7,7 @@ use smol_str::{SmolStr, format_smolstr};
 
 use crate::cluster::{Config, Session, Style};
 use crate::scenario::{Script, word};
-use crate::view::document::{Make, Opened, Trouble};
+use crate::view::document::{Machines, Make, Opened, Trouble};
 use crate::view::host::Change;
 use crate::view::raft::Troupe;
 
@@ -56,6 +56,11 @@ impl EngineHost {
     pub(super) fn begin(&mut self, make: &Make) {
         let seed = make.seed.unwrap_or(self.session.cluster().config().seed);
         match config(make, seed) {
+            Ok(mut config) if make.machines == Machines::Cloud => {
+                (1..=SPARE_MACHINES)
+                    .for_each(|n| config.keep_spare(format_smolstr!("node-{}", make.workers + n)));
+                self.open(&(crate::scenario::cluster(&config) + CLOUD_ADDONS));
+            }
             Ok(config) => {
                 self.out.push(Change::Seed(seed));
                 self.session = Session::new(config);
@@ -100,16 +105,29 @@ impl EngineHost {
     }
 }
 
+/// How many more machines a cloud rents out than a cluster begins with.
+const SPARE_MACHINES: u16 = 5;
+/// What a cluster in a cloud is handed over with.
+const CLOUD_ADDONS: &str = "wait 1s\naddon metrics-server\naddon csi-disk\nwait 60s\n$ clear\n";
+
 /// The cluster that is asked for, or what there is not.
 fn config(make: &Make, seed: u64) -> Result<Config, SmolStr> {
-    let Make { masters, workers, cpu, memory, zones, has_network, .. } = make;
+    let Make { masters, workers, cpu, memory, zones, has_network, machines, runtime, .. } = make;
+    let kind = match machines {
+        Machines::Kubeadm => "kubeadm",
+        Machines::Cloud => "kubeadm cloud=yes",
+        Machines::Empty if *has_network => "empty cni=yes",
+        Machines::Empty => "empty",
+        Machines::ByHand => "hard-way",
+    };
     let network = if *has_network { "" } else { " cni=no" };
     if !(1..=Make::WORKERS_MAX).contains(workers) {
         return Err(format_smolstr!("there are 1 to {} workers", Make::WORKERS_MAX));
     }
     let zones = if *zones > 1 { format!(" zones={zones}") } else { String::new() };
     let script = format!(
-        "cluster kubeadm{network}\nmasters {masters}\nnodes {workers} cpu={} memory={}{zones}\nseed {seed}\n",
+        "cluster {kind}{network}\nmasters {masters}\nnodes {workers} cpu={} memory={}{zones} \
+         runtime={runtime}\nseed {seed}\n",
         word(cpu),
         word(memory)
     );

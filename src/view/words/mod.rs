@@ -16,6 +16,7 @@ mod panels;
 mod raft;
 pub mod raft_terms;
 mod share;
+mod sheets;
 mod stage;
 mod story;
 mod time;

@@ -49,6 +49,9 @@ const CHECKS: [Check; 12] = [
 ];
 const BEGINS: &str = include_str!("init-begins.txt");
 const ENDS: &str = include_str!("init-ends.txt");
+/// What it says without `--upload-certs`, and with it how other masters join.
+const SKIPPED: &str = "[upload-certs] Skipping phase. Please see --upload-certs\n";
+const MASTERS: &str = include_str!("init-masters.txt");
 
 /// `kubeadm init`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
@@ -84,8 +87,7 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
         ));
     }
     let fill = |text: &str| filled(text, version, look);
-    Ok(script
-        .say(&preflight::pulling("preflight"))
+    let script = script.say(&preflight::pulling("preflight"))
         .rest(Duration::from_secs(3))
         .say(&fill(BEGINS))
         .go_on(&["init", "phase", "start", version])
@@ -97,19 +99,44 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
         .run("until kubeadm init phase is-ready; do sleep 0.5; done")
         .say(&fill(
             "[control-plane-check] Checking kube-apiserver at \
-             https://$SERVER/livez\n[control-plane-check] Checking kube-controller-manager at \
+             https://$IP:6443/livez\n[control-plane-check] Checking kube-controller-manager at \
              https://127.0.0.1:10257/healthz\n[control-plane-check] Checking kube-scheduler at \
              https://127.0.0.1:10259/livez\n[control-plane-check] kube-controller-manager is healthy \
              after 22.000614ms\n[control-plane-check] kube-scheduler is healthy after \
              24.169571ms\n[control-plane-check] kube-apiserver is healthy after 3.002466481s\n",
         ))
-        .rest(Duration::from_secs(1))
-        .say(&fill(ENDS))
-        .outcome())
+        .rest(Duration::from_secs(1));
+    Ok(finish(script, given.has("upload-certs"), version, look))
+}
+
+/// The last phases, and how other machines can join.
+fn finish(script: Script, uploads_certs: bool, version: &str, look: &Look<'_>) -> Outcome {
+    let fill = |text: &str| filled(text, version, look);
+    let ends = fill(ENDS);
+    let Some((before, after)) = ends.split_once(SKIPPED).filter(|_| uploads_certs) else {
+        return script.say(&ends).outcome();
+    };
+    let key = super::certs::random_key(look).0;
+    let masters = if look.about.masters.len() > 1 {
+        fill(MASTERS).replace("$KEY", &key)
+    } else {
+        String::new()
+    };
+    let script = script.say(before).go_on(&[
+        "init",
+        "phase",
+        "upload-certs",
+        "--upload-certs",
+        "--certificate-key",
+        &key,
+    ]);
+    script.say(&after.replace("Then you can", &(masters + "Then you can"))).outcome()
 }
 
 fn filled(text: &str, version: &str, look: &Look<'_>) -> String {
+    let endpoint = look.about.server.trim_start_matches("https://").trim_end_matches(":6443");
     let values = [
+        ("$ENDPOINT", if endpoint == look.ip { String::new() } else { format!(" {endpoint}") }),
         ("$VERSION", version.to_owned()),
         ("$NAME", look.hostname.to_string()),
         ("$IP", look.ip.to_string()),

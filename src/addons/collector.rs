@@ -1,0 +1,65 @@
+//! Fluent Bit: reads the logs of its node's containers and sends them to a store.
+//!
+//! It reads nothing unless `/var/log` of the machine is mounted, and sends nothing while the
+//! Service that `host=` names has no ready pod. Parsers and filters are left out.
+
+use super::{Caches, Place, Program, Subject, Tasks, Work};
+use crate::api::rpc::Selection;
+use crate::api::types::Pod;
+use crate::api::{Key, Resource, Str};
+use crate::client::Delta;
+use crate::sim::{Duration, Rng};
+
+/// How often it sends what is new.
+const FLUSH: Duration = Duration::from_secs(5);
+
+/// The program.
+#[derive(Clone, Debug)]
+pub struct Collector {
+    /// The Service of the store.
+    store: Key,
+    sees_logs: bool,
+}
+
+impl Collector {
+    /// The program in a container that has just started.
+    pub fn begin(place: &Place, _: Rng) -> Self {
+        let mut volumes =
+            place.pod.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
+        Self {
+            store: Key::new(place.pod.namespace(), &place.flag("host=").unwrap_or_default()),
+            sees_logs: volumes
+                .any(|it| it.at_path(&["hostPath", "path"]).text().starts_with("/var/log")),
+        }
+    }
+}
+
+impl Program for Collector {
+    fn source(&self) -> Str {
+        Str::new_static("fluent-bit")
+    }
+
+    fn watches(&self) -> Vec<Selection> {
+        vec![Selection {
+            namespace: self.store.namespace().into(),
+            ..Selection::all(Resource::ENDPOINTSLICES)
+        }]
+    }
+
+    fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Tasks<'_>) {}
+
+    fn on_synced(&mut self, _: &Caches, tasks: &mut Tasks<'_>) {
+        if self.sees_logs {
+            tasks.add(Resource::SERVICES, self.store.clone());
+        }
+    }
+
+    fn look_after(&mut self, _: &Subject, work: &mut Work<'_>) {
+        let mut endpoints =
+            work.caches.slices(&self.store).flat_map(|slice| slice.body.endpoints.iter());
+        work.logs_to = endpoints
+            .find(|it| it.conditions.ready != Some(false))
+            .and_then(|it| it.node_name.clone());
+        work.again_after(FLUSH);
+    }
+}

@@ -1,0 +1,33 @@
+//! From three empty machines to a cluster that runs pods, and a search in a million lines of logs.
+
+use super::Meter;
+use crate::cluster::{LogStore, Search, Time};
+use crate::scenario::{self, Script};
+
+const SCRIPT: &str = "cluster empty
+$ ssh master 'kubeadm init; mkdir .kube; cp /etc/kubernetes/admin.conf .kube/config'
+$ for n in 1 2; do ssh node-$n $(ssh master kubeadm token create --print-join-command); done
+addon flannel
+$ kubectl wait --for=condition=Available -n kube-system deployment/coredns --timeout=5m
+| deployment.apps/coredns condition met
+";
+
+/// How many seconds of a real clock `kubeadm init`, two joins and a pod network take.
+pub fn install_seconds(meter: Meter) -> f64 {
+    let (transcript, seconds) = meter.time(|| scenario::run(&Script::parse(SCRIPT).0));
+    assert_eq!(transcript.differences().count(), 0, "the cluster does not come up");
+    seconds
+}
+
+/// How many milliseconds it takes to find the oldest of a million lines.
+pub fn search_ms(meter: Meter) -> f64 {
+    let mut store = LogStore::default();
+    for n in 0..1_000_000 {
+        let text =
+            format!("10.244.1.{} - - \"GET /items/{n:07} HTTP/1.1\" 200 615 \"Wget\"", n % 250);
+        store.push(Time::from_secs(n), "default/web-0", &text);
+    }
+    let (found, seconds) = meter.time(|| store.search(&mut Search::new("items/0000000"), 100));
+    assert_eq!(found.len(), 1);
+    seconds * 1000.0
+}

@@ -1,0 +1,28 @@
+//! The ids by which a runtime knows its containers.
+
+use std::fmt;
+
+use crate::api::types::Uid;
+use crate::kubelet::cri::registry::digest_text;
+use crate::sim::Fingerprint;
+
+/// The identity of a container or sandbox; printed as 64 hexadecimal digits.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct ContainerId(u64);
+
+impl ContainerId {
+    pub(super) fn new(pod: Uid, name: &str, attempt: u32) -> Self {
+        let mut hash = Fingerprint::new();
+        hash.u64(pod.0 as u64);
+        hash.u64((pod.0 >> 64) as u64);
+        hash.str(name);
+        hash.u64(attempt.into());
+        Self(hash.finish())
+    }
+}
+
+impl fmt::Display for ContainerId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&digest_text(self.0)["sha256:".len()..])
+    }
+}

@@ -1,0 +1,74 @@
+//! Sheets, worked out when the page asks for them: one file a topic.
+
+mod cloud;
+mod logs;
+mod machine;
+mod tables;
+#[cfg(test)]
+mod tests;
+mod usage;
+
+use crate::cluster::{Session, Time};
+use crate::view::sheet::{Sheet, Topic};
+use crate::view::words::Lang;
+
+/// While time runs, a sheet stands for so many frames.
+const FRAMES: u64 = 45;
+/// The page shows no more sheets at a time.
+const KEPT_MAX: usize = 5;
+
+/// What is kept between two looks.
+#[derive(Default)]
+pub struct Sheets {
+    made: Vec<Made>,
+    samples: usage::Samples,
+}
+
+/// A sheet, and when it was made.
+struct Made {
+    /// What was asked for, and how many commands had been given.
+    asked: (Topic, Lang, usize),
+    state: (u64, Time),
+    frame: u64,
+    sheet: Sheet,
+}
+
+impl Sheets {
+    /// The sheet of a topic; `running` is the number of the frame if time runs.
+    pub fn look(
+        &mut self,
+        session: &Session,
+        topic: &Topic,
+        lang: Lang,
+        running: Option<u64>,
+    ) -> Sheet {
+        let cluster = session.cluster();
+        let (asked, state) =
+            ((topic.clone(), lang, session.done().len()), (cluster.record_hash(), cluster.now()));
+        self.made.retain(|made| {
+            made.state == state || running.is_some_and(|frame| frame < made.frame + FRAMES)
+        });
+        if let Some(made) = self.made.iter().find(|made| made.asked == asked) {
+            return made.sheet.clone();
+        }
+        let plain = |blocks| Sheet { blocks, choices: Vec::new() };
+        let sheet = match topic {
+            Topic::Drill => plain(machine::drill(cluster, lang).unwrap_or_default()),
+            Topic::Machine => plain(machine::visited(cluster, lang).unwrap_or_default()),
+            Topic::Beneath(subject) => {
+                plain(machine::beneath(cluster, subject, lang).unwrap_or_default())
+            }
+            Topic::Work(subject) => {
+                plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
+            }
+            Topic::Table(filter) => tables::sheet(cluster, filter, lang),
+            Topic::Usage(filter) => plain(self.samples.of_nodes(session, filter, lang)),
+            Topic::Logs(filter) => logs::sheet(session, filter, lang),
+            Topic::Cloud => plain(cloud::blocks(cluster, lang)),
+        };
+        self.made.truncate(KEPT_MAX);
+        self.made
+            .insert(0, Made { asked, state, frame: running.unwrap_or(0), sheet: sheet.clone() });
+        sheet
+    }
+}

@@ -1,0 +1,108 @@
+//! The objects of any kind, in the columns that the API server gives them.
+
+use crate::api::{Clock, Object, Resource};
+use crate::cluster::{Cluster, Search};
+use crate::view::engine::names::object_id;
+use crate::view::sheet::{Block, Cell, Choice, Filter, Sheet, runs};
+use crate::view::subject::ObjectId;
+use crate::view::words::Lang;
+
+const ROWS_MAX: usize = 100;
+
+/// The table of the kind that is chosen, in the namespace that is.
+pub fn sheet(cluster: &Cluster, filter: &Filter, lang: Lang) -> Sheet {
+    let Some(server) = cluster.furthest_apiserver() else {
+        return Sheet { blocks: vec![Block::Note(lang.sheet_no_api().into())], ..Sheet::default() };
+    };
+    let mut kinds: Vec<Resource> = server.resources().filter(|it| *it != Resource::PODS).collect();
+    kinds.sort_by_key(|it| it.info().kind);
+    kinds.insert(0, Resource::PODS);
+    let resource = kinds
+        .iter()
+        .copied()
+        .find(|it| *it.qualified() == *filter.chosen[0])
+        .unwrap_or(Resource::PODS);
+    let all = |resource| cluster.collection(resource).into_iter().flat_map(|all| all.iter());
+    let namespace = match filter.chosen[1].as_str() {
+        _ if !resource.info().namespaced => "",
+        "" => "default",
+        chosen => chosen,
+    };
+    let objects = all(resource).filter(|it| namespace == "*" || it.namespace() == namespace);
+    let (mut table, mut search) = (
+        server.table(resource, objects, cluster.now(), Clock::default()),
+        Search::new(&filter.words),
+    );
+    table.rows.retain(|row| {
+        let labels = row.object.meta().labels.iter().map(|(key, value)| format!("{key}={value} "));
+        search.is_empty() || search.finds(&[&row.cells.join(" "), &labels.collect::<String>()])
+    });
+    let is_shown = |at: usize| table.columns[at].priority == 0;
+    let has_owners = table.rows.iter().any(|row| row.object.meta().controller().is_some());
+    let mut heads: Vec<String> = table
+        .columns
+        .iter()
+        .filter(|it| it.priority == 0)
+        .map(|it| it.name.to_uppercase())
+        .collect();
+    heads.extend(
+        [(namespace == "*", "NAMESPACE"), (has_owners, "OWNER"), (true, "")]
+            .iter()
+            .filter(|it| it.0)
+            .map(|it| it.1.to_owned()),
+    );
+    let rows = table.rows.iter().take(ROWS_MAX).map(|row| {
+        let id = object_id(resource, &row.object.key());
+        let cell = |(at, text)| if at == 0 { Cell::to(text, id.clone()) } else { Cell::of(text) };
+        let mut cells: Vec<Cell> =
+            row.cells.iter().enumerate().filter(|(at, _)| is_shown(*at)).map(cell).collect();
+        cells.extend((namespace == "*").then(|| Cell::of(&id.namespace)));
+        cells.extend(has_owners.then(|| owner(&row.object)));
+        cells.push(actions(resource, &id, lang));
+        cells
+    });
+    let blocks = match table.rows.len() {
+        0 => vec![Block::Note(lang.sheet_nothing().into())],
+        1..=ROWS_MAX => vec![Block::Table(heads, rows.collect())],
+        count => {
+            vec![Block::Note(lang.sheet_some(ROWS_MAX, count)), Block::Table(heads, rows.collect())]
+        }
+    };
+    Sheet { choices: choices(&kinds, all(Resource::NAMESPACES).map(Object::name), lang), blocks }
+}
+
+fn choices<'a>(
+    kinds: &[Resource],
+    namespaces: impl Iterator<Item = &'a str>,
+    lang: Lang,
+) -> Vec<Choice> {
+    let kinds = kinds.iter().map(|it| (it.qualified().into(), it.info().kind.to_owned()));
+    let others = namespaces.filter(|it| *it != "default");
+    let spaces = ["default"].into_iter().chain(others).map(|it| (it.into(), it.to_owned()));
+    let spaces = spaces.chain([("*".into(), lang.sheet_all_namespaces().into())]);
+    vec![
+        Choice { label: lang.sheet_kind(), options: kinds.collect() },
+        Choice { label: lang.sheet_namespace(), options: spaces.collect() },
+    ]
+}
+
+fn owner(object: &Object) -> Cell {
+    let Some(owner) = object.meta().controller() else { return Cell::of("") };
+    let namespace = if owner.kind == "Node" { "" } else { object.namespace() };
+    Cell::to(&owner.kind, ObjectId::new(&owner.kind, namespace, &owner.name))
+}
+
+fn actions(resource: Resource, id: &ObjectId, lang: Lang) -> Cell {
+    let is_plain = id.name.chars().all(|c| c.is_ascii_alphanumeric() || "-.:".contains(c));
+    let name = if is_plain {
+        id.name.to_string()
+    } else {
+        format!("'{}'", id.name.replace('\'', "'\\''"))
+    };
+    let line =
+        |verb| format!("kubectl {verb} {} {name}{}", resource.qualified(), id.namespace_flag());
+    Cell::Buttons(vec![
+        runs(lang.sheet_edit(), line("edit")),
+        runs(lang.hand_delete(), line("delete")),
+    ])
+}

@@ -1,0 +1,114 @@
+//! What sheets say of clusters that scripts have brought about.
+
+use super::*;
+use crate::cluster::Command;
+use crate::scenario::{Runner, Script};
+use crate::view::sheet::Filter;
+use crate::view::subject::{ObjectId, Subject};
+
+fn played(text: &str) -> Session {
+    let (script, problems) = Script::parse(text);
+    assert_eq!(problems, []);
+    let mut runner = Runner::new(&script);
+    script.steps.iter().for_each(|step| _ = runner.play(step));
+    runner.into_session()
+}
+
+/// Asserts that a sheet has some texts, and not those that begin with `!`.
+#[track_caller]
+fn check(session: &Session, topic: &Topic, texts: &[&str]) {
+    let sheet = format!("{:?}", Sheets::default().look(session, topic, Lang::En, None).blocks);
+    for text in texts {
+        assert_ne!(
+            sheet.contains(text.trim_start_matches('!')),
+            text.starts_with('!'),
+            "{text}: {sheet}"
+        );
+    }
+}
+
+fn filter(first: &str, words: &str) -> Filter {
+    Filter { chosen: [first.into(), "".into()], words: words.into() }
+}
+
+#[test]
+fn a_drill_keeps_its_secret_until_it_is_asked() {
+    let mut session = played("cluster drill\ndrill apiserver-flag\ntype ssh master-1\nwait 70s");
+    let node = Topic::Beneath(Subject::node("master-1"));
+    check(&session, &Topic::Drill, &["One machine is broken", "!master-1"]);
+    check(&session, &Topic::Machine, &["logged in to master-1", "Exited", "!unknown flag"]);
+    check(&session, &node, &["!master-1"]);
+    session.execute(Command::Drill { deed: "reveal".parse().unwrap() });
+    for topic in [Topic::Drill, node] {
+        check(&session, &topic, &["unknown flag: --etcd-server", "kube-apiserver.yaml, line 24"]);
+    }
+}
+
+#[test]
+fn flags_without_effect_are_named() {
+    let session = played(
+        "cluster drill\ntype ssh master-1\nwait 1s\ntype sed -i \
+         s/leader-elect=true/profiling=false/ /etc/kubernetes/manifests/kube-scheduler.yaml\nwait 1s",
+    );
+    check(&session, &Topic::Machine, &["is not simulated", "--profiling=false"]);
+}
+
+#[test]
+fn only_collected_logs_outlive_their_pods() {
+    let talk = |name| {
+        format!(
+            "$ kubectl run {name} --image=busybox -- sh -c 'echo Said {name}; sleep 999'\nwait 20s\n"
+        )
+    };
+    let session = played(&format!(
+        "cluster drill\n{}$ kubectl delete pod lost\naddon logging\nwait 30s\n{}\
+         $ kubectl delete pod kept\n$ kubectl delete deployment loki -n logging\nwait 5s\n{}",
+        talk("lost"),
+        talk("kept"),
+        talk("live")
+    ));
+    check(
+        &session,
+        &Topic::Logs(filter("containers", "said")),
+        &["!Said lost", "Said kept", "Said live"],
+    );
+    check(&session, &Topic::Logs(filter("components", "scheduler kept")), &["bind", "!Said"]);
+}
+
+#[test]
+fn use_is_shown_beside_requests_and_limits() {
+    let session = played(
+        "cluster drill\n$ kubectl create deployment hog --image=polinux/stress --replicas=0 -- \
+         stress --cpu 2 --vm 1 --vm-bytes 100M\n$ kubectl set resources deployment hog \
+         --requests=cpu=1200m --limits=cpu=1500m; kubectl scale deployment hog --replicas=2\n\
+         wait 200s",
+    );
+    check(
+        &session,
+        &Topic::Usage(filter("", "worker")),
+        &["(\"used\", \"1500m\", 75)", "it requests 1200m (CPU)", "!master-1"],
+    );
+    check(
+        &session,
+        &Topic::Work(ObjectId::node("worker-1").into()),
+        &["containerd", "peak use 1500m"],
+    );
+    check(
+        &session,
+        &Topic::Table(filter("", "app=hog pending")),
+        &["RESTARTS", "kubectl edit pods hog-", "!Running"],
+    );
+    check(&session, &Topic::Table(filter("deployments.apps", "")), &["UP-TO-DATE", "1/2"]);
+}
+
+#[test]
+fn the_cloud_shows_what_is_paid_for() {
+    let session = played(
+        "cluster real\ncloud have node-1 node-2\ncloud stop node-2\n$ kubectl create service loadbalancer a --tcp=80\nwait 3s",
+    );
+    check(
+        &session,
+        &Topic::Cloud,
+        &["$0.1000 an hour", "203.0.113.10", "1/2", "cloud start node-2"],
+    );
+}
