@@ -40,6 +40,7 @@ mod panic;
 mod portable;
 mod raft;
 mod share;
+mod sheet;
 mod stage;
 mod steady;
 mod telling;

@@ -15,6 +15,7 @@ use orrery::view::host::{Change, Host, Notice};
 use orrery::view::intent::Intent;
 use orrery::view::lanes::Window;
 use orrery::view::relay::Relay;
+use orrery::view::sheet::is_on_machine;
 use orrery::view::stage::roving::MapKey;
 use orrery::view::subject::{ObjectId, Subject};
 use orrery::view::words::Lang;
@@ -156,6 +157,8 @@ pub struct Page {
     pub reached: RwSignal<Option<Speed>>,
     /// The open files.
     pub files: Files,
+    /// The place that the editor is to show.
+    pub reveal: RwSignal<Option<orrery::view::manuscript::Caret>>,
     /// The open menu.
     pub menu: RwSignal<Option<OpenMenu>>,
     /// The open dialog.
@@ -199,6 +202,7 @@ impl Page {
             single_keys: RwSignal::new(true),
             reached: RwSignal::new(None),
             files: Files::new(),
+            reveal: RwSignal::new(None),
             menu: RwSignal::new(None),
             dialog: RwSignal::new(None),
             toasts: RwSignal::new(Vec::new()),
@@ -328,6 +332,9 @@ impl Page {
     pub fn drain(self) {
         for change in self.with_host(|host| host.changes()) {
             match self.board.apply(change) {
+                Some(Change::Open(file)) if is_on_machine(&file.name) => {
+                    self.files.put(file.name, file.text)
+                }
                 Some(Change::Open(file)) => self.files.open(file.name, file.text),
                 Some(Change::Notice(notice)) => self.notify(notice),
                 Some(Change::Opened(opened)) => self.opened.set(Some(opened)),

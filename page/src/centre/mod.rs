@@ -7,7 +7,6 @@ use leptos::prelude::*;
 
 pub use branches::name_of as branch_name;
 
-use super::objects::Objects;
 use super::page::{Centre, page};
 use super::raft::RaftBench;
 use super::stage::Stage;
@@ -38,9 +37,9 @@ pub fn CentrePanel() -> impl IntoView {
                 _ if compares.get() => page.later.get().map(|it| (it.compare)()).into_any(),
                 Centre::Placement => view! { <Stage/> }.into_any(),
                 Centre::Network => page.later.get().map(|it| (it.network)()).into_any(),
-                Centre::Objects => view! { <Objects/> }.into_any(),
+                Centre::Objects => page.later.get().map(|it| (it.objects)()).into_any(),
             }}
-            {move || page.later.get().map(|later| (later.made)())}
+            {move || page.later.get().map(|later| (later.below)())}
         </div>
     }
 }

@@ -6,7 +6,7 @@ use super::Desk;
 use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented};
-use orrery::view::document::Make;
+use orrery::view::document::{Machines, Make};
 use orrery::view::words::Lang;
 
 /// How many masters there can be.
@@ -15,6 +15,15 @@ const MASTERS: [u8; 3] = [1, 3, 5];
 const SIZES: [(u32, u32); 3] = [(2, 4), (4, 8), (16, 64)];
 /// How many zones the workers can be spread over.
 const ZONES: [u8; 3] = [1, 2, 3];
+
+/// What the machines can be, and its word.
+type Kind = (Machines, fn(Lang) -> &'static str);
+const KINDS: [Kind; 4] = [
+    (Machines::Kubeadm, Lang::machines_ready),
+    (Machines::Cloud, Lang::machines_cloud),
+    (Machines::Empty, Lang::machines_empty),
+    (Machines::ByHand, Lang::machines_by_hand),
+];
 
 /// Asks for masters, workers, their size and their zones.
 #[component]
@@ -25,9 +34,7 @@ pub fn Begin(
     let page = desk.page;
     let masters = RwSignal::new(untrack(|| page.board.masters.len()));
     let workers = RwSignal::new(untrack(|| page.board.workers.len()) as u32);
-    let size = RwSignal::new(0);
-    let zones = RwSignal::new(1);
-    let network = RwSignal::new(1);
+    let [size, zones, network, kind, runtime] = [0, 1, 1, 0, 0].map(RwSignal::new);
     let close = move || page.dialog.set(None);
     let begin = move || {
         let (cpu, memory) = SIZES[size.get_untracked()];
@@ -39,6 +46,8 @@ pub fn Begin(
             zones: zones.get_untracked() as u8,
             has_network: network.get_untracked() == 1,
             seed: None,
+            machines: KINDS[kind.get_untracked()].0,
+            runtime: Make::RUNTIMES[runtime.get_untracked()],
         };
         // What was chosen goes with the dialog.
         close();
@@ -50,6 +59,8 @@ pub fn Begin(
         let word = t(word);
         Signal::derive(move || word().to_string())
     };
+    let kinds = (0..).zip(KINDS.map(|kind| word(kind.1))).collect();
+    let runtimes = (0..).zip(Make::RUNTIMES.map(|it| Signal::stored(it.to_owned()))).collect();
     let networks = vec![(1, word(Lang::pod_network_there)), (0, word(Lang::pod_network_missing))];
     let sizes = (0..)
         .zip(SIZES)
@@ -73,6 +84,8 @@ pub fn Begin(
             <Row name="size" word=Lang::worker_size options=sizes.collect() chosen=size/>
             <Row name="zones" word=Lang::zones options=ZONES.map(count).into() chosen=zones/>
             <Row name="network" word=Lang::pod_network options=networks chosen=network/>
+            <Row name="machines" word=Lang::machines options=kinds chosen=kind/>
+            <Row name="runtime" word=Lang::container_runtime options=runtimes chosen=runtime/>
             <p class="keys__note">{t(Lang::begin_note)}</p>
             <div class="dialog__foot">
                 <Button on_click=move |_| close()>{t(Lang::cancel)}</Button>

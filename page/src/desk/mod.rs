@@ -27,6 +27,7 @@ use super::embed::embed;
 use super::inspector;
 use super::network::Network;
 use super::page::{Dialog, Page};
+use super::sheet::{Dashboard, Dock};
 use super::telling::{MadeSoFar, TellingFoot};
 use super::timebar::Steps;
 use super::widgets::menu::{Group, Item};
@@ -52,8 +53,10 @@ pub struct Later {
     pub inspect: fn(&str, Arc<InspectorView>) -> AnyView,
     /// The buttons that go through steps.
     pub walk: fn() -> AnyView,
-    /// What a followed command has become.
-    pub made: fn() -> AnyView,
+    /// The objects, their use and their logs.
+    pub objects: fn() -> AnyView,
+    /// What stands below the views: what a followed command has become, a drill, a machine.
+    pub below: fn() -> AnyView,
     /// The steps of a story as a lane.
     pub steps: fn() -> AnyView,
     /// Two branches side by side.
@@ -72,7 +75,8 @@ pub fn start(page: Page) {
         embed,
         inspect: inspector::panel,
         walk: || view! { <TellingFoot/> }.into_any(),
-        made: || view! { <MadeSoFar/> }.into_any(),
+        objects: || view! { <Dashboard/> }.into_any(),
+        below: || view! { <MadeSoFar/><Dock/> }.into_any(),
         steps: || view! { <Steps/> }.into_any(),
         compare: || view! { <Compare/> }.into_any(),
         network: || view! { <Network/> }.into_any(),

@@ -7,14 +7,10 @@ use web_sys::KeyboardEvent;
 use crate::page::{Page, page};
 use crate::text::t;
 use orrery::view::intent::Intent;
-use orrery::view::manuscript::{Caret, Diagnostic};
+use orrery::view::manuscript::Diagnostic;
 use orrery::view::words::Lang;
 
 use super::codemirror::{self, CodeMirror};
-
-/// Where the editor should go: set by the list of problems.
-#[derive(Clone, Copy)]
-pub struct Reveal(pub RwSignal<Option<Caret>>);
 
 /// The text of the active file.
 #[component]
@@ -146,7 +142,7 @@ fn reveal_on_request(
     area: NodeRef<html::Textarea>,
     rich: StoredValue<Option<CodeMirror>, LocalStorage>,
 ) {
-    let wanted = expect_context::<Reveal>().0;
+    let wanted = page().reveal;
     Effect::new(move || {
         let Some(at) = wanted.get() else {
             return;

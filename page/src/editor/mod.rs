@@ -17,7 +17,7 @@ pub use files::Files;
 #[component]
 pub fn Editor() -> impl IntoView {
     let page = page();
-    provide_context(field::Reveal(RwSignal::new(None)));
+
     let apply = Callback::new(move |()| {
         if let Some((file, text)) = page.manuscript() {
             page.send(Intent::Apply { file, text });

@@ -10,7 +10,7 @@ use crate::widgets::{Button, ButtonKind};
 use orrery::view::manuscript::{Diagnostic, Severity};
 use orrery::view::words::Lang;
 
-use super::field::Reveal;
+use orrery::view::sheet::is_on_machine;
 
 /// The list of problems of the file in the editor.
 #[component]
@@ -28,6 +28,10 @@ pub fn Problems(
         let file = page.files.active();
         file.is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
     };
+    let verb = move || match page.files.active().is_some_and(|file| is_on_machine(&file.name)) {
+        true => page.lang.get().save_on_machine(),
+        false => page.lang.get().apply(),
+    };
     view! {
         <div class="problems">
             <div class="problems__list" aria-label=t(Lang::problems) role="group">
@@ -41,13 +45,13 @@ pub fn Problems(
                     view! { <p class="problems__none">{t(word)}</p> }.into_any()
                 }}
             </div>
-            <span data-tip=move || page.lang.get().apply().to_string() data-key="Ctrl ↵">
+            <span data-tip=verb data-key="Ctrl ↵">
                 <Button
                     kind=ButtonKind::Primary
                     disabled=Signal::derive(empty)
                     on_click=move |_| on_apply.run(())
                 >
-                    {t(Lang::apply)}
+                    {verb}
                 </Button>
             </span>
         </div>
@@ -60,7 +64,7 @@ fn Problem(
     one: Diagnostic,
 ) -> impl IntoView {
     let page = page();
-    let reveal = expect_context::<Reveal>();
+    let reveal = page.reveal;
     let (icon, word): (_, fn(Lang) -> &'static str) = match one.severity {
         Severity::Error => ("error", Lang::severity_error),
         Severity::Warning => ("warning", Lang::severity_warning),
@@ -71,7 +75,7 @@ fn Problem(
         <button
             type="button"
             class=format!("problems__one problems__one--{}", one.severity.slug())
-            on:click=move |_| reveal.0.set(Some(at))
+            on:click=move |_| reveal.set(Some(at))
         >
             <Icon name=icon/>
             <span class="unseen">{t(word)}</span>

@@ -21,8 +21,10 @@ use super::telling::Telling;
 use super::text::{Look, t};
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Empty, IconButton, Tab, Tabs};
+use crate::sheet::SheetOf;
 use orrery::view::inspector::InspectorView;
 use orrery::view::intent::Intent;
+use orrery::view::sheet::Topic;
 use orrery::view::subject::Subject;
 use orrery::view::words::Lang;
 
@@ -83,12 +85,15 @@ pub fn panel(chosen: &str, view: Arc<InspectorView>) -> AnyView {
     if let Some(story) = &view.story {
         return view! { <Telling steps=story.steps.clone() is_story=true/> }.into_any();
     }
+    let subject = view.subject.clone();
     match chosen {
-        "summary" => view! { <summary::Summary view=view/> }.into_any(),
+        "summary" => {
+            view! { <summary::Summary view=view/><SheetOf topic=Topic::Work(subject)/> }.into_any()
+        }
         "yaml" => view! { <yaml::Yaml view=view/> }.into_any(),
         "events" => view! { <events::Events view=view/> }.into_any(),
         "logs" => view! { <logs::Logs view=view/> }.into_any(),
-        _ => view! { <why::Why view=view/> }.into_any(),
+        _ => view! { <SheetOf topic=Topic::Beneath(subject)/><why::Why view=view/> }.into_any(),
     }
 }
 
