@@ -23,8 +23,8 @@ impl Money {
 
     /// What something costs in a time that costs this much an hour.
     pub fn over(self, time: Duration) -> Self {
-        // Milliseconds, so that centuries fit.
-        Self(self.0.saturating_mul(time.as_millis() as u64) / 3_600_000)
+        let cost = u128::from(self.0) * time.as_millis() / 3_600_000;
+        Self(u64::try_from(cost).unwrap_or(u64::MAX))
     }
 }
 
