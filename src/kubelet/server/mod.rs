@@ -133,8 +133,10 @@ impl Kubelet {
                     HttpResponse::new(200, TEXT, "ok")
                 }
                 Connect::Proxy(options) if options.request.path == "/metrics/resource" => {
-                    let media_type = "text/plain; version=0.0.4; charset=utf-8";
-                    HttpResponse::new(200, media_type, self.resource_page(out.now()))
+                    HttpResponse::new(200, stats::PROMETHEUS, self.resource_page(out.now()))
+                }
+                Connect::Proxy(options) if options.request.path == "/metrics/cadvisor" => {
+                    HttpResponse::new(200, stats::PROMETHEUS, self.cadvisor_page(out.now()))
                 }
                 _ => HttpResponse::new(404, TEXT, "404 page not found\n"),
             };

@@ -1,4 +1,4 @@
-//! What the node, its pods and their containers use: the page `/metrics/resource`.
+//! What the node, its pods and their containers use: `/metrics/resource` and `/metrics/cadvisor`.
 //!
 //! Models pkg/kubelet/metrics/collectors/resource_metrics.go.
 
@@ -11,6 +11,8 @@ use crate::kubelet::container;
 use crate::kubelet::workload::usage;
 use crate::sim::{Duration, Time};
 
+/// The media type of both pages.
+pub(super) const PROMETHEUS: &str = "text/plain; version=0.0.4; charset=utf-8";
 /// What a machine uses beside its pods: thousandths of a processor, and bytes.
 const SYSTEM: (u64, u64) = (45, 620 << 20);
 
@@ -32,6 +34,11 @@ pub struct Used {
 /// A moment in seconds, as Prometheus writes large numbers.
 fn moment(time: Time) -> String {
     format!("{:e}", time.as_micros() as f64 / 1e6).replace('e', "e+0")
+}
+
+fn labels(used: &Used) -> String {
+    let (namespace, pod) = (used.pod.namespace(), used.pod.name());
+    format!("container=\"{}\",namespace=\"{namespace}\",pod=\"{pod}\"", used.container)
 }
 
 impl Kubelet {
@@ -73,7 +80,25 @@ impl Kubelet {
         all
     }
 
-    /// The page, as Prometheus reads it.
+    /// What cAdvisor tells of containers and of the machine. The samples carry no time: a real
+    /// Prometheus would drop them for the simulated date.
+    pub(super) fn cadvisor_page(&mut self, now: Time) -> String {
+        let mut cpu = "# TYPE container_cpu_usage_seconds_total counter\n".to_owned();
+        let mut memory = "# TYPE container_memory_working_set_bytes gauge\n".to_owned();
+        for used in self.used(now) {
+            let (labels, seconds) = (labels(&used), used.cpu.as_secs_f64());
+            _ = writeln!(cpu, "container_cpu_usage_seconds_total{{{labels}}} {seconds}");
+            _ = writeln!(memory, "container_memory_working_set_bytes{{{labels}}} {}", used.memory);
+        }
+        let mut page = cpu + &memory;
+        for (name, resource) in [("machine_cpu_cores", "cpu"), ("machine_memory_bytes", "memory")] {
+            let amount = self.host.config.capacity.get(resource).map_or(0, |it| it.value());
+            _ = writeln!(page, "# TYPE {name} gauge\n{name} {amount}");
+        }
+        page
+    }
+
+    /// The page that metrics-server reads.
     pub(super) fn resource_page(&mut self, now: Time) -> String {
         let used = self.used(now);
         let millis = now.as_micros() / 1000;
@@ -86,10 +111,7 @@ impl Kubelet {
                 lines.concat()
             );
         };
-        let labels = |it: &Used| {
-            let (namespace, pod) = (it.pod.namespace(), it.pod.name());
-            format!("container=\"{}\",namespace=\"{namespace}\",pod=\"{pod}\"", it.container)
-        };
+
         let containers = |name: &str, value: &dyn Fn(&Used) -> String| -> Vec<String> {
             let line = |it: &Used| format!("{name}{{{}}} {} {millis}\n", labels(it), value(it));
             used.iter().map(line).collect()
