@@ -295,6 +295,7 @@ mod tests {
         let broken = break_menu(&picture, Lang::En);
         let labels: Vec<&str> = broken[2].hands.iter().map(|hand| hand.label.as_str()).collect();
         assert_eq!(labels[0], "Reconnect master-1 – master-2");
-        assert_eq!(broken[3].hands[0].act, Act::Send(Intent::Fault(Fault::HealAll)));
+        assert_eq!(broken[3].hands[0].act, Act::Send(Intent::Drill("any".into())));
+        assert_eq!(broken[4].hands[0].act, Act::Send(Intent::Fault(Fault::HealAll)));
     }
 }

@@ -241,6 +241,7 @@ mod tests {
             "pod-network-installed",
             "storage-installed",
             "autoscaler-follows-load",
+            "addons-installed",
         ];
         let read = |name| std::fs::read_to_string(format!("tests/scenarios/{name}.case")).unwrap();
         let scripts: String = scripts.into_iter().map(read).collect();

@@ -160,7 +160,8 @@ impl Samples {
                     (old.started, &old.pod, &old.container) == (it.started, &it.pod, &it.container)
                 });
                 let cpu = it.cpu.saturating_sub(same.map_or(Duration::ZERO, |old| old.cpu));
-                [(cpu.as_micros() * 1000 / span.as_micros()) as i64, it.memory.min(1 << 50) as i64]
+                let millis = (cpu.as_micros() * 1000 + span.as_micros() / 2) / span.as_micros();
+                [millis as i64, it.memory.min(1 << 50) as i64]
             };
             series.push((
                 time,
