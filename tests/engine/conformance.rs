@@ -8,6 +8,7 @@ use std::path::PathBuf;
 
 use orrery::scenario::{self, Script};
 
+use super::player::{played, run};
 use crate::api::testkit::recordings;
 
 /// The commands that are known to differ: of each case, their numbers with the reasons.
@@ -46,20 +47,61 @@ fn learners_get_the_right_answers() {
     compare("questions");
 }
 
-/// Of these recordings more differs than could be listed with its reasons: what has been reached is
-/// held.
+/// Commands that differ in one line are right in most others, so lines are held as well.
 #[test]
-fn machines_and_disks_do_as_well_as_they_did() {
-    for (kind, least) in [("drills", 1730), ("cloud", 1400)] {
-        let mut equal = 0;
-        for file in files(kind) {
-            let text = fs::read_to_string(&file).expect("recordings are text");
-            let (script, problems) = Script::parse(&text);
-            assert_eq!(problems, [], "{}", file.display());
-            equal += scenario::run(&script).lines().0;
-        }
-        assert!(equal >= least, "{kind}: {equal} lines are as recorded, and {least} were");
+fn machines_break_and_mend_as_they_did() {
+    let equal = compare("drills");
+    assert!(equal >= 1730, "{equal} lines are as recorded");
+}
+
+#[test]
+fn clouds_disks_and_metrics_do_as_they_did() {
+    let equal = compare("cloud");
+    assert!(equal >= 1520, "{equal} lines are as recorded");
+}
+
+#[test]
+fn kubeadm_writes_and_says_what_it_did() {
+    let recorded = |name: &str| fs::read_to_string(recordings("kubeadm").join(name)).expect(name);
+    // Without keys, hashes and durations, and the phase that is not in every run.
+    let steady = |text: &str| -> Vec<String> {
+        let marks = ["healthy after", "token", "certificate-key "];
+        let cut = |line: &str| {
+            marks
+                .iter()
+                .fold(line, |line, mark| line.split(mark).next().unwrap_or_default())
+                .to_owned()
+        };
+        let lines = text
+            .lines()
+            .map(str::trim_end)
+            .filter(|line| line.contains(' ') && !line.starts_with("[kubelet-finalize]"));
+        lines.map(cut).collect()
+    };
+    let (mut one, mut three) =
+        (played("cluster empty\nmaster master-1"), played("cluster empty cni=yes\nmasters 3"));
+    assert_eq!(
+        steady(&run(&mut one, "ssh master-1 kubeadm init")),
+        steady(&recorded("one/kubeadm-init.txt"))
+    );
+    let said = run(&mut three, "ssh master-1 kubeadm init --upload-certs");
+    assert_eq!(steady(&said), steady(&recorded("kubeadm-init-upload-certs.txt")));
+    let join = said
+        .split("\n\n")
+        .find(|part| part.contains("--control-plane"))
+        .unwrap()
+        .replace("\\\n\t", "");
+    for master in ["master-2", "master-3"] {
+        let said = run(&mut three, &format!("sleep 20; ssh {master} {join}"));
+        assert!(said.contains("a new control plane instance was created"), "{said}");
     }
+    for name in crate::machines::launch::PROGRAMS {
+        let cat = |host| format!("ssh {host} cat /etc/kubernetes/manifests/{name}.yaml");
+        assert_eq!(run(&mut one, &cat("master-1")), recorded(&format!("one/{name}.yaml")));
+        assert_eq!(run(&mut three, &cat("master-3")), recorded(&format!("third/{name}.yaml")));
+    }
+    let both = recorded("one/kubelet-config.yaml") + &recorded("one/instance-config.yaml");
+    assert_eq!(run(&mut one, "ssh master-1 cat /var/lib/kubelet/{,instance-}config.yaml"), both);
 }
 
 /// The recordings of a folder.
@@ -73,9 +115,9 @@ fn files(kind: &str) -> Vec<PathBuf> {
     files
 }
 
-/// Plays all recordings of a folder.
-fn compare(kind: &str) {
-    let known = known_failures();
+/// Plays all recordings of a folder; how many of their lines are equal.
+fn compare(kind: &str) -> usize {
+    let (known, mut equal) = (known_failures(), 0);
     let mut wrong = Vec::new();
     for file in files(kind) {
         let name = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
@@ -84,6 +126,7 @@ fn compare(kind: &str) {
         let (script, problems) = Script::parse(&text);
         assert_eq!(problems, [], "{name}");
         let transcript = scenario::run(&script);
+        equal += transcript.lines().0;
         let none = BTreeMap::new();
         let known = known.get(&name).unwrap_or(&none);
         let found: BTreeMap<usize, String> = transcript.differences().collect();
@@ -95,4 +138,5 @@ fn compare(kind: &str) {
         }));
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    equal
 }

@@ -5,7 +5,6 @@
 //! `ORRERY_INSTALLED_SEED=7 cargo test installed_simulation` replays it alone.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use orrery::api::Resource;
 use orrery::api::types::Service;
@@ -46,19 +45,13 @@ impl Life {
     }
 
     fn pass(&mut self, seconds: u64) {
-        let end = self.session.cluster().now() + Duration::from_secs(seconds);
-        self.session.play(end, u64::MAX);
+        super::player::pass(&mut self.session, seconds);
     }
 
     /// Types a line and waits for its end; what it printed.
     fn run(&mut self, line: &str) -> String {
         self.done.push(line.to_owned());
-        self.session.execute(Command::Type { line: line.to_owned() });
-        while self.session.cluster().terminal().busy() {
-            self.pass(1);
-        }
-        let screen = self.session.cluster().terminal().screen();
-        screen.output(screen.commands_end() - 1)
+        super::player::run(&mut self.session, line)
     }
 
     /// Something changes, or breaks.

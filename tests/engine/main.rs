@@ -1,10 +1,12 @@
 //! The engine as a whole, natively, as programs use it. `src/lib.rs` says where it is compiled.
 
 mod bootstrap;
+mod cloud_simulation;
 mod cluster_simulation;
 mod conformance;
 mod constant;
 mod documents;
+mod drills;
 mod etcd_simulation;
 mod faults;
 mod fuzz;
@@ -13,6 +15,7 @@ mod manifest;
 mod manifest_conformance;
 mod network_conformance;
 mod network_simulation;
+mod player;
 mod raft_conform;
 mod raft_differential;
 mod raft_simulation;

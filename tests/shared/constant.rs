@@ -21,7 +21,7 @@ wait 30s
 ";
 
 /// What playing the script comes to.
-const RECORD_HASH: u64 = 0x5d38_34db_9c78_54ed;
+const RECORD_HASH: u64 = 0x56ba_2f5c_cb49_1f03;
 
 /// Plays the script and compares.
 pub fn check() {

@@ -1,0 +1,70 @@
+//! A cluster in a cloud whose instances, disks and balancers fail at random: no disk is attached
+//! twice, nothing written is lost, and the address answers when the cloud is well again.
+
+use orrery::cluster::{Resource, Session};
+
+use super::player::{pass, played, run};
+use super::seeds::seeds;
+use crate::sim::Rng;
+
+const DEEDS: [&str; 12] = [
+    "cloud stop NODE",
+    "cloud start NODE",
+    "cloud delete NODE",
+    "cloud add NODE",
+    "cloud fail balancers full",
+    "cloud fail routes full",
+    "cloud fail disks full",
+    "cloud ok",
+    "cloud manager stop",
+    "cloud manager start",
+    "kubectl delete pod -l app=notes --wait=false",
+    "kubectl delete pod -l app=notes --force",
+];
+
+fn start() -> Session {
+    let notes = include_str!("../../examples/disk.yaml").split_once("---\n").unwrap().1;
+    played(&format!(
+        "cluster kubeadm cloud=yes\nnodes 3\naddon csi-disk\nfile notes.yaml <<EOF\n{notes}EOF\n\
+         $ kubectl apply -f notes.yaml; kubectl create deployment web --image=nginx --replicas=2\n\
+         $ kubectl expose deployment web --port=80 --type=LoadBalancer\nwait 40s"
+    ))
+}
+
+#[test]
+fn disks_and_addresses_outlive_what_befalls_the_cloud() {
+    let start = start();
+    for seed in seeds("CLOUD", 6) {
+        let (mut session, mut rng, mut written) = (start.clone(), Rng::new(seed), Vec::new());
+        let mut done = format!("ORRERY_CLOUD_SEED={seed}");
+        for round in 0..12 {
+            let write = format!(
+                "timeout 5 kubectl exec deploy/notes -- sh -c 'echo {round} >> /notes/log && echo kept'"
+            );
+            written.extend((run(&mut session, &write).trim() == "kept").then_some(round));
+            let deed = DEEDS[rng.below(DEEDS.len() as u64) as usize]
+                .replace("NODE", &format!("node-{}", 1 + rng.below(3)));
+            run(&mut session, &deed);
+            done += &format!("\n{deed}");
+            for _ in 0..rng.below(90) {
+                pass(&mut session, 1);
+                let attached = session.cluster().collection(Resource::VOLUMEATTACHMENTS);
+                assert!(attached.map_or(0, |all| all.len()) <= 1, "attached twice: {done}");
+            }
+        }
+        run(
+            &mut session,
+            "cloud ok; cloud manager start; for n in 1 2 3; do cloud add node-$n; cloud start node-$n; done",
+        );
+        // Five minutes until pods are evicted, and six until a disk is taken from a lost node.
+        pass(&mut session, 720);
+        done += &run(&mut session, "echo; kubectl get nodes,pods,volumeattachments -A");
+        let log = run(&mut session, "kubectl exec deploy/notes -- cat /notes/log");
+        assert!(!written.is_empty());
+        assert!(
+            written.iter().all(|round| log.lines().any(|line| line == round.to_string())),
+            "{written:?} {log} {done}"
+        );
+        assert!(run(&mut session, "curl -s -m 5 203.0.113.10").contains("Welcome"), "{done}");
+    }
+}

@@ -1,0 +1,30 @@
+//! Somebody who plays a script, and goes on from where it ends.
+
+use std::time::Duration;
+
+use orrery::cluster::{Command, Session};
+use orrery::scenario::{Runner, Script};
+
+/// The session at the end of a script.
+pub fn played(text: &str) -> Session {
+    let (script, problems) = Script::parse(text);
+    assert_eq!(problems, []);
+    let mut runner = Runner::new(&script);
+    script.steps.iter().for_each(|step| _ = runner.play(step));
+    runner.into_session()
+}
+
+/// Lets time pass.
+pub fn pass(session: &mut Session, seconds: u64) {
+    session.play(session.cluster().now() + Duration::from_secs(seconds), u64::MAX);
+}
+
+/// Types a line and waits for its end; what it printed.
+pub fn run(session: &mut Session, line: &str) -> String {
+    session.execute(Command::Type { line: line.to_owned() });
+    while session.cluster().terminal().busy() {
+        pass(session, 1);
+    }
+    let screen = session.cluster().terminal().screen();
+    screen.output(screen.commands_end() - 1)
+}
