@@ -39,17 +39,44 @@ pub struct LogStore {
 /// Words that must all be in a text, in capitals or not.
 #[derive(Clone, Debug)]
 pub struct Search {
-    words: Vec<String>,
-    scratch: String,
+    words: Vec<Word>,
+}
+
+/// A word that is looked for by Horspool's method, which passes over most bytes of a text.
+#[derive(Clone, Debug)]
+struct Word {
+    text: String,
+    /// By the last byte of a place where the word is not: how far on it can be at the earliest.
+    skips: [u8; 256],
+}
+
+impl Word {
+    fn new(text: &str) -> Self {
+        let skip = |bytes: usize| u8::try_from(bytes).unwrap_or(u8::MAX);
+        let mut skips = [skip(text.len()); 256];
+        for (byte, behind) in text.bytes().zip((1..text.len()).rev()) {
+            skips[usize::from(byte.to_ascii_lowercase())] = skip(behind);
+            skips[usize::from(byte.to_ascii_uppercase())] = skip(behind);
+        }
+        Self { text: text.to_owned(), skips }
+    }
+
+    fn is_in(&self, text: &str) -> bool {
+        let (word, text, mut at) = (self.text.as_bytes(), text.as_bytes(), 0);
+        while let Some(place @ [.., last]) = text.get(at..at + word.len()) {
+            if place.iter().zip(word).all(|(a, b)| a.eq_ignore_ascii_case(b)) {
+                return true;
+            }
+            at += usize::from(self.skips[usize::from(*last)]);
+        }
+        false
+    }
 }
 
 impl Search {
     /// A search for the words of a text.
     pub fn new(text: &str) -> Self {
-        Self {
-            words: text.split_whitespace().map(str::to_ascii_lowercase).collect(),
-            scratch: String::new(),
-        }
+        Self { words: text.split_whitespace().map(Word::new).collect() }
     }
 
     /// Whether it finds everything.
@@ -58,11 +85,8 @@ impl Search {
     }
 
     /// Whether each word is in one of these parts.
-    pub fn finds(&mut self, parts: &[&str]) -> bool {
-        self.scratch.clear();
-        parts.iter().for_each(|part| self.scratch.extend([part, " "]));
-        self.scratch.make_ascii_lowercase();
-        self.words.iter().all(|word| self.scratch.contains(word.as_str()))
+    pub fn finds(&self, parts: &[&str]) -> bool {
+        self.words.iter().all(|word| parts.iter().any(|part| word.is_in(part)))
     }
 }
 
@@ -79,7 +103,7 @@ impl LogStore {
     }
 
     /// The latest lines that a search finds, so many at most.
-    pub fn search(&self, search: &mut Search, most: usize) -> Vec<LogLine> {
+    pub fn search(&self, search: &Search, most: usize) -> Vec<LogLine> {
         let found =
             self.lines.iter().rev().filter(|line| search.finds(&[line.pod.as_str(), &line.text]));
         found.take(most).cloned().collect()
@@ -110,7 +134,7 @@ impl Cluster {
     }
 
     /// The latest lines of containers that a search finds, in the store and on the nodes.
-    pub fn search_logs(&self, search: &mut Search, most: usize) -> Vec<LogLine> {
+    pub fn search_logs(&self, search: &Search, most: usize) -> Vec<LogLine> {
         let mut found = self.logs.search(search, most);
         let on_node = |host| {
             Some(printed(
@@ -148,5 +172,22 @@ impl Cluster {
         let mut lines: Vec<LogLine> = printed(kubelet, read, self.now).flatten().collect();
         lines.sort_by_key(|line| line.time);
         lines.iter().for_each(|line| self.logs.push(line.time, line.pod.as_str(), &line.text));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_are_found_wherever_a_plain_search_finds_them() {
+        let text = format!("GET /aAab/ababc 오류 {}!", "x".repeat(300));
+        let long = format!("{}!", "x".repeat(280));
+        for word in ["get", "G", "aab", "ABC", "abab", "abcd", "오류", "!", "?", "x!x", &long] {
+            let expected = text.to_ascii_lowercase().contains(&word.to_ascii_lowercase());
+            assert_eq!(Search::new(word).finds(&[&text]), expected, "{word}");
+        }
+        assert!(Search::new("web get").finds(&["web-0", &text]));
+        assert!(!Search::new("db get").finds(&["web-0", &text]));
     }
 }
