@@ -1,9 +1,8 @@
 //! An object of any kind, and the handle by which everyone holds it.
 
 use std::fmt;
-use std::marker::PhantomData;
-use std::ops::Deref;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use super::codec::{Codec, Measure, share_fields};
 use super::types::*;
@@ -24,16 +23,17 @@ pub struct Object {
 struct Data {
     head: Arc<Head>,
     body: Body,
-    /// Taken once, when first asked for.
-    measure: OnceLock<Measure>,
+    /// Its hash and its encoded size, each 0 until it is first asked for. A lock around them would
+    /// make every revision of every object a quarter larger.
+    measure: [AtomicU64; 2],
 }
 
 /// What most revisions of an object have in common.
 #[derive(Debug)]
 struct Head {
     meta: ObjectMeta,
-    /// Made once, when first asked for: a dozen caches hold it, and all hold the same text.
-    key: OnceLock<Key>,
+    /// A dozen caches hold it, and all hold the same text.
+    key: Key,
 }
 
 /// A kind that has a Rust struct.
@@ -197,7 +197,7 @@ impl Object {
     }
 
     fn from_parts(revision: u64, head: Arc<Head>, body: Body) -> Self {
-        Self { revision, data: Arc::new(Data { head, body, measure: OnceLock::new() }) }
+        Self { revision, data: Arc::new(Data { head, body, measure: Default::default() }) }
     }
 
     /// Reads an object of `resource` from a value whose types have been checked.
@@ -263,7 +263,7 @@ impl Object {
 
     /// Its name within its resource.
     pub fn key(&self) -> Key {
-        self.data.head.key.get_or_init(|| Key::new(self.namespace(), self.name())).clone()
+        self.data.head.key.clone()
     }
 
     /// Its identity.
@@ -329,11 +329,6 @@ impl Object {
         K::of(&self.data.body)
     }
 
-    /// A handle that knows the object to be a `K`, if it is one.
-    pub fn typed<K: Kind>(&self) -> Option<Typed<K>> {
-        self.get::<K>().is_some().then(|| Typed { object: self.clone(), kind: PhantomData })
-    }
-
     /// The object with other metadata.
     #[must_use]
     pub fn with_meta(&self, change: impl FnOnce(&mut ObjectMeta)) -> Self {
@@ -370,12 +365,12 @@ impl Object {
 
     /// A hash of everything in it but the revision.
     pub fn hash(&self) -> u64 {
-        self.measure().hash.finish()
+        self.measured(0)
     }
 
     /// About as many bytes as it takes in the store.
     pub fn encoded_len(&self) -> usize {
-        self.measure().bytes
+        self.measured(1) as usize
     }
 
     /// Whether both handles hold the very same object, whatever their revisions.
@@ -383,19 +378,22 @@ impl Object {
         Arc::ptr_eq(&self.data, &other.data)
     }
 
-    fn measure(&self) -> &Measure {
-        self.data.measure.get_or_init(|| {
+    fn measured(&self, which: usize) -> u64 {
+        let Data { head, body, measure: known } = &*self.data;
+        if known[which].load(Relaxed) == 0 {
             let mut measure = Measure::default();
-            self.data.head.meta.measure(&mut measure);
-            self.data.body.measure(&mut measure);
-            measure
-        })
+            head.meta.measure(&mut measure);
+            body.measure(&mut measure);
+            known[0].store(measure.hash.finish(), Relaxed);
+            known[1].store(measure.bytes as u64, Relaxed);
+        }
+        known[which].load(Relaxed)
     }
 }
 
 impl Head {
     fn of(meta: ObjectMeta) -> Arc<Self> {
-        Arc::new(Self { meta, key: OnceLock::new() })
+        Arc::new(Self { key: Key::new(&meta.namespace, &meta.name), meta })
     }
 }
 
@@ -416,84 +414,6 @@ impl PartialEq for Object {
 impl fmt::Debug for Object {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?} {}@{}", self.resource(), self.key(), self.revision)
-    }
-}
-
-/// A handle on an object known to be a `K`; reads as the `K` itself.
-#[derive(Clone, PartialEq)]
-pub struct Typed<K> {
-    object: Object,
-    kind: PhantomData<K>,
-}
-
-impl<K: Kind> Typed<K> {
-    /// An object of kind `K` that has not been stored yet.
-    pub fn new(meta: ObjectMeta, body: K) -> Self {
-        Self { object: Object::new(meta, body), kind: PhantomData }
-    }
-
-    /// The handle that does not know.
-    pub fn object(&self) -> &Object {
-        &self.object
-    }
-
-    /// Its metadata.
-    pub fn meta(&self) -> &ObjectMeta {
-        self.object.meta()
-    }
-
-    /// Its name.
-    pub fn name(&self) -> &str {
-        self.object.name()
-    }
-
-    /// Its namespace.
-    pub fn namespace(&self) -> &str {
-        self.object.namespace()
-    }
-
-    /// Its name within its resource.
-    pub fn key(&self) -> Key {
-        self.object.key()
-    }
-
-    /// Its identity.
-    pub fn uid(&self) -> Uid {
-        self.object.uid()
-    }
-
-    /// The object with its body changed.
-    #[must_use]
-    pub fn with(&self, change: impl FnOnce(&mut K)) -> Self {
-        let mut body = (**self).clone();
-        change(&mut body);
-        Self { object: self.object.with_body(body), kind: PhantomData }
-    }
-
-    /// The object with its metadata changed.
-    #[must_use]
-    pub fn with_meta(&self, change: impl FnOnce(&mut ObjectMeta)) -> Self {
-        Self { object: self.object.with_meta(change), kind: PhantomData }
-    }
-}
-
-impl<K: Kind> Deref for Typed<K> {
-    type Target = K;
-
-    fn deref(&self) -> &K {
-        self.object.get().expect("a typed handle is made only of an object of its kind")
-    }
-}
-
-impl<K: Kind> From<Typed<K>> for Object {
-    fn from(typed: Typed<K>) -> Self {
-        typed.object
-    }
-}
-
-impl<K: Kind> fmt::Debug for Typed<K> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.object.fmt(f)
     }
 }
 

@@ -12,7 +12,7 @@ use super::cache::WatchCache;
 use super::{node_authorizer, rbac, tokens};
 use crate::api::labels::FieldSelector;
 use crate::api::rpc::{Access, Call, Request, Review, Subject};
-use crate::api::{Change, Connect, Reason, Resource, Status, Str, Value, quote};
+use crate::api::{Change, Connect, Key, Reason, Resource, Status, Str, Value, quote};
 use crate::sim::{Set, Time};
 
 /// Those who may do everything, whatever the roles say.
@@ -24,10 +24,10 @@ const KNOWN_MAX: usize = 1024;
 /// The administrator, and the number that the token file has for it.
 const ADMIN: (&str, &str) = ("kubernetes-admin", "1");
 
-/// Rights that components have found to have whatever the object: who, what verb, which resource
-/// and which part of it. They ask much, and much alike.
+/// Rights that components have found to have: who, what verb, which resource and which part of it;
+/// whatever the object, but for leases, which they may use by name. They ask much, and much alike.
 #[derive(Clone, Debug, Default)]
-pub struct Known(Set<(Str, &'static str, Resource, &'static str)>);
+pub struct Known(Set<(Str, &'static str, Resource, &'static str, Option<Key>)>);
 
 impl Known {
     /// Why a request is refused, as [`refusal`] has it.
@@ -40,13 +40,15 @@ impl Known {
         if !is_component || !is_itself || matches!(call, Call::Http(_)) {
             return refusal(cache, request);
         }
-        let right = (user.clone(), call.verb(), call.resource(), part(call));
+        let is_named = call.resource() == Resource::LEASES && !call.name().is_empty();
+        let lease = is_named.then(|| Key::new(call.namespace(), call.name()));
+        let right = (user.clone(), call.verb(), call.resource(), part(call), lease);
         if self.0.contains_key(&right) {
             return None;
         }
         let refusal = refusal(cache, request);
         let anything = Access { name: Str::default(), namespace: Str::default(), ..access(call) };
-        if refusal.is_none() && is_allowed(cache, &who(request), &anything) {
+        if refusal.is_none() && (is_named || is_allowed(cache, &who(request), &anything)) {
             if self.0.len() >= KNOWN_MAX {
                 self.0 = Set::new();
             }

@@ -234,13 +234,11 @@ impl Recorder {
             ..EventClass::default()
         };
         let body = EventBody {
-            count: i32::from(!series),
             event_time: series.then(|| MicroTime::at(now)),
-            first_timestamp: second,
             last_timestamp: second,
             involved_object: told.object.clone(),
             message: told.message.clone(),
-            rest: class.into(),
+            rest: EventClass { count: i32::from(!series), first_timestamp: second, ..class }.into(),
         };
         let meta = ObjectMeta { name, namespace, ..ObjectMeta::default() };
         Object::new(meta, Event { body: body.into() })

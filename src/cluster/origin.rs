@@ -29,7 +29,7 @@ pub struct Origin {
     /// The part of the story that led to it; [`RecordId::NONE`] when none is known.
     pub after: RecordId,
     /// A short hash of the key that was written: most others are told apart by it.
-    about: u32,
+    about: u16,
 }
 
 /// Somebody who has something written.
@@ -207,10 +207,10 @@ fn told_with_others(
     alike.find(|id| is_write_of(*id, &key, records))
 }
 
-fn short_hash(key: &str) -> u32 {
+fn short_hash(key: &str) -> u16 {
     let mut hash = Fingerprint::new();
     hash.str(key);
-    hash.finish() as u32
+    hash.finish() as u16
 }
 
 /// The record of the write that changed an object at `revision`.

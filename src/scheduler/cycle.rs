@@ -115,8 +115,10 @@ impl Algorithm {
         let enough = self.enough(slots.len());
         let mut feasible = Vec::with_capacity(enough);
         let (before, from) = slots.split_at(self.next_start.checked_rem(slots.len()).unwrap_or(0));
-        for &slot in from.iter().chain(before) {
-            let node = ctx.cache.at(slot);
+        let mut nodes = from.iter().chain(before).map(|slot| (*slot, ctx.cache.at(*slot)));
+        let first: Vec<_> = nodes.by_ref().take(enough).collect();
+        first.iter().for_each(|(_, node)| node.warm());
+        for (slot, node) in first.into_iter().chain(nodes) {
             match search.passes(ctx, filters, node) {
                 Ok(()) => feasible.push(node),
                 Err(status) => diagnosis.refuse(slot, status),

@@ -47,6 +47,13 @@ pub struct Decision {
 /// Plugins that scored, with their weights.
 pub type Scorers = List<(&'static str, i64)>;
 
+/// Parts of the last decision. The next mostly has equal ones, and then shares them.
+#[derive(Clone, Debug, Default)]
+pub struct Recent {
+    plugins: Scorers,
+    scores: List<PluginScore>,
+}
+
 /// What was decided.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Decided {
@@ -116,13 +123,12 @@ pub struct Refusal {
 
 impl Decision {
     /// What `outcome` tells about the pod of `ctx`, tried for the `attempt`th time.
-    /// `scorers` are the plugins that scored for the one before: mostly the same, and then shared.
     pub fn of(
         ctx: &Ctx<'_>,
         outcome: &Outcome<'_>,
         attempt: u32,
         message: Option<&Str>,
-        scorers: &mut Scorers,
+        recent: &mut Recent,
     ) -> Self {
         let diagnosis = &outcome.diagnosis;
         let result = match &outcome.verdict {
@@ -134,8 +140,8 @@ impl Decision {
             Verdict::NoNodes => Decided::Unschedulable(message.cloned().unwrap_or_default(), None),
         };
         let plugins = outcome.scores.as_ref().map_or(&[][..], |scores| &scores.plugins);
-        if **scorers != *plugins {
-            *scorers = plugins.into();
+        if *recent.plugins != *plugins {
+            recent.plugins = plugins.into();
         }
         let feasible = outcome.feasible.len();
         Self {
@@ -146,8 +152,8 @@ impl Decision {
             nodes: ctx.cache.len() as u32,
             evaluated: (feasible + diagnosis.refused.len()) as u32,
             feasible: feasible as u32,
-            plugins: scorers.clone(),
-            verdicts: verdicts(ctx, outcome),
+            plugins: recent.plugins.clone(),
+            verdicts: verdicts(ctx, outcome, &mut recent.scores),
             refusals: refusals(outcome),
         }
     }
@@ -210,11 +216,15 @@ impl fmt::Display for Decision {
     }
 }
 
-fn verdicts(ctx: &Ctx<'_>, outcome: &Outcome<'_>) -> List<NodeVerdict> {
+fn verdicts(
+    ctx: &Ctx<'_>,
+    outcome: &Outcome<'_>,
+    last: &mut List<PluginScore>,
+) -> List<NodeVerdict> {
     let refused = &outcome.diagnosis.refused;
     let all = outcome.feasible.len() + refused.len();
     let kept = if all <= SMALL_CLUSTER { all } else { NODES_KEPT };
-    let mut verdicts = scored(outcome, kept);
+    let mut verdicts = scored(outcome, kept, last);
     let left = kept - verdicts.len();
     verdicts.extend(refused.iter().take(left).map(|(slot, status)| {
         let node = ctx.cache.at(*slot);
@@ -231,7 +241,7 @@ fn verdicts(ctx: &Ctx<'_>, outcome: &Outcome<'_>) -> List<NodeVerdict> {
 }
 
 /// The chosen node and the best others, `kept` of them at most.
-fn scored(outcome: &Outcome<'_>, kept: usize) -> Vec<NodeVerdict> {
+fn scored(outcome: &Outcome<'_>, kept: usize, last: &mut List<PluginScore>) -> Vec<NodeVerdict> {
     let Some(scores) = &outcome.scores else {
         let only = |node: &&super::node_info::NodeInfo| NodeVerdict {
             node: node.name.clone(),
@@ -253,12 +263,13 @@ fn scored(outcome: &Outcome<'_>, kept: usize) -> Vec<NodeVerdict> {
         let (raw, normalized) = (scores.raw[place], scores.normalized[place]);
         PluginScore { raw: small(raw), normalized: small(normalized) }
     };
-    let verdict = |at: usize| NodeVerdict {
-        node: nodes[at].name.clone(),
-        verdict: OnNode::Scored {
-            total: scores.totals[at],
-            scores: (0..scores.plugins.len()).map(|plugin| score(at, plugin)).collect(),
-        },
+    let verdict = |at: usize| {
+        let own = || (0..scores.plugins.len()).map(|plugin| score(at, plugin));
+        if !last.iter().copied().eq(own()) {
+            *last = own().collect();
+        }
+        let verdict = OnNode::Scored { total: scores.totals[at], scores: last.clone() };
+        NodeVerdict { node: nodes[at].name.clone(), verdict }
     };
     order.into_iter().map(verdict).collect()
 }
@@ -324,7 +335,7 @@ mod tests {
                 &outcome,
                 1,
                 Some(&outcome.diagnosis.message().into()),
-                &mut Scorers::default(),
+                &mut Recent::default(),
             )
         })
     }

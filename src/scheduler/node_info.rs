@@ -18,21 +18,21 @@ pub const ZONE: &str = "topology.kubernetes.io/zone";
 /// The label that says which region a node is in.
 const REGION: &str = "topology.kubernetes.io/region";
 
-/// A node and what is on it.
+/// A node and what is on it. What every cycle reads of hundreds of nodes stands together at the
+/// start, so that it takes few lines of the processor's cache.
 #[derive(Clone, Debug)]
+#[repr(C)]
 pub struct NodeInfo {
-    /// Its name.
-    pub name: Str,
-    /// The node itself; `None` while pods are known to be on it and it is not.
-    node: Option<Typed<Node>>,
-    /// What may be taken.
-    pub allocatable: Resources,
+    is_unschedulable: bool,
+    taints: List<Taint>,
     /// How many pods may be on it.
     pub pods_max: i64,
-    /// What the pods on it ask for together.
-    pub requested: Resources,
     /// What the pods on it are taken to use when nodes are scored.
     pub used: CpuMemory,
+    /// What may be taken.
+    pub allocatable: Resources,
+    /// What the pods on it ask for together.
+    pub requested: Resources,
     /// The pods on it, by identity.
     pods: Vec<Placed>,
     /// How many pods there are of every set of labels.
@@ -43,13 +43,15 @@ pub struct NodeInfo {
     with_affinity: u32,
     /// How many of the pods keep others away.
     with_anti_affinity: u32,
-    /// What is read for every node in every cycle is kept here and not looked up in the node.
+    /// Its two usual labels, so that they are not looked up in the node.
     hostname: Option<Str>,
     zone: Option<Str>,
-    taints: List<Taint>,
-    is_unschedulable: bool,
     /// The images on it, sorted.
     images: Vec<Str>,
+    /// Its name.
+    pub name: Str,
+    /// The node itself; `None` while pods are known to be on it and it is not.
+    node: Option<Typed<Node>>,
 }
 
 /// How many pods on a node have one set of labels.
@@ -122,6 +124,17 @@ impl NodeInfo {
         (self.taints, self.is_unschedulable) = (node.spec.taints.clone(), node.spec.unschedulable);
         let label = |key| self.labels().and_then(|labels| labels.get(key)).cloned();
         (self.hostname, self.zone) = (label(HOSTNAME), label(ZONE));
+    }
+
+    /// Has the processor fetch what filters and scores read. In a loop that does nothing else, it
+    /// fetches many nodes at once instead of waiting for each.
+    pub fn warm(&self) {
+        std::hint::black_box((
+            self.pods_max,
+            self.allocatable.memory,
+            self.requested.memory,
+            self.pods.len(),
+        ));
     }
 
     /// The node itself.
@@ -209,6 +222,8 @@ impl NodeInfo {
             }
             Err(at) => {
                 self.count(&pod);
+                // Doubling would leave a third of the room in all nodes unused.
+                self.pods.reserve_exact(1);
                 self.pods.insert(at, pod);
                 None
             }

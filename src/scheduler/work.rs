@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::cache::Cache;
 use super::caches::Watched;
 use super::cycle::{Algorithm, Outcome, Verdict};
-use super::explain::{Decision, Scorers};
+use super::explain::{Decision, Recent};
 use super::failure::{Failure, Nomination};
 use super::framework::{Ctx, Diagnosis, Event, Preemption, Status};
 use super::nominations::Nominations;
@@ -34,7 +34,7 @@ pub struct Work {
     /// Pods for which room is being made.
     pub nominations: Nominations,
     algorithm: Algorithm,
-    scorers: Scorers,
+    recent: Recent,
     cycle: Option<Cycle>,
     /// Pods that are being bound.
     bindings: Map<Uid, Pending>,
@@ -91,7 +91,7 @@ impl Work {
             queue: Queue::new(plugins::DEFAULT),
             nominations: Nominations::default(),
             algorithm: Algorithm::new(plugins::DEFAULT, percentage),
-            scorers: Scorers::default(),
+            recent: Recent::default(),
             cycle: None,
             bindings: Map::new(),
             flush_armed: None,
@@ -144,8 +144,8 @@ impl Work {
         let ctx = Ctx { pod: &queued.pod, cache: &self.cache, listers };
         let outcome = self.algorithm.schedule(ctx, &self.nominations, desk.rng);
         let message = message(&outcome);
-        let (attempt, scorers) = (queued.attempts, &mut self.scorers);
-        let decision = Decision::of(&ctx, &outcome, attempt, message.as_ref(), scorers);
+        let (attempt, recent) = (queued.attempts, &mut self.recent);
+        let decision = Decision::of(&ctx, &outcome, attempt, message.as_ref(), recent);
         let framework = self.algorithm.framework;
         let plan = match outcome.verdict {
             Verdict::Chosen(node) => Plan::Bind(node),

@@ -69,7 +69,12 @@ fn is_repository(name: &str) -> bool {
     // So many digits are the identity of an image, not its name.
     let is_digit = |b: u8| matches!(b, b'0'..=b'9' | b'a'..=b'f');
     let is_identity = name.len() == 64 && name.bytes().all(is_digit);
-    !is_identity && name.len() <= CHARS_MAX && REPOSITORY.is_match(name)
+    // Most names need no pattern.
+    let is_plain = |word: &str| {
+        !word.is_empty() && word.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
+    };
+    let is_name = || name.split(['/', '.', '-']).all(is_plain) || REPOSITORY.is_match(name);
+    !is_identity && name.len() <= CHARS_MAX && is_name()
 }
 
 /// Keeps the field's old name and its new one in step; the new one leads.

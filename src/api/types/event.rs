@@ -17,9 +17,7 @@ pub struct Event {
 object! {
     /// Who says what about which object, and how often.
     EventBody with EventClass {
-        "count" count: i32,
         "eventTime"! event_time: Option<MicroTime>,
-        "firstTimestamp"! first_timestamp: Option<Timestamp>,
         "involvedObject"! involved_object: ObjectReference,
         "lastTimestamp"! last_timestamp: Option<Timestamp>,
         "message" message: Str,
@@ -28,6 +26,8 @@ object! {
     /// What events have in common that say the same of other objects.
     EventClass {
         "action" action: Str,
+        "count" count: i32,
+        "firstTimestamp"! first_timestamp: Option<Timestamp>,
         "reason" reason: Str,
         "reportingComponent"! reporting_component: Str,
         "reportingInstance"! reporting_instance: Str,

@@ -53,6 +53,9 @@ impl PreScore for ImageLocality {
 
 impl Score for PreferPresent {
     fn score(&self, node: &NodeInfo) -> i64 {
+        if self.images.is_empty() {
+            return 0;
+        }
         let has = |name: &Str| node.images().binary_search(name).is_ok();
         let present = self.images.iter().filter(|(name, _)| has(name));
         let sum: i64 = present.map(|(_, worth)| worth).sum();
