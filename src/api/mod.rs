@@ -34,6 +34,7 @@ mod paging;
 mod part;
 pub mod patch;
 mod placement;
+pub mod prometheus;
 pub mod qos;
 mod quantity;
 pub mod quota;

@@ -3,11 +3,10 @@
 //! The names are upstream's. Invariant: each figure is read off the component when somebody asks;
 //! what it does not know, such as how long its work took, is left out.
 
-use std::fmt::Write;
-
 use super::event::Payload;
 use super::place::port;
 use super::{Cluster, Sink};
+use crate::api::prometheus::Page;
 use crate::api::rpc::{FromNode, ToNode};
 use crate::api::{Connect, HttpResponse};
 use crate::network::{Packet, Transport};
@@ -17,25 +16,8 @@ use crate::sim::{HostId, RecordId};
 const ETCD: u16 = 2381;
 const PROXY: u16 = 10_249;
 
-/// A page in Prometheus' text format.
-#[derive(Default)]
-struct Page(String);
-
-impl Page {
-    fn gauge(&mut self, name: &str, value: u64) {
-        _ = writeln!(self.0, "# TYPE {name} gauge\n{name} {value}");
-    }
-
-    fn leader(&mut self, lease: &str, is_leading: bool) {
-        self.gauges("leader_election_master_status", "name", &[(lease, is_leading.into())]);
-    }
-
-    fn gauges(&mut self, name: &str, label: &str, values: &[(&str, usize)]) {
-        _ = writeln!(self.0, "# TYPE {name} gauge");
-        values
-            .iter()
-            .for_each(|(text, value)| _ = writeln!(self.0, "{name}{{{label}=\"{text}\"}} {value}"));
-    }
+fn leader(lease: &str, is_leading: bool, page: &mut Page) {
+    page.gauge("leader_election_master_status", "").add(&[("name", lease)], u8::from(is_leading));
 }
 
 impl Cluster {
@@ -75,65 +57,58 @@ impl Cluster {
             ETCD => {
                 let member = self.etcd(master?)?;
                 let node = member.node();
-                page.gauge("etcd_debugging_mvcc_current_revision", member.state().store.revision());
-                page.gauge("etcd_server_has_leader", (node.leader() != 0).into());
-                page.gauge("etcd_server_is_leader", (node.leader() == node.id()).into());
-                page.gauge("etcd_server_proposals_applied_total", node.applied_index());
-                page.gauge("etcd_server_proposals_committed_total", node.commit_index());
+                let figures = [
+                    ("etcd_debugging_mvcc_current_revision", member.state().store.revision()),
+                    ("etcd_debugging_mvcc_keys_total", member.state().store.len() as u64),
+                    ("etcd_mvcc_db_total_size_in_use_in_bytes", member.state().store.bytes()),
+                    ("etcd_server_has_leader", (node.leader() != 0).into()),
+                    ("etcd_server_is_leader", (node.leader() == node.id()).into()),
+                    ("etcd_server_proposals_applied_total", node.applied_index()),
+                    ("etcd_server_proposals_committed_total", node.commit_index()),
+                ];
+                figures.into_iter().for_each(|(name, value)| page.gauge(name, "").add(&[], value));
             }
             port::SCHEDULER => {
                 let scheduler = self.scheduler(master?)?;
-                let waiting = |queue: &'static str| {
+                leader("kube-scheduler", scheduler.is_leading(), &mut page);
+                let mut pending = page.gauge("scheduler_pending_pods", "");
+                for queue in ["active", "backoff", "unschedulable"] {
                     let all = scheduler.work().into_iter().flat_map(|work| work.waiting());
-                    (
-                        queue,
-                        all.filter(|pod| pod.place().name().eq_ignore_ascii_case(queue)).count(),
-                    )
-                };
-                page.leader("kube-scheduler", scheduler.is_leading());
-                page.gauges(
-                    "scheduler_pending_pods",
-                    "queue",
-                    &["active", "backoff", "unschedulable"].map(waiting),
-                );
+                    let there = all.filter(|pod| pod.place().name().eq_ignore_ascii_case(queue));
+                    pending.add(&[("queue", queue)], there.count());
+                }
             }
             port::CONTROLLER_MANAGER => {
                 let manager = self.controller_manager(master?)?;
-                let depths = manager.queues().map(|(name, waiting, _)| {
-                    (name.as_str().trim_end_matches("-controller"), waiting)
-                });
-                page.leader("kube-controller-manager", manager.is_leading());
-                page.gauges("workqueue_depth", "name", &depths.collect::<Vec<_>>());
+                leader("kube-controller-manager", manager.is_leading(), &mut page);
+                let mut depth = page.gauge("workqueue_depth", "");
+                for (name, waiting, _) in manager.queues() {
+                    depth.add(&[("name", name.as_str().trim_end_matches("-controller"))], waiting);
+                }
             }
             port::KUBELET => {
                 let kubelet = self.kubelet(host)?;
-                let count = |runs: bool| {
-                    kubelet
-                        .containers_called("")
-                        .filter(
-                            |(_, run)| if runs { run.is_running() } else { run.exited().is_some() },
-                        )
-                        .count()
-                };
-                let pods = kubelet.seen().filter(|seen| seen.sandbox().is_some_and(|it| it.ready));
-                page.gauges("kubelet_node_name", "node", &[(self.places.name(host), 1)]);
-                page.gauges(
-                    "kubelet_running_containers",
-                    "container_state",
-                    &[("exited", count(false)), ("running", count(true))],
+                page.gauge("kubelet_node_name", "").add(&[("node", self.places.name(host))], 1);
+                let runs = || kubelet.containers_called("").map(|(_, run)| run);
+                let mut containers = page.gauge("kubelet_running_containers", "");
+                containers.add(
+                    &[("container_state", "exited")],
+                    runs().filter_map(|run| run.exited()).count(),
                 );
-                page.gauge("kubelet_running_pods", pods.count() as u64);
+                containers.add(
+                    &[("container_state", "running")],
+                    runs().filter(|run| run.is_running()).count(),
+                );
+                let pods = kubelet.seen().filter(|seen| seen.sandbox().is_some_and(|it| it.ready));
+                page.gauge("kubelet_running_pods", "").add(&[], pods.count());
             }
             PROXY => {
                 let deserted = self.proxy(host)?.without_local_endpoints();
-                page.gauges(
-                    "kubeproxy_sync_proxy_rules_no_local_endpoints_total",
-                    "traffic_policy",
-                    &[("external", deserted)],
-                );
+                page.gauge("kubeproxy_sync_proxy_rules_no_local_endpoints_total", "")
+                    .add(&[("traffic_policy", "external")], deserted);
             }
             _ => return None,
         }
-        Some(HttpResponse::new(200, "text/plain; version=0.0.4; charset=utf-8", page.0))
+        Some(page.into())
     }
 }

@@ -3,9 +3,8 @@
 //! Models apiserver/pkg/endpoints/metrics. Only what is really counted is shown; times are not, as
 //! the simulation decides them beforehand.
 
-use std::fmt::Write;
-
 use crate::api::Resource;
+use crate::api::prometheus::Page;
 use crate::apiserver::What;
 use crate::sim::Map;
 
@@ -44,75 +43,37 @@ impl Counts {
     }
 
     /// The page, with how many objects there are of each resource.
-    pub fn page(&self, load: Load, objects: impl Iterator<Item = (Resource, usize)>) -> String {
-        let mut out = String::new();
-        let mut family = |name: &str, kind: &str, help: &str, lines: Vec<String>| {
-            if !lines.is_empty() {
-                let lines = lines.concat();
-                write!(out, "# HELP {name} {help}\n# TYPE {name} {kind}\n{lines}")
-                    .expect("strings take all");
-            }
-        };
-        let (reads, writes) = load.inflight;
-        family(
-            "apiserver_current_inflight_requests",
-            "gauge",
-            "Requests under way, by whether they write.",
-            [("mutating", writes), ("readOnly", reads)]
-                .map(|(kind, count)| {
-                    format!(
-                        "apiserver_current_inflight_requests{{request_kind=\"{kind}\"}} {count}\n"
-                    )
-                })
-                .into(),
-        );
-        family(
-            "apiserver_longrunning_requests",
-            "gauge",
-            "Watches that are open.",
-            vec![format!("apiserver_longrunning_requests{{verb=\"WATCH\"}} {}\n", load.watches)],
-        );
-        family(
-            "apiserver_request_total",
-            "counter",
-            "Requests that were answered, by verb, resource and code.",
-            self.requests(),
-        );
-        let objects = objects.map(|(resource, count)| {
+    pub fn page(&self, load: Load, objects: impl Iterator<Item = (Resource, usize)>) -> Page {
+        let mut page = Page::default();
+        let help = "Requests under way, by whether they write.";
+        let mut inflight = page.gauge("apiserver_current_inflight_requests", help);
+        inflight.add(&[("request_kind", "mutating")], load.inflight.1);
+        inflight.add(&[("request_kind", "readOnly")], load.inflight.0);
+        page.gauge("apiserver_longrunning_requests", "Watches that are open.")
+            .add(&[("verb", "WATCH")], load.watches);
+        let help = "Requests that were answered, by verb, resource and code.";
+        let mut requests = page.counter("apiserver_request_total", help);
+        for ((verb, resource, part, code), count) in &self.answered {
+            let (code, verb) = (code.to_string(), verb.to_uppercase());
+            let labels = [
+                ("code", &*code),
+                ("group", resource.info().group),
+                ("resource", resource.info().plural),
+                ("subresource", PARTS.get(usize::from(*part)).copied().unwrap_or_default()),
+                ("verb", &verb),
+            ];
+            requests.add(&labels, count);
+        }
+        for ((verb, code), count) in &self.pages {
+            requests.add(&[("code", &code.to_string()), ("verb", &verb.to_uppercase())], count);
+        }
+        let mut stored = page.gauge("apiserver_resource_objects", "Objects in the watch cache.");
+        for (resource, count) in objects {
             let info = resource.info();
-            let (group, name) = (info.group, info.plural);
-            format!("apiserver_resource_objects{{group=\"{group}\",resource=\"{name}\"}} {count}\n")
-        });
-        family(
-            "apiserver_resource_objects",
-            "gauge",
-            "Objects in the watch cache.",
-            objects.collect(),
-        );
-        family(
-            "apiserver_watch_cache_resource_version",
-            "gauge",
-            "The revision up to which the watch cache knows everything.",
-            vec![format!("apiserver_watch_cache_resource_version {}\n", load.revision)],
-        );
-        out
-    }
-
-    fn requests(&self) -> Vec<String> {
-        let line = |code: u16, labels: &str, verb: &str, count: u64| {
-            let verb = verb.to_uppercase();
-            format!("apiserver_request_total{{code=\"{code}\",{labels}verb=\"{verb}\"}} {count}\n")
-        };
-        let answered = self.answered.iter().map(|((verb, resource, part, code), count)| {
-            let info = resource.info();
-            let part = PARTS.get(usize::from(*part)).copied().unwrap_or_default();
-            let labels = format!(
-                "group=\"{}\",resource=\"{}\",subresource=\"{part}\",",
-                info.group, info.plural
-            );
-            line(*code, &labels, verb, *count)
-        });
-        let pages = self.pages.iter().map(|((verb, code), count)| line(*code, "", verb, *count));
-        answered.chain(pages).collect()
+            stored.add(&[("group", info.group), ("resource", info.plural)], count);
+        }
+        let help = "The revision up to which the watch cache knows everything.";
+        page.gauge("apiserver_watch_cache_resource_version", help).add(&[], load.revision);
+        page
     }
 }

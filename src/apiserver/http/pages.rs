@@ -53,10 +53,7 @@ impl Apiserver {
                 let text = served::version(&self.settings.version).to_json_pretty();
                 HttpResponse::new(200, "application/json", text)
             }
-            ["metrics"] => {
-                let media_type = "text/plain; version=0.0.4; charset=utf-8";
-                HttpResponse::new(200, media_type, self.metrics())
-            }
+            ["metrics"] => self.metrics(),
             ["openapi", "v2"] => form.written(200, openapi::v2().to_owned()),
             ["openapi", "v3"] => form.written(200, openapi::index(&custom::schemas(&self.cache))),
             ["openapi", "v3", ref rest @ ..] => {
@@ -91,7 +88,7 @@ impl Apiserver {
         ]
     }
 
-    fn metrics(&self) -> String {
+    fn metrics(&self) -> HttpResponse {
         let writes = self.jobs.values().filter(|job| job.request.call.is_write()).count();
         let load = Load {
             watches: self.watchers.len(),
@@ -101,7 +98,7 @@ impl Apiserver {
         let objects = Resource::all().filter_map(|resource| {
             Some((resource, self.cache.collection(resource).map(|all| all.len())?))
         });
-        self.counts.page(load, objects)
+        self.counts.page(load, objects).into()
     }
 }
 

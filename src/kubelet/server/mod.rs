@@ -133,10 +133,17 @@ impl Kubelet {
                     HttpResponse::new(200, TEXT, "ok")
                 }
                 Connect::Proxy(options) if options.request.path == "/metrics/resource" => {
-                    HttpResponse::new(200, stats::PROMETHEUS, self.resource_page(out.now()))
+                    self.resource_page(out.now()).into()
                 }
                 Connect::Proxy(options) if options.request.path == "/metrics/cadvisor" => {
-                    HttpResponse::new(200, stats::PROMETHEUS, self.cadvisor_page(out.now()))
+                    self.cadvisor_page(out.now()).into()
+                }
+                Connect::Proxy(options) if options.request.path == "/stats/summary" => {
+                    HttpResponse::new(
+                        200,
+                        "application/json",
+                        self.summary(out.now()).to_json_pretty(),
+                    )
                 }
                 _ => HttpResponse::new(404, TEXT, "404 page not found\n"),
             };

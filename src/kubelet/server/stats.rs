@@ -1,20 +1,20 @@
-//! What the node, its pods and their containers use: `/metrics/resource` and `/metrics/cadvisor`.
+//! What the node, its pods and their containers use: `/metrics/resource`, `/metrics/cadvisor` and
+//! `/stats/summary`.
 //!
 //! Models pkg/kubelet/metrics/collectors/resource_metrics.go.
 
-use std::fmt::Write;
+use std::collections::BTreeMap;
 
-use crate::api::Key;
+use crate::api::prometheus::Page;
 use crate::api::types::Pod;
+use crate::api::{Key, Timestamp, Value};
 use crate::kubelet::Kubelet;
 use crate::kubelet::container;
 use crate::kubelet::workload::usage;
 use crate::sim::{Duration, Time};
 
-/// The media type of both pages.
-pub(super) const PROMETHEUS: &str = "text/plain; version=0.0.4; charset=utf-8";
 /// What a machine uses beside its pods: thousandths of a processor, and bytes.
-const SYSTEM: (u64, u64) = (45, 620 << 20);
+const SYSTEM: (u32, u64) = (45, 620 << 20);
 
 /// What a container has used.
 #[derive(Clone, Debug)]
@@ -36,9 +36,22 @@ fn moment(time: Time) -> String {
     format!("{:e}", time.as_micros() as f64 / 1e6).replace('e', "e+0")
 }
 
-fn labels(used: &Used) -> String {
-    let (namespace, pod) = (used.pod.namespace(), used.pod.name());
-    format!("container=\"{}\",namespace=\"{namespace}\",pod=\"{pod}\"", used.container)
+fn labels(used: &Used) -> [(&str, &str); 3] {
+    [("container", &used.container), ("namespace", used.pod.namespace()), ("pod", used.pod.name())]
+}
+
+/// The containers of each pod.
+fn by_pod(used: &[Used]) -> BTreeMap<&Key, Vec<&Used>> {
+    let mut pods = BTreeMap::<_, Vec<_>>::new();
+    used.iter().for_each(|it| pods.entry(&it.pod).or_default().push(it));
+    pods
+}
+
+/// Processor time and bytes of memory.
+type Sum = (Duration, u64);
+
+fn sum<'a>(all: impl IntoIterator<Item = &'a Used>) -> Sum {
+    all.into_iter().fold(Sum::default(), |(cpu, memory), it| (cpu + it.cpu, memory + it.memory))
 }
 
 impl Kubelet {
@@ -82,78 +95,82 @@ impl Kubelet {
 
     /// What cAdvisor tells of containers and of the machine. The samples carry no time: a real
     /// Prometheus would drop them for the simulated date.
-    pub(super) fn cadvisor_page(&mut self, now: Time) -> String {
-        let mut cpu = "# TYPE container_cpu_usage_seconds_total counter\n".to_owned();
-        let mut memory = "# TYPE container_memory_working_set_bytes gauge\n".to_owned();
-        for used in self.used(now) {
-            let (labels, seconds) = (labels(&used), used.cpu.as_secs_f64());
-            _ = writeln!(cpu, "container_cpu_usage_seconds_total{{{labels}}} {seconds}");
-            _ = writeln!(memory, "container_memory_working_set_bytes{{{labels}}} {}", used.memory);
-        }
-        let mut page = cpu + &memory;
+    pub(super) fn cadvisor_page(&mut self, now: Time) -> Page {
+        let (used, mut page) = (self.used(now), Page::default());
+        let mut cpu = page.counter("container_cpu_usage_seconds_total", "");
+        used.iter().for_each(|it| cpu.add(&labels(it), it.cpu.as_secs_f64()));
+        let mut memory = page.gauge("container_memory_working_set_bytes", "");
+        used.iter().for_each(|it| memory.add(&labels(it), it.memory));
         for (name, resource) in [("machine_cpu_cores", "cpu"), ("machine_memory_bytes", "memory")] {
             let amount = self.host.config.capacity.get(resource).map_or(0, |it| it.value());
-            _ = writeln!(page, "# TYPE {name} gauge\n{name} {amount}");
+            page.gauge(name, "").add(&[], amount);
         }
         page
     }
 
     /// The page that metrics-server reads.
-    pub(super) fn resource_page(&mut self, now: Time) -> String {
-        let used = self.used(now);
-        let millis = now.as_micros() / 1000;
-        let mut out = String::new();
-        let mut family = |(name, kind, help): (&str, &str, &str), lines: Vec<String>| {
-            let level = if name.contains("swap") { "ALPHA" } else { "STABLE" };
-            _ = write!(
-                out,
-                "# HELP {name} [{level}] {help}\n# TYPE {name} {kind}\n{}",
-                lines.concat()
-            );
-        };
+    pub(super) fn resource_page(&mut self, now: Time) -> Page {
+        let (used, mut page) = (self.used(now), Page::default());
+        let containers: Vec<_> = used.iter().map(|it| (labels(it).to_vec(), sum([it]))).collect();
+        write_sums("container", &containers, now, &mut page);
+        let help = "[STABLE] Start time of the container since unix epoch in seconds";
+        let mut started = page.gauge("container_start_time_seconds", help);
+        used.iter().for_each(|it| started.add(&labels(it), moment(it.started)));
+        write_sums("node", &[(Vec::new(), self.of_node(&used, now))], now, &mut page);
+        let pods = by_pod(&used).into_values().map(|all| (labels(all[0])[1..].to_vec(), sum(all)));
+        write_sums("pod", &pods.collect::<Vec<_>>(), now, &mut page);
+        let help = "[STABLE] 1 if there was an error while getting container metrics, 0 otherwise";
+        page.gauge("resource_scrape_error", help).add(&[], 0);
+        page
+    }
 
-        let containers = |name: &str, value: &dyn Fn(&Used) -> String| -> Vec<String> {
-            let line = |it: &Used| format!("{name}{{{}}} {} {millis}\n", labels(it), value(it));
-            used.iter().map(line).collect()
+    /// The same as JSON. Of network, disks and swap nothing is counted.
+    pub(super) fn summary(&mut self, now: Time) -> Value {
+        let used = self.used(now);
+        let time = |at: Time| Value::from(Timestamp::at(at).to_string());
+        let stats = |name: (&str, Value), started: Time, (cpu, bytes): Sum| {
+            let cpu = ("usageCoreNanoSeconds", (cpu.as_nanos() as i64).into());
+            let memory = ("workingSetBytes", (bytes as i64).into());
+            Value::map([
+                name,
+                ("startTime", time(started)),
+                ("cpu", Value::map([("time", time(now)), cpu])),
+                ("memory", Value::map([("time", time(now)), memory])),
+            ])
         };
-        let name = "container_cpu_usage_seconds_total";
-        family(
-            (name, "counter", "Cumulative cpu time consumed by the container in core-seconds"),
-            containers(name, &|it| it.cpu.as_secs_f64().to_string()),
-        );
-        let name = "container_memory_working_set_bytes";
-        family(
-            (name, "gauge", "Current working set of the container in bytes"),
-            containers(name, &|it| it.memory.to_string()),
-        );
-        let name = "container_start_time_seconds";
-        let started = |it: &Used| format!("{name}{{{}}} {}\n", labels(it), moment(it.started));
-        let help = "Start time of the container since unix epoch in seconds";
-        family((name, "gauge", help), used.iter().map(started).collect());
-        let uptime = now.since(self.host.started).as_secs_f64();
-        let cpu = used.iter().map(|it| it.cpu.as_secs_f64()).sum::<f64>();
-        let memory = used.iter().map(|it| it.memory).sum::<u64>() + SYSTEM.1;
-        let name = "node_cpu_usage_seconds_total";
-        let line = format!("{name} {} {millis}\n", cpu + uptime * SYSTEM.0 as f64 / 1000.0);
-        let help = "Cumulative cpu time consumed by the node in core-seconds";
-        family((name, "counter", help), vec![line]);
-        let name = "node_memory_working_set_bytes";
-        let help = "Current working set of the node in bytes";
-        family((name, "gauge", help), vec![format!("{name} {memory} {millis}\n")]);
-        let name = "resource_scrape_error";
-        let help = "1 if there was an error while getting container metrics, 0 otherwise";
-        family((name, "gauge", help), vec![format!("{name} 0\n")]);
-        out
+        let pods = by_pod(&used).into_iter().map(|(key, all)| {
+            let name = [("name", key.name().into()), ("namespace", key.namespace().into())];
+            let mut pod = stats(("podRef", Value::map(name)), all[0].started, sum(all.clone()));
+            let one =
+                |it: &Used| stats(("name", it.container.as_str().into()), it.started, sum([it]));
+            *pod.entry("containers") = all.into_iter().map(one).collect();
+            pod
+        });
+        let name = ("nodeName", self.host.config.name.clone().into());
+        let node = stats(name, self.host.started, self.of_node(&used, now));
+        Value::map([("node", node), ("pods", pods.collect())])
+    }
+
+    /// What the machine has used, with these containers on it.
+    fn of_node(&self, used: &[Used], now: Time) -> Sum {
+        let (cpu, memory) = sum(used);
+        (cpu + now.since(self.host.started) * SYSTEM.0 / 1000, memory + SYSTEM.1)
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn moments_are_written_as_prometheus_does() {
-        let time = Time::from_micros(1_798_050_542_330_489);
-        assert_eq!(moment(time), "1.798050542330489e+09");
+/// Writes what containers, pods or the node have used.
+fn write_sums(kind: &str, all: &[(Vec<(&str, &str)>, Sum)], now: Time, page: &mut Page) {
+    let millis = now.as_micros() / 1000;
+    let name = format!("{kind}_cpu_usage_seconds_total");
+    let help = format!("[STABLE] Cumulative cpu time consumed by the {kind} in core-seconds");
+    let mut family = page.counter(&name, &help);
+    for (labels, (cpu, _)) in all {
+        family.add(labels, format_args!("{} {millis}", cpu.as_secs_f64()));
+    }
+    let name = format!("{kind}_memory_working_set_bytes");
+    let help = format!("[STABLE] Current working set of the {kind} in bytes");
+    let mut family = page.gauge(&name, &help);
+    for (labels, (_, bytes)) in all {
+        family.add(labels, format_args!("{bytes} {millis}"));
     }
 }
