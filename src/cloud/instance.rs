@@ -37,13 +37,11 @@ impl Rented {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Group {
     /// Those that are rented.
-    pub members: Vec<Str>,
+    pub members: Vec<(Str, Rented)>,
     /// How many there are at least.
     pub least: usize,
-    /// How many the quota allows.
-    pub most: usize,
-    /// What the next one would be.
-    pub template: Rented,
+    /// Those that the quota allows beside them, in the order in which they are rented out.
+    pub offers: Vec<(Str, Rented)>,
 }
 
 /// A machine of the cloud.

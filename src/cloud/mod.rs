@@ -45,6 +45,8 @@ pub struct Cloud {
     balancers: BTreeMap<Uid, Balancer>,
     /// Which pod network lies behind which machine, by the names of the machines.
     routes: BTreeMap<Str, Str>,
+    /// Whether routes have ever been made. Until then the pod network does without them.
+    is_routed: bool,
     /// The calls that it answers with an error, and that error.
     failing: BTreeMap<Calls, Str>,
     /// What has been spent on things that are gone.
@@ -93,6 +95,11 @@ impl Cloud {
     pub fn route_to(&self, name: &str) -> Option<&Str> {
         self.routes.get(name)
     }
+    /// Whether packets of other machines cannot reach the pods of one of the cloud's.
+    pub fn lacks_route(&self, name: &str) -> bool {
+        self.is_routed && self.instances.contains_key(name) && !self.routes.contains_key(name)
+    }
+
     /// Rents a machine. One of that name that is there already stays as it is.
     pub fn rent(&mut self, name: &Str, rented: Rented, now: Time) {
         if !self.instances.contains_key(name) {

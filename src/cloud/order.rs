@@ -63,8 +63,8 @@ pub enum Order {
     Unbalance(Uid),
     /// The group of workers.
     Group,
-    /// So many more workers.
-    Grow(usize),
+    /// These workers are to be rented.
+    Grow(Vec<Str>),
     /// The machine of this name is not needed any longer.
     GiveBack(Str),
     /// A disk.
@@ -143,6 +143,7 @@ impl Cloud {
                 Delivery::Routes(all.collect())
             }
             Order::Route { to, range } => {
+                self.is_routed = true;
                 self.routes.insert(to, range);
                 Delivery::Done
             }
@@ -173,9 +174,10 @@ impl Cloud {
                 }
                 Delivery::Done
             }
-            Order::Group => Delivery::Group(self.group()?),
-            Order::Grow(count) => {
-                let new: Vec<_> = self.offers().take(count).cloned().collect();
+            Order::Group => Delivery::Group(self.group()),
+            Order::Grow(names) => {
+                let new: Vec<_> =
+                    self.offers().filter(|it| names.contains(&it.0)).cloned().collect();
                 new.iter().for_each(|(name, rented)| self.rent(name, rented.clone(), now));
                 Delivery::Rented(new.into_iter().map(|(name, _)| name).collect())
             }
@@ -195,17 +197,10 @@ impl Cloud {
         })
     }
 
-    fn group(&self) -> Result<Group, Str> {
-        let (_, template) =
-            self.offers().next().or(self.workers.last()).ok_or("there is no group of workers")?;
-        let names = self.workers.iter().map(|(name, _)| name);
-        let members = names.filter(|name| self.instances.contains_key(*name)).cloned().collect();
-        Ok(Group {
-            members,
-            least: self.least,
-            most: self.workers.len(),
-            template: template.clone(),
-        })
+    fn group(&self) -> Group {
+        let is_rented = |(name, _): &(Str, _)| self.instances.contains_key(name);
+        let (members, offers) = self.workers.iter().cloned().partition(is_rented);
+        Group { members, least: self.least, offers }
     }
 
     /// Makes a disk in a zone, or gives one that is there another size.

@@ -51,6 +51,7 @@ Shows and changes what you have in the cloud.
   cloud stop NODE       switches it off
   cloud delete NODE     gives it back, with its disk
   cloud stranger NODE   lets a machine join that is not the cloud's
+  cloud unroute NODE    deletes the route to its pods
   cloud manager start | stop
                         runs cloud-controller-manager beside the control plane
   cloud autoscaler start | stop
@@ -75,6 +76,10 @@ pub fn run(args: &[Str], cloud: &mut Cloud, now: Time) -> Said {
         ["start", name] => deed(Deed::Start, name),
         ["stop", name] => deed(Deed::Stop, name),
         ["delete", name] => deed(Deed::Delete, name),
+        ["unroute", name] => match cloud.routes.remove(name) {
+            Some(_) => Said::Done,
+            None => Said::Failed(format!("no route leads to \"{name}\"")),
+        },
         ["manager", what @ ("start" | "stop")] => {
             Said::Deed(Deed::Manage(MANAGER, what == "start"))
         }

@@ -1,8 +1,9 @@
 //! cluster-autoscaler: rents machines for pods that fit nowhere, and gives back those that have
 //! not been needed for ten minutes.
 //!
-//! Models kubernetes/autoscaler with one group of machines. It compares requests, node selectors
-//! and taints; affinities between pods and the zones of volumes it does not weigh.
+//! Models kubernetes/autoscaler with one group of machines. It compares requests, taints, node
+//! selectors, required affinities and where volumes can be used; spread constraints and host ports
+//! it does not weigh.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +14,7 @@ use crate::api::rpc::{Call, DeleteOptions, Selection};
 use crate::api::types::{Node, Pod, Taint};
 use crate::api::{Key, Resource, Str, Typed};
 use crate::client::Delta;
-use crate::cloud::{Delivery, Group, Order};
+use crate::cloud::{Delivery, Group, Order, Rented};
 use crate::sim::{Duration, Rng, Time};
 
 /// `--scan-interval`.
@@ -56,55 +57,67 @@ impl Autoscaler {
         let takes_pods = |node: Typed<Node>| node.is_ready() && !has_taint(&node, UNINITIALIZED);
         self.coming.retain(|name, since| {
             let is_there = caches.typed(&Key::new("", name)).is_some_and(takes_pods);
-            !is_there && group.members.contains(name) && now.since(*since) < PROVISION
+            !is_there
+                && group.members.iter().any(|it| it.0 == *name)
+                && now.since(*since) < PROVISION
         });
         let mut rooms = Room::all(caches);
-        rooms.extend(self.coming.keys().map(|_| Room::of_new(&group.template)));
+        let coming = group.members.iter().filter(|(name, _)| self.coming.contains_key(name));
+        rooms.extend(coming.map(|(_, machine)| Room::of_new(machine)));
         let is_refused = |pod: &Typed<Pod>| {
             let scheduled = pod.condition("PodScheduled");
             !pod.is_assigned() && scheduled.is_some_and(|it| it.reason == "Unschedulable")
         };
         let pods = caches.all(Resource::PODS).iter().filter_map(|pod| pod.typed::<Pod>());
         let homeless: Vec<_> =
-            pods.filter(is_refused).filter(|pod| !Room::place(&mut rooms, pod)).collect();
-        self.grow(group, homeless, work);
+            pods.filter(is_refused).filter(|pod| !Room::place(&mut rooms, pod, caches)).collect();
+        self.grow(group, rooms.clone(), homeless, work);
         if self.asked.is_none() {
             self.shrink(group, &rooms, work);
         }
     }
 
     /// Orders as many machines as the pods need.
-    fn grow(&mut self, group: &Group, homeless: Vec<Typed<Pod>>, work: &mut Work<'_>) {
+    fn grow(
+        &mut self,
+        group: &Group,
+        mut rooms: Vec<Room>,
+        homeless: Vec<Typed<Pod>>,
+        work: &mut Work<'_>,
+    ) {
         let rests = self.failed.is_some_and(|at| work.now.since(at) < BACKOFF);
-        let (size, empty) = (group.members.len(), Room::of_new(&group.template));
+        let (mut offers, caches) = (group.offers.clone(), work.caches);
         let (mut new, mut helped, mut told) = (Vec::new(), Vec::new(), 0);
         for pod in homeless {
-            let refusal = match () {
-                () if size >= group.most => Some("max node group size reached"),
-                () if rests => Some("in backoff after failed scale-up"),
-                () => empty.refusal(&pod),
+            let refusal = |(_, it): &(Str, Rented)| Room::of_new(it).refusal(&pod, &rooms, caches);
+            let fits = rooms.iter().any(|room| room.refusal(&pod, &rooms, caches).is_none());
+            let why = match offers.iter().position(|offer| refusal(offer).is_none()) {
+                _ if fits => None,
+                _ if rests && !offers.is_empty() => Some("in backoff after failed scale-up"),
+                Some(at) => {
+                    let (name, machine) = offers.remove(at);
+                    rooms.push(Room::of_new(&machine));
+                    new.push(name);
+                    None
+                }
+                None => offers.first().and_then(refusal).or(Some("max node group size reached")),
             };
-            if let Some(why) = refusal {
+            if let Some(why) = why {
                 told += 1;
                 if told <= TOLD_MAX {
                     let message = format!("pod didn't trigger scale-up: 1 {why}");
                     work.normal(pod.object(), "NotTriggerScaleUp", message);
                 }
-                continue;
-            }
-            if new.iter().all(|room: &Room| room.refusal(&pod).is_some())
-                && size + new.len() < group.most
-            {
-                new.push(empty.clone());
-            }
-            if Room::place(&mut new, &pod) && helped.len() < TOLD_MAX {
+            } else if Room::place(&mut rooms, &pod, caches) && helped.len() < TOLD_MAX {
                 helped.push(pod);
             }
         }
         if !new.is_empty() {
-            let change = format!("{{workers {size}->{} (max: {})}}", size + new.len(), group.most);
+            let size = group.members.len();
+            let most = size + group.offers.len();
+            let change = format!("{{workers {size}->{} (max: {most})}}", size + new.len());
             self.asked = Some((helped, change));
-            work.order(Order::Grow(new.len()));
+            work.order(Order::Grow(new));
         }
     }
 
@@ -137,7 +150,7 @@ impl Autoscaler {
     /// Notes which nodes the cluster could do without, and lets one go that has waited long enough.
     fn shrink(&mut self, group: &Group, rooms: &[Room], work: &mut Work<'_>) {
         let (now, mut left, mut spare) = (work.now, rooms.to_vec(), BTreeSet::new());
-        for name in group.members.iter().rev() {
+        for (name, _) in group.members.iter().rev() {
             let Some(at) = left.iter().position(|room| room.name == *name && room.is_half_empty())
             else {
                 continue;
@@ -145,7 +158,7 @@ impl Autoscaler {
             let mut others = left.clone();
             let pods = others.remove(at).pods;
             let mut moved = pods.iter().filter(|pod| !stays_with_its_node(pod));
-            if moved.all(|pod| is_movable(pod) && Room::place(&mut others, pod)) {
+            if moved.all(|pod| is_movable(pod) && Room::place(&mut others, pod, work.caches)) {
                 left = others;
                 spare.insert(name);
                 self.unneeded.entry(name.clone()).or_insert(now);
@@ -212,7 +225,8 @@ impl Program for Autoscaler {
     }
 
     fn watches(&self) -> Vec<Selection> {
-        vec![Selection::all(Resource::NODES), Selection::all(Resource::PODS)]
+        let volumes = [Resource::PERSISTENTVOLUMECLAIMS, Resource::PERSISTENTVOLUMES];
+        [Resource::NODES, Resource::PODS].into_iter().chain(volumes).map(Selection::all).collect()
     }
 
     fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Tasks<'_>) {}

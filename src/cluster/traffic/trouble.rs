@@ -51,6 +51,8 @@ pub enum Trouble {
     Inside(Ipv4Addr),
     /// The node does not answer.
     Silent(Str),
+    /// The cloud has no route to the pods of this node.
+    NoRoute(Str),
 }
 
 impl fmt::Display for Trouble {
@@ -100,6 +102,7 @@ impl fmt::Display for Trouble {
             Self::NoEcho(ip) => write!(f, "{ip} belongs to a Service, which answers no ping"),
             Self::Policy(refusal) => refusal.fmt(f),
             Self::Inside(ip) => write!(f, "{ip} can be reached only from within the cluster"),
+            Self::NoRoute(node) => write!(f, "the cloud has no route to the pods of {node}"),
             Self::Silent(node) => write!(f, "{node} does not answer"),
         }
     }

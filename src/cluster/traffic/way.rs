@@ -132,6 +132,7 @@ impl Cluster {
             return None;
         };
         let found = self.pod_at(ip);
+        self.has_route(origin, found.as_ref(), trail, sink).then_some(())?;
         let pod = found.as_ref().map(|(_, pod)| pod);
         if let Err(refusal) = self.judge(origin, Flow { to: ip, ..flow }, pod) {
             trail.tell(Hop::Failed(Trouble::NoDnsFor(refusal.into())), self, sink);
@@ -194,6 +195,9 @@ impl Cluster {
         // Whom no rule sends elsewhere speaks to its own machine.
         let ip = if ip.is_loopback() { origin.ip } else { ip };
         let found = self.pod_at(ip);
+        if !self.has_route(origin, found.as_ref(), trail, sink) {
+            return Way::Silent;
+        }
         let flow = Flow { to: ip, port, ..flow };
         if let Err(refusal) = self.judge(origin, flow, found.as_ref().map(|(_, pod)| pod)) {
             trail.tell(Hop::Failed(Trouble::Policy(refusal.into())), self, sink);
@@ -234,6 +238,9 @@ impl Cluster {
         sink: &mut impl Sink,
     ) -> Way {
         let found = self.pod_at(ip);
+        if !self.has_route(origin, found.as_ref(), trail, sink) {
+            return Way::Silent;
+        }
         let flow = origin.flow(ip, Protocol::Tcp, 0);
         if let Err(refusal) = self.judge(origin, flow, found.as_ref().map(|(_, pod)| pod)) {
             trail.tell(Hop::Failed(Trouble::Policy(refusal.into())), self, sink);
@@ -277,6 +284,25 @@ impl Cluster {
         let why = Trouble::Closed(port, key.name().into());
         trail.tell(Hop::Failed(why), self, sink);
         Heard::Refused(ip)
+    }
+
+    /// Whether the cloud leads a packet to a pod on another machine, and its answer back; the trail
+    /// is told if not.
+    fn has_route(
+        &mut self,
+        origin: &Origin,
+        to: Option<&(HostId, Object)>,
+        trail: &mut Trail,
+        sink: &mut impl Sink,
+    ) -> bool {
+        let away = to.map(|(host, _)| *host).filter(|host| *host != origin.host);
+        let Some((cloud, away)) = self.cloud().zip(away) else { return true };
+        let is_of_pod = origin.pod.is_some() && is_inside(origin.ip);
+        let ends = [away].into_iter().chain(is_of_pod.then_some(origin.host));
+        let lacking = ends.map(|host| self.places.name(host)).find(|name| cloud.lacks_route(name));
+        let Some(node) = lacking.cloned() else { return true };
+        trail.tell(Hop::Failed(Trouble::NoRoute(node)), self, sink);
+        false
     }
 
     /// What the rules of a node do with a packet, and which of them; `None` while it has none.

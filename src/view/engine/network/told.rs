@@ -98,7 +98,9 @@ impl Call {
             | Trouble::ClosedAt(_, ip)
             | Trouble::NoEcho(ip)
             | Trouble::Inside(ip) => address(ip),
-            Trouble::Silent(node) => Some(Target { name: node.clone(), service: None }),
+            Trouble::Silent(node) | Trouble::NoRoute(node) => {
+                Some(Target { name: node.clone(), service: None })
+            }
             Trouble::NoDns | Trouble::NoDnsFor(_) => None,
         }
     }

@@ -174,6 +174,9 @@ fn korean(why: &Trouble) -> SmolStr {
             let ip = topic(&ip.to_string());
             format_smolstr!("{ip} 클러스터 안에서만 닿을 수 있는 주소입니다")
         }
+        Trouble::NoRoute(node) => {
+            format_smolstr!("클라우드에 {node}의 파드로 가는 라우트가 없습니다")
+        }
         Trouble::Silent(node) => format_smolstr!("{} 응답하지 않습니다", subject(node)),
     }
 }
