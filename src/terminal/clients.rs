@@ -287,12 +287,7 @@ impl Clients {
         }
         let name = words[0].rsplit('/').next().unwrap_or_default();
         if matches!(name, "nano" | "vi" | "vim") {
-            let path = files.path(words.last().map_or("", Str::as_str));
-            if let Some(host) = world.hosts.get(&place) {
-                return Program::Editor(format!("{}:{path}", host.place.hostname).into());
-            }
-            let below = path.strip_prefix(HOME).and_then(|path| path.strip_prefix('/'));
-            return Program::Editor(below.unwrap_or(&path).into());
+            return editor(&files.path(words.last().map_or("", Str::as_str)), place, world);
         }
         self.started += 1;
         out.record(Record::Started { words: words.join(" ").into() });
@@ -317,8 +312,8 @@ impl Clients {
         if name == "curl"
             && let Some(aim) = curl::aim(&words[1..], &world.served)
         {
-            curls = Some(aim.host);
-            args = vec!["get".to_owned(), "--raw".to_owned(), aim.path];
+            args = vec!["get".to_owned(), "--raw".to_owned(), aim.fetch.request.path.to_string()];
+            curls = Some(Arc::new(aim.fetch));
             if let Some(port) = aim.forwards {
                 self.tell_forwarded(port, machine, world);
             }
@@ -337,9 +332,19 @@ impl Clients {
             number: self.started,
             startup: if curls.is_some() { Duration::from_millis(1) } else { STARTUP },
             curls,
+            taken: world.served.iter().map(|served| served.port()).collect(),
         };
         Program::Kubectl(kubectl::Process::start(start, now, out))
     }
+}
+
+/// The page's editor, opened for the file at a path of the machine at a place.
+fn editor(path: &str, place: u16, world: &World) -> Program {
+    if let Some(host) = world.hosts.get(&place) {
+        return Program::Editor(format!("{}:{path}", host.place.hostname).into());
+    }
+    let below = path.strip_prefix(HOME).and_then(|path| path.strip_prefix('/'));
+    Program::Editor(below.unwrap_or(path).into())
 }
 
 /// A program prints something, to wherever that goes.

@@ -90,6 +90,7 @@ impl PortForward {
             .into());
         }
         let service = (self.resource == Resource::SERVICES).then(|| object.to_value());
+        let mut refused = Vec::new();
         for (local, remote) in &self.ports {
             let remote = target(service.as_ref(), &pod, remote, self.key.name())?;
             let local = match local.as_str() {
@@ -97,12 +98,38 @@ impl PortForward {
                 _ if local.parse::<u16>().is_err() => remote,
                 local => local.parse().unwrap_or(remote),
             };
+            if ctx.env().taken.contains(&local) {
+                ctx.complain(self.in_use(local));
+                refused.push(format!("{{{local} {remote}}}"));
+                continue;
+            }
             for address in &self.listens {
                 ctx.say(format!("Forwarding from {address}:{local} -> {remote}"));
             }
             self.serving.get_or_insert((local, key.clone(), remote));
         }
+        if self.serving.is_none() {
+            let why =
+                format!("unable to listen on any of the requested ports: [{}]", refused.join(" "));
+            return Err(Error::plain(why).into());
+        }
         Ok(Next::Again)
+    }
+
+    /// What is said of a port at which another process listens.
+    fn in_use(&self, port: u16) -> String {
+        let refusals = self.listens.iter().map(|address| {
+            let version = if address.contains(':') { 6 } else { 4 };
+            format!(
+                "unable to create listener: Error listen tcp{version} {address}:{port}: bind: \
+                 address already in use"
+            )
+        });
+        format!(
+            "Unable to listen on port {port}: Listeners failed to create with the following errors: \
+             [{}]",
+            refusals.collect::<Vec<_>>().join(" ")
+        )
     }
 }
 

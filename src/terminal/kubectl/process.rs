@@ -19,6 +19,7 @@ use super::typing::Typing;
 use crate::api::rpc::{Call, ToClient};
 use crate::api::{Connect, List, Served, Str};
 use crate::client::{Client, Identity, Inbound};
+use crate::programs::net::Fetch;
 use crate::sim::{Address, Duration, HostId, Time};
 use crate::terminal::files::Files;
 use crate::terminal::program::{Event, Step};
@@ -47,8 +48,10 @@ pub struct Start {
     pub number: u32,
     /// How long it takes to begin.
     pub startup: Duration,
-    /// The host that `curl` names, if that asks, through a process that serves.
-    pub curls: Option<Str>,
+    /// What `curl` wants, if that asks, through a process that serves.
+    pub curls: Option<Arc<Fetch>>,
+    /// The ports at which other processes listen.
+    pub taken: Vec<u16>,
 }
 
 /// A running process.
@@ -384,6 +387,7 @@ fn begin(start: &Start, served: Option<List<Served>>) -> (Env, Task, Vec<Piece>)
         stdin: start.stdin.clone(),
         config: known.clone(),
         curls: start.curls.clone(),
+        taken: start.taken.clone(),
         globals,
         manager: Str::default(),
         served: served.clone(),

@@ -72,6 +72,11 @@ impl Proxy {
         if self.listens {
             return ctx.serve(Serving::Proxy(self.port));
         }
+        if ctx.env().taken.contains(&self.port) {
+            let why =
+                format!("listen tcp {}:{}: bind: address already in use", self.address, self.port);
+            return Err(Error::plain(why).into());
+        }
         self.listens = true;
         ctx.say(format!("Starting to serve on {}:{}", self.address, self.port));
         Ok(Next::Again)

@@ -3,6 +3,7 @@
 //! Models kubectl/pkg/rawhttp/raw.go and how client-go reads refusals. The request goes to the
 //! server as HTTP has it, and what comes back is printed as it comes.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::command::Invocation;
@@ -13,6 +14,8 @@ use super::task::Task;
 use crate::api::rpc::{Answer, Call};
 use crate::api::{Cause, HttpRequest, HttpResponse, Reason, Status, Str, Value, quote};
 use crate::manifest;
+use crate::programs::net::{Fetch, Heard};
+use crate::programs::{Files as _, Stream};
 
 /// What a raw request still has to do.
 #[derive(Clone, Debug)]
@@ -61,19 +64,20 @@ impl Raw {
 
     /// Asks and prints.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let call = Call::Http(self.request_of(ctx.env().curls.as_ref()));
+        let curls = ctx.env().curls.clone();
+        let own = curls.as_ref().map(|fetch| Arc::new(fetch.request.clone()));
+        let call = Call::Http(own.unwrap_or_else(|| self.request.clone()));
         let answer = match ctx.ask(call, How::default())?? {
             Answer::Http(answer) => answer,
             _ => return Err(Error::plain("unexpected answer from the server").into()),
         };
-        if ctx.env().curls.is_some() && !answer.streams {
+        if let Some(fetch) = curls.filter(|_| !answer.streams) {
             let is_nobody = answer.body.contains("error trying to reach service");
             if is_nobody && self.request.path.contains("/proxy") {
                 ctx.complain("curl: (52) Empty reply from server");
                 return Ok(Next::Exit(52));
             }
-            ctx.print(answer.body.as_str());
-            return Ok(Next::Exit(0));
+            return Ok(as_curl(&fetch, answer, ctx));
         }
         if answer.code >= 400 {
             return Err(refusal(&answer).into());
@@ -85,15 +89,25 @@ impl Raw {
         ctx.print(answer.body.as_str());
         Ok(Next::Exit(0))
     }
+}
 
-    /// The request; the server writes more readably for curl than for kubectl.
-    fn request_of(&self, host: Option<&Str>) -> Arc<HttpRequest> {
-        let Some(host) = host else { return self.request.clone() };
-        let agent = (Str::new_static("user-agent"), Str::new_static("curl/8.14.1"));
-        let mut request = (*self.request).clone();
-        request.headers.extend([agent, (Str::new_static("host"), host.clone())]);
-        Arc::new(request)
+/// Prints an answer as the flags of `curl` say.
+fn as_curl(fetch: &Fetch, answer: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next {
+    let mut files = ctx.env().files.clone();
+    let (here, before) = (files.here.clone(), files.version());
+    let (said, code) =
+        fetch.outcome(&Heard::Answer(Ipv4Addr::LOCALHOST, answer), &here, &mut files);
+    if files.version() != before {
+        ctx.complain("curl: -o FILE is not simulated for the ports of kubectl; use > FILE");
+        return Next::Exit(23);
     }
+    for (stream, text) in said {
+        match stream {
+            Stream::Out => ctx.print(text),
+            Stream::Err => ctx.complain_raw(text),
+        }
+    }
+    Next::Exit(code)
 }
 
 /// The refusal that an answer is: the status in its body, or what its code stands for. Models

@@ -398,6 +398,7 @@ mod tests {
             globals: Default::default(),
             manager: Str::default(),
             curls: None,
+            taken: Vec::new(),
             served: Some(List::default()),
             warning: Default::default(),
         }

@@ -61,8 +61,10 @@ pub struct Env {
     pub stdin: Option<Str>,
     /// How it reaches its cluster.
     pub config: Arc<KubeConfig>,
-    /// The host that `curl` names, if that asks: whatever comes is printed, refusals too.
-    pub curls: Option<Str>,
+    /// What `curl` wants, if that asks: whatever comes is printed, refusals too.
+    pub curls: Option<Arc<crate::programs::net::Fetch>>,
+    /// The ports at which other processes listen.
+    pub taken: Vec<u16>,
     /// What its global flags say.
     pub globals: Globals,
     /// Under which name it manages the fields it changes.
