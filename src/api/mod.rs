@@ -21,6 +21,7 @@ pub mod decode;
 pub mod defaults;
 pub mod discovery;
 mod duration;
+pub mod gates;
 mod http;
 mod intstr;
 mod json;

@@ -4,6 +4,7 @@
 
 use std::net::Ipv4Addr;
 
+use crate::api::gates::Gates;
 use crate::api::{Str, Value};
 
 /// The plugins of admission that run only where they are enabled.
@@ -27,6 +28,8 @@ pub struct Options {
     pub tolerations: [i64; 2],
     /// What is in the file of `--audit-policy-file`.
     pub audit: Value,
+    /// `--feature-gates`.
+    pub gates: Gates,
 }
 
 /// A range of addresses for Services.
@@ -46,6 +49,7 @@ impl Default for Options {
             node_ports: (30_000, 32_767),
             tolerations: [300; 2],
             audit: Value::Null,
+            gates: Gates::default(),
         }
     }
 }

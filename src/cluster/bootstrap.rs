@@ -299,6 +299,7 @@ pub fn kubelet(config: &Config, places: &Places, host: HostId) -> kubelet::Confi
         static_pods: if master { static_pods::on(config, places, host) } else { List::default() },
         processes: if master { &static_pods::PROCESSES } else { &[] },
         is_external: config.ground != Ground::Own,
+        restarts: kubelet::Waits::USUAL,
         version: config.version.clone(),
         costs: config.costs.kubelet.clone(),
     }

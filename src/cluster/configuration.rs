@@ -7,10 +7,12 @@
 use super::place::Component;
 use super::static_pods::PROCESSES;
 use super::{Cluster, Sink, bootstrap};
+use crate::api::certificate::Certificate;
 use crate::api::types::Pod;
 use crate::api::{List, Str, Typed};
 use crate::kubelet::cri::{Failure, Plugins};
 use crate::kubelet::{self, Kubelet};
+use crate::machines::containers::Foreign;
 use crate::machines::kubelet::Settings;
 use crate::machines::systemd::Units;
 use crate::machines::tools::{Trouble, Unit};
@@ -41,6 +43,14 @@ pub struct Heeded {
     pub switched: BTreeMap<Unit, Time>,
     /// The file that its API server writes its audit log to.
     pub audit_log: Option<Str>,
+    /// Since when its container runtime does not run, if it does not.
+    pub runtime_stopped: Option<Time>,
+    /// Whether that runs without serving the CRI.
+    pub lacks_cri: bool,
+    /// The containers that people have made past Kubernetes.
+    pub containers: Vec<Foreign>,
+    /// The certificate that its API server shows.
+    certificate: Option<Arc<Certificate>>,
 }
 
 impl Heeded {
@@ -89,6 +99,9 @@ impl Cluster {
         if std::mem::replace(&mut heeded.version, files.version()) == files.version() {
             return false;
         }
+        let shown = files.get(machines::diagnosis::CERTIFICATE);
+        heeded.certificate = shown.and_then(|text| Certificate::read(text)).map(Arc::new);
+        let is_full = files.is_full();
         let plugins = machines::network::plugins(files);
         let is_changed = std::mem::replace(&mut heeded.plugins, plugins.clone()) != plugins;
         let texts = manifest::texts(&heeded.folder, files);
@@ -96,6 +109,9 @@ impl Cluster {
         let before = std::mem::replace(&mut heeded.manifests, texts);
         let has_manifests = before.len() != heeded.manifests.len()
             || !before.iter().zip(&heeded.manifests).all(is_same);
+        if is_full {
+            self.end_etcd_without_room(host, record, sink);
+        }
         if !self.is_running(Component::Kubelet(host)) {
             return true;
         }
@@ -107,6 +123,12 @@ impl Cluster {
             self.run_kubelet(host, kubelet::Input::Manifests(pods), record, sink);
         }
         true
+    }
+
+    /// Whether a master's API server shows a certificate that no component believes.
+    pub(super) fn is_distrusted(&self, host: HostId) -> bool {
+        let shown = self.heeded.get(&host).and_then(|heeded| heeded.certificate.as_deref());
+        shown.is_some_and(|it| !it.is_sound || !(it.not_before..=it.not_after).contains(&self.now))
     }
 
     /// The static pods of a machine whose files somebody may have changed.
@@ -187,6 +209,8 @@ impl Cluster {
         let (launch, files) = self.launch(host, name)?;
         let wrong = || self.tuned(host).filter(|_| name == "etcd")?.check().err();
         let failure = components::start(name, &launch.pod, files, self.now).err();
+        let failure =
+            failure.or_else(|| (name == "etcd" && files.is_full()).then(components::no_room));
         failure.or_else(|| wrong().map(|why| components::unverified(&why.to_string())))
     }
 
@@ -201,14 +225,15 @@ impl Cluster {
             self.introduce(host);
         }
         let Some(known) = self.terminal.host(host) else { return Ok(None) };
-        let heeded = self.heeded.entry(host).or_default();
         let runtime = bootstrap::engine(&self.config, &self.places, host);
-        let started = machines::kubelet::start(&heeded.units, runtime, &known.files);
+        let outage = self.look_into(host, |look| look.outage(runtime.socket())).flatten();
+        let heeded = self.heeded.entry(host).or_default();
+        let started = machines::kubelet::start(&heeded.units, (runtime, outage), &known.files);
         if let Ok(settings) = &started {
             heeded.manifests = manifest::texts(&settings.folder, &known.files);
             heeded.folder = settings.folder.clone();
         }
-        self.note_start(Component::Kubelet(host), started.as_ref().err().cloned(), cause);
+        self.note_start(host, Unit::Kubelet, started.as_ref().err().cloned(), cause);
         started.map(Some).map_err(drop)
     }
 

@@ -28,7 +28,7 @@ impl Cluster {
                 }
             }
             Event::Start(component) => self.start_service(component, RecordId::NONE, sink),
-            Event::Retry(component, cause) => self.retry(component, cause, sink),
+            Event::Retry(host, unit, cause) => self.retry(host, unit, cause, sink),
         }
         self.position += 1;
         true

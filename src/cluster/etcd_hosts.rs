@@ -49,7 +49,8 @@ impl Cluster {
             name: self.places.name(self.places.master(at)).clone(),
             client_urls: vec![self.url(at, port::ETCD_CLIENT)],
         };
-        let settings = bootstrap::etcd(&self.config).tuned(&self.tuning);
+        let mut settings = bootstrap::etcd(&self.config).tuned(&self.tuning);
+        settings.quota_bytes = self.etcd_quota(at).unwrap_or(settings.quota_bytes);
         let member = Member::new((id, own), settings, known, disk, rng);
         self.etcd[n].start(member);
         self.run_etcd(at, etcd::Input::Start, record, sink);

@@ -7,8 +7,9 @@ use super::place::Component;
 use crate::api::rpc::{FromNode, ToClient, ToNode, ToServer};
 use crate::apiserver::{self, Stored};
 use crate::etcd::{self, rpc};
+use crate::machines::tools::Unit;
 use crate::network::{Broken, Packet};
-use crate::sim::{Address, RecordId};
+use crate::sim::{Address, HostId, RecordId};
 use crate::{addons, controllers, kubelet, proxy, scheduler, terminal};
 
 /// Something that will happen.
@@ -27,7 +28,7 @@ pub enum Event {
     /// A process starts.
     Start(Component),
     /// A service that has ended is started again, if it still should run.
-    Retry(Component, RecordId),
+    Retry(HostId, Unit, RecordId),
 }
 
 /// A component from one start to its next end: timers of an earlier life mean nothing to a later.

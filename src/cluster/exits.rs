@@ -12,7 +12,7 @@ use crate::api::Str;
 use crate::kubelet;
 use crate::kubelet::cri::Failure;
 use crate::machines::components;
-use crate::sim::{RecordId, Time};
+use crate::sim::{HostId, RecordId, Time};
 
 impl Cluster {
     /// How often a process has ended by itself.
@@ -44,6 +44,29 @@ impl Cluster {
         let failure = components::lease_lost(name, started, self.now);
         self.fail_container(component, failure, record, sink);
         debug_assert!(!self.is_running(component), "{name} has ended");
+    }
+
+    /// The disk of a machine is full: a member of etcd that runs there cannot write its log.
+    pub(super) fn end_etcd_without_room(
+        &mut self,
+        host: HostId,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let mut components = self.processes_on(host).into_iter();
+        let member = components.find(|it| matches!(it, Component::Etcd(_)) && self.is_running(*it));
+        match member.map(|member| (member, self.unit_of(member))) {
+            Some((member, Some(_))) => {
+                self.stop(member, record, sink);
+                self.start_service(member, record, sink);
+            }
+            Some((member, None)) => {
+                let ran = self.container_since(member, "etcd").map(|since| self.now.since(since));
+                let failure = Failure { after: ran.unwrap_or_default(), ..components::no_room() };
+                self.fail_container(member, failure, record, sink);
+            }
+            None => {}
+        }
     }
 
     /// Ends a process whose container ends so, as far as its kubelet sees.

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::{Cluster, Sink};
+use crate::api::gates::Gates;
 use crate::api::{Format, Quantity, Str, parse_duration};
 use crate::apiserver::{self, Options, Range};
 use crate::controllers;
@@ -66,6 +67,7 @@ impl Cluster {
                 "audit-policy-file" => {
                     set(&mut options.audit, values::audit_policy(&value, &visible).ok())
                 }
+                "feature-gates" => set(&mut options.gates, Gates::read(&value).ok()),
                 "audit-log-path" => log = visible.path(&value),
                 _ => {}
             }
@@ -109,6 +111,7 @@ impl Cluster {
         config: &mut kubelet::Config,
     ) {
         (config.static_pods, config.is_external) = (self.manifests(host), settings.is_external);
+        config.restarts = settings.restarts;
         for (key, value) in settings.labels {
             config.labels = config.labels.clone().with(key, value);
         }
@@ -117,6 +120,13 @@ impl Cluster {
             (name.clone(), most.filter(|_| name == "pods").unwrap_or(usual))
         };
         config.capacity = config.capacity.iter().map(amount).collect();
+    }
+
+    /// How large a master's etcd lets its database become, if a flag says so.
+    pub(super) fn etcd_quota(&self, at: u8) -> Option<u64> {
+        let flags = self.launch(self.places.master(at), "etcd")?.0.flags();
+        let flag = flags.iter().rfind(|flag| flag.name == "quota-backend-bytes")?;
+        flag.value.parse().ok().filter(|bytes| *bytes > 0)
     }
 
     /// A person turns the dials of etcd: its members follow at once, and its files say the same.

@@ -283,6 +283,8 @@ impl Cluster {
         if let Some((kubelet, _)) = &mut self.rested[usize::from(host.0)] {
             Arc::make_mut(kubelet).power_off(self.now);
         }
+        let containers = self.heeded.get_mut(&host).into_iter().flat_map(|it| &mut it.containers);
+        containers.for_each(|container| container.lose_power(self.now));
         if self.terminal.host(host).is_some() {
             Arc::make_mut(&mut self.terminal).throw_out(host);
             self.wake_terminal(self.now, record);
@@ -301,6 +303,7 @@ impl Cluster {
         self.network.set_up(host, true);
         self.switch_instance(host, true);
         self.reload_units(host);
+        self.switch_runtime(host, true, record, sink);
         let mut components = self.processes_on(host);
         components.retain(|component| self.begins_alone(host, *component));
         for (n, component) in components.into_iter().enumerate() {

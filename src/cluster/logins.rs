@@ -114,11 +114,11 @@ impl Cluster {
             flavour: Flavour::Gnu,
             ..Place::default()
         };
-        let files = Files::of(machines::files(&about), terminal::ROOT_HOME, terminal::ROOT);
+        let mut files = Files::of(machines::files(&about), terminal::ROOT_HOME, terminal::ROOT);
+        files.room = bootstrap::disk(&self.config, &self.places, host);
         let servers = self.servers_from(host);
         self.heeded.insert(host, Heeded::new(&files));
-        let disk = bootstrap::disk(&self.config, &self.places, host);
-        let known = Host { id: host, place, files, disk, servers };
+        let known = Host { id: host, place, files, servers };
         Arc::make_mut(&mut self.terminal).introduce(known);
         self.write_tuning(host, crate::etcd::Tuning::default());
         if !about.has_joined && self.network.is_up(host) {
@@ -161,6 +161,8 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) -> (Upshot, Duration) {
+        let containers = self.heeded.get_mut(&host).into_iter().flat_map(|it| &mut it.containers);
+        containers.for_each(|container| container.advance(self.now));
         let outcome =
             self.look_from((here, input.as_deref()), host, |look| tools::run(words, look));
         self.carry_out_deeds(
@@ -200,6 +202,8 @@ impl Cluster {
             pods: about.pods,
             memory: memory.and_then(|bytes| bytes.try_into().ok()).unwrap_or(4 << 30),
             services: &services,
+            lacks_cri: heeded.lacks_cri,
+            containers: &heeded.containers,
             kubelet,
             proxy: proxy.or(self.left_rules[at].as_deref()),
             files: &known.files,
@@ -222,6 +226,12 @@ impl Cluster {
         };
         (0..self.places.masters()).find(answers)?;
         self.collection(resource)
+    }
+
+    /// Takes a container away that a person has made past Kubernetes.
+    fn discard(&mut self, host: HostId, namespace: &str, id: &str) {
+        let all = &mut self.heeded.entry(host).or_default().containers;
+        all.retain(|it| it.namespace != namespace || it.id != id);
     }
 
     /// Does what a tool wants done to its machine.
@@ -268,6 +278,11 @@ impl Cluster {
                     let files = Arc::make_mut(&mut self.terminal).files_of(host);
                     files.into_iter().for_each(|files| files.clear(&path));
                 }
+                Deed::Keep(container) => {
+                    self.discard(host, &container.namespace, &container.id);
+                    self.heeded.entry(host).or_default().containers.push(container);
+                }
+                Deed::Discard(namespace, id) => self.discard(host, &namespace, &id),
                 Deed::Clear => self.clear(host, record, sink),
                 Deed::StopContainer(pod, container) => {
                     let input = kubelet::Input::Killed { pod, container };

@@ -386,6 +386,10 @@ impl Cluster {
                 }
             }
         }
+        if self.fails_handshake(&packet) {
+            let broken = Broken { end: packet.from, peer: packet.to };
+            return self.break_stream(sent, broken, packet.cause);
+        }
         packet.through = self.places.between(packet.from, packet.to);
         match self.network.send(sent, &packet) {
             Verdict::Deliver(at) => _ = self.queue.push(at, Event::Packet(Box::new(packet))),
@@ -400,6 +404,16 @@ impl Cluster {
             }
             Verdict::Stuck(give_up) => self.hold(packet, give_up),
         }
+    }
+
+    /// Whether a component opens a connection to an API server whose certificate it does not
+    /// believe. Connections that are open stay so, and people's clients judge for themselves.
+    fn fails_handshake(&self, packet: &Packet<Payload>) -> bool {
+        let is_person = |it| matches!(it, Component::Terminal | Component::Outside);
+        matches!(packet.payload, Payload::ToServer(_))
+            && self.is_distrusted(packet.to.host)
+            && !self.places.component(packet.from).is_some_and(is_person)
+            && !self.network.is_connected(packet.from, packet.to)
     }
 
     /// The backend behind the load balancer that takes a client's packets; see

@@ -11,7 +11,7 @@ use super::{Cluster, Sink};
 use crate::kubelet::{self, Kubelet};
 use crate::machines::systemd::Units;
 use crate::machines::tools::{Service, Trouble, Unit};
-use crate::machines::{About, Installer};
+use crate::machines::{self, About, Installer};
 use crate::sim::{Duration, HostId, RecordId};
 
 /// How long systemd waits before it starts a service again.
@@ -53,12 +53,12 @@ impl Cluster {
             return self.processes_on(host).into_iter().filter_map(service).collect();
         }
         let kubelet = self.last_kubelet(host);
-        let stopped = kubelet.and_then(|kubelet| kubelet.runtime().stopped_at);
+        let stopped = heeded.and_then(|heeded| heeded.runtime_stopped);
         let runtime = Unit::of(about.runtime).map(|unit| Service {
             unit,
             started: installed,
             stopped,
-            trouble: None,
+            trouble: trouble(unit),
         });
         let rested =
             self.rested[usize::from(host.0)].as_ref().map_or(installed, |(_, since)| *since);
@@ -87,18 +87,38 @@ impl Cluster {
             heeded.troubles.retain(|other, _| on || *other != unit);
         }
         match (unit, component) {
-            (Unit::Runtime(_), _) if self.kubelet(host).is_some() => {
-                self.run_kubelet(host, kubelet::Input::Containerd(on), record, sink);
-            }
-            (Unit::Runtime(_), _) => {
-                if let Some((kubelet, _)) = &mut self.rested[usize::from(host.0)] {
-                    Arc::make_mut(kubelet).set_containerd(on, self.now);
-                }
-            }
+            (Unit::Runtime(_), _) => self.switch_runtime(host, on, record, sink),
             (Unit::Kubelet, _) if self.stands_in(host) => self.stand_in(host, on, record, sink),
             (_, Some(component)) if on => self.start_service(component, record, sink),
             (_, Some(component)) => self.stop(component, record, sink),
             (_, None) => {}
+        }
+    }
+
+    /// Starts the container runtime of a machine with its configuration, or ends it.
+    pub(super) fn switch_runtime(
+        &mut self,
+        host: HostId,
+        on: bool,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let engine = super::bootstrap::engine(&self.config, &self.places, host);
+        let Some((known, heeded)) = self.terminal.host(host).zip(self.heeded.get_mut(&host)) else {
+            return;
+        };
+        let started = on.then(|| machines::runtime::start(engine, &known.files));
+        let runs = matches!(started, Some(Ok(_)));
+        heeded.runtime_stopped = (!runs).then(|| heeded.runtime_stopped.unwrap_or(self.now));
+        heeded.lacks_cri = started == Some(Ok(false));
+        let serves = started == Some(Ok(true));
+        if let Some(unit) = Unit::of(engine).next() {
+            self.note_start(host, unit, started.and_then(Result::err), record);
+        }
+        if self.kubelet(host).is_some() {
+            self.run_kubelet(host, kubelet::Input::Containerd(serves), record, sink);
+        } else if let Some((kubelet, _)) = &mut self.rested[usize::from(host.0)] {
+            Arc::make_mut(kubelet).set_containerd(serves, self.now);
         }
     }
 
@@ -111,10 +131,12 @@ impl Cluster {
     ) {
         let host = self.places.address(component).host;
         match self.unit_of(component) {
-            Some(Unit::Control(_)) if !self.is_running(component) && self.network.is_up(host) => {
+            Some(unit @ Unit::Control(_))
+                if !self.is_running(component) && self.network.is_up(host) =>
+            {
                 let failure = self.start_program(component, cause, sink).err();
                 let said = failure.map(|it| it.lines.into_iter().map(|(_, line)| line).collect());
-                self.note_start(component, said, cause);
+                self.note_start(host, unit, said, cause);
             }
             _ => self.start(component, cause, sink),
         }
@@ -123,27 +145,32 @@ impl Cluster {
     /// Notes that a service has started, or with which words it has ended and is to be retried.
     pub(super) fn note_start(
         &mut self,
-        component: Component,
+        host: HostId,
+        unit: Unit,
         failure: Option<String>,
         cause: RecordId,
     ) {
-        let host = self.places.address(component).host;
-        let Some((unit, heeded)) = self.unit_of(component).zip(self.heeded.get_mut(&host)) else {
-            return;
-        };
+        let Some(heeded) = self.heeded.get_mut(&host) else { return };
         let count = heeded.troubles.remove(&unit).map_or(0, |trouble| trouble.count + 1);
         if let Some(why) = failure {
             heeded.troubles.insert(unit, Trouble { why, at: self.now, count });
-            self.queue.push(self.now + RESTART, Event::Retry(component, cause));
+            self.queue.push(self.now + RESTART, Event::Retry(host, unit, cause));
         }
     }
 
     /// systemd starts a service again that has ended, unless it has been told to stop that.
-    pub(super) fn retry(&mut self, component: Component, cause: RecordId, sink: &mut impl Sink) {
-        let heeded = self.heeded.get(&self.places.address(component).host);
-        let trouble = heeded.and_then(|heeded| heeded.troubles.get(&self.unit_of(component)?));
-        if trouble.is_some_and(|trouble| trouble.at + RESTART == self.now) {
-            self.start_service(component, cause, sink);
+    pub(super) fn retry(
+        &mut self,
+        host: HostId,
+        unit: Unit,
+        cause: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let trouble = self.heeded.get(&host).and_then(|heeded| heeded.troubles.get(&unit));
+        if trouble.is_some_and(|trouble| trouble.at + RESTART == self.now)
+            && self.network.is_up(host)
+        {
+            self.switch(host, unit, true, cause, sink);
         }
     }
 

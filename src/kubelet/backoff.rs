@@ -6,10 +6,26 @@
 
 use crate::sim::{Duration, Time};
 
-/// The first wait; it doubles with each failure.
-const FIRST: Duration = Duration::from_secs(10);
-/// The longest wait. What has gone well for twice as long begins anew.
-const LAST: Duration = Duration::from_secs(300);
+/// What has gone well for so long begins anew.
+const MEMORY: Duration = Duration::from_secs(600);
+
+/// How long waits are.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Waits {
+    /// The first; it doubles with each failure.
+    pub first: Duration,
+    /// The longest.
+    pub longest: Duration,
+}
+
+impl Waits {
+    /// Those of a kubelet that is told nothing.
+    pub const USUAL: Self =
+        Self { first: Duration::from_secs(10), longest: Duration::from_secs(300) };
+    /// Those of containers with the feature gate ReduceDefaultCrashLoopBackOffDecay.
+    pub const REDUCED: Self =
+        Self { first: Duration::from_secs(1), longest: Duration::from_secs(60) };
+}
 
 /// What is remembered of earlier failures of one thing.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -40,16 +56,16 @@ impl Backoff {
 
     /// Notes at `now` a failure that happened at `failed`: the next wait is twice as long.
     /// Models Next.
-    pub fn note(&mut self, failed: Time, now: Time) {
+    pub fn note(&mut self, failed: Time, now: Time, waits: Waits) {
         let known = self.0.filter(|entry| !entry.is_forgotten(failed));
-        let wait = known.map_or(FIRST, |entry| (entry.wait * 2).min(LAST));
+        let wait = known.map_or(waits.first, |entry| entry.wait * 2).min(waits.longest);
         self.0 = Some(Entry { wait, updated: now });
     }
 }
 
 impl Entry {
     fn is_forgotten(&self, at: Time) -> bool {
-        at.since(self.updated) > LAST * 2
+        at.since(self.updated) > MEMORY
     }
 }
 
@@ -73,7 +89,7 @@ mod tests {
             }
             assert_eq!(backoff.waits_since(ended, now), None);
             waits.push(now.since(ended).as_secs());
-            backoff.note(ended, now);
+            backoff.note(ended, now, Waits::USUAL);
         }
         assert_eq!(waits, [0, 10, 20, 40, 80, 160, 300, 300]);
     }
@@ -81,22 +97,22 @@ mod tests {
     #[test]
     fn ten_good_minutes_are_enough_to_begin_anew() {
         let mut backoff = Backoff::default();
-        backoff.note(at(0), at(0));
-        backoff.note(at(1), at(1));
+        backoff.note(at(0), at(0), Waits::USUAL);
+        backoff.note(at(1), at(1), Waits::USUAL);
         assert!(backoff.waits_since(at(500), at(500)).is_some());
         assert_eq!(backoff.waits_since(at(602), at(602)), None);
-        backoff.note(at(602), at(602));
-        assert_eq!(backoff.waits_since(at(602), at(603)), Some((at(612), FIRST)));
+        backoff.note(at(602), at(602), Waits::USUAL);
+        assert_eq!(backoff.waits_since(at(602), at(603)), Some((at(612), Waits::USUAL.first)));
     }
 
     #[test]
     fn pulls_wait_from_the_failure_on() {
         let mut backoff = Backoff::default();
         assert_eq!(backoff.waits(at(0)), None);
-        backoff.note(at(0), at(0));
+        backoff.note(at(0), at(0), Waits::USUAL);
         assert_eq!(backoff.waits(at(9)), Some(at(10)));
         assert_eq!(backoff.waits(at(10)), None);
-        backoff.note(at(12), at(12));
+        backoff.note(at(12), at(12), Waits::USUAL);
         assert_eq!(backoff.waits(at(13)), Some(at(32)));
     }
 }

@@ -32,6 +32,8 @@ pub struct Config {
     pub is_external: bool,
     /// The version of the kubelet, such as `1.36.2`.
     pub version: Str,
+    /// How long containers that have ended wait for their next start.
+    pub restarts: super::Waits,
     /// How long its work takes.
     pub costs: Costs,
 }

@@ -44,6 +44,7 @@ mod message;
 mod mirrors;
 mod node;
 mod node_status;
+mod oom;
 mod pass;
 mod phase;
 mod pressure;
@@ -68,6 +69,7 @@ pub mod workload;
 
 pub use crate::api::rpc::Message;
 pub use agent::Kubelet;
+pub use backoff::Waits;
 pub use calling::{Call, Calls};
 pub use config::{Config, Costs};
 pub use input::Input;

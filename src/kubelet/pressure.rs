@@ -58,8 +58,9 @@ impl Kubelet {
         let is_stressed =
             workers().any(|worker| all(&worker.pod.spec).any(|it| usage::Stress::of(it).is_some()));
         if memory > 0 && (is_stressed || self.host.runtime.disks.can_fill_memory()) {
+            let used = self.used(now);
             let used: Vec<Use> = self
-                .used(now)
+                .kill_by_score(used, memory.unsigned_abs(), out)
                 .into_iter()
                 .map(|it| (it.pod, it.container.into(), bounded(it.memory)))
                 .collect();

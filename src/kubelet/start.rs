@@ -87,7 +87,7 @@ impl PodWorker {
                 host.warning(out, &self.container_reference(at), "Failed", message);
                 let known = self.memory[at].pull.take().filter(|pull| pull.image == image);
                 let mut backoff = known.map(|pull| pull.backoff).unwrap_or_default();
-                backoff.note(out.now(), out.now());
+                backoff.note(out.now(), out.now(), super::Waits::USUAL);
                 let remembered = format!("ErrImagePull: {}", error.0).into();
                 self.memory[at].pull = Some(FailedPull { image, backoff, error: remembered });
                 self.fail(at, "ErrImagePull", error.0, host, out);
@@ -178,7 +178,7 @@ impl PodWorker {
         let mut known = ended.filter_map(|run| run.exited()).filter(|ending| ending.at <= began);
         let Some(ending) = known.next() else { return false };
         let Some((until, wait)) = self.memory[at].crash.waits_since(ending.at, now) else {
-            self.memory[at].crash.note(ending.at, now);
+            self.memory[at].crash.note(ending.at, now, host.config.restarts);
             return false;
         };
         let (namespace, pod) = (self.about.pod.namespace(), self.about.pod.name());

@@ -73,7 +73,7 @@ pub fn scene(
     let files = [
         ("/proc/1/status", status.to_string()),
         ("/proc/self/status", status.to_string()),
-        ("/proc/1/oom_score_adj", format!("{}\n", rights::oom_score(pod, container, config))),
+        ("/proc/1/oom_score_adj", format!("{}\n", super::oom::adjustment(pod, container, config))),
         ("/etc/hostname", format!("{}\n", place.hostname)),
         ("/etc/hosts", around.hosts(&place)),
         ("/etc/resolv.conf", resolv_conf(pod)),

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::components::{self, values};
 use super::launch::{Launch, PROGRAMS};
-use super::tools::{Look, Unit};
+use super::tools::{Look, Service, Unit};
 use super::{Certificate, kubelet, manifest, network, text_of};
 use crate::api::Str;
 use crate::kubelet::cri::Plugins;
@@ -133,7 +133,16 @@ impl Doctor<'_, '_> {
 
     fn services(&mut self) {
         let look = self.look;
-        for service in look.services.iter().filter(|it| it.stopped.is_some()) {
+        let (configuration, _) = super::runtime::configuration(look.about.runtime);
+        if look.lacks_cri {
+            let said = super::runtime::no_cri_at(look.about.runtime.socket());
+            self.note(Ailment::Fails, "kubelet", &said, &[configuration]);
+        }
+        // A kubelet that fails for want of its runtime is a consequence.
+        let is_own = |it: &&Service| {
+            it.unit != Unit::Kubelet || it.trouble.is_none() || look.outage("").is_none()
+        };
+        for service in look.services.iter().filter(|it| it.stopped.is_some()).filter(is_own) {
             let name = service.unit.name();
             match (&service.trouble, service.unit) {
                 (None, _) => {
@@ -145,7 +154,10 @@ impl Doctor<'_, '_> {
                         [kubelet::CONFIG].into_iter().chain(kubelet::FLAGS).chain(units).collect();
                     self.note(Ailment::Fails, name, &trouble.why, &files);
                 }
-                _ => {}
+                (Some(trouble), Unit::Runtime(_)) => {
+                    self.note(Ailment::Fails, name, &trouble.why, &[configuration]);
+                }
+                (Some(_), Unit::Control(_)) => {}
             }
         }
     }

@@ -6,7 +6,9 @@ use super::components::{self, values};
 use super::systemd::{self, Units};
 use super::{Engine, text_of};
 
-use crate::api::{Str, Value, quote};
+use crate::api::gates::Gates;
+use crate::api::{Str, Value, parse_duration, quote};
+use crate::kubelet::Waits;
 use crate::manifest;
 use crate::programs::files::Files;
 
@@ -63,14 +65,21 @@ pub struct Settings {
     pub is_external: bool,
     /// `--node-labels`.
     pub labels: Vec<(Str, Str)>,
+    /// What its gates and `crashLoopBackOff` make of the waits between restarts.
+    pub restarts: Waits,
 }
 
-/// The settings of a kubelet that starts now, on a machine with this runtime.
+/// The settings of a kubelet that starts now, on a machine with this runtime; `outage` is why
+/// that does not answer, if it does not.
 ///
 /// # Errors
 ///
 /// Why it ends instead: what it says after `"command failed" err=`.
-pub fn start(units: &Units, runtime: Engine, files: &dyn Files) -> Result<Settings, String> {
+pub fn start(
+    units: &Units,
+    (runtime, outage): (Engine, Option<String>),
+    files: &dyn Files,
+) -> Result<Settings, String> {
     let (_, command) = units.command("kubelet", files).unwrap_or_default();
     systemd::not_found(&command, "/usr/bin/kubelet").map_or(Ok(()), Err)?;
     let flags = components::flags(&command);
@@ -82,6 +91,7 @@ pub fn start(units: &Units, runtime: Engine, files: &dyn Files) -> Result<Settin
     };
     let value =
         flag("config").map(|path| configuration(path, files)).transpose()?.unwrap_or_default();
+    let gates = gates(&value, flag("feature-gates").unwrap_or_default())?;
     let authority = value.at_path(&["authentication", "x509", "clientCAFile"]).text();
     let endpoint =
         flag("container-runtime-endpoint").unwrap_or(value.at("containerRuntimeEndpoint").text());
@@ -92,9 +102,9 @@ pub fn start(units: &Units, runtime: Engine, files: &dyn Files) -> Result<Settin
         let path = "/etc/kubernetes/bootstrap-kubelet.conf";
         Some(format!("unable to load bootstrap kubeconfig: stat {path}: no such file or directory"))
     } else if !socket.is_empty() && socket.trim_start_matches("/var") != runtime.socket() {
-        Some(no_runtime(socket))
+        Some(super::runtime::nobody_at(socket))
     } else {
-        flag("cloud-provider").and_then(values::foreign_cloud)
+        flag("cloud-provider").and_then(values::foreign_cloud).or(outage)
     };
     if let Some(why) = refusal {
         return Err(format!("failed to run Kubelet: {why}"));
@@ -107,16 +117,27 @@ pub fn start(units: &Units, runtime: Engine, files: &dyn Files) -> Result<Settin
         pods_max: pods_max.filter(|most| *most > 0),
         is_external: flag("cloud-provider") == Some("external"),
         labels: labels.map(|(key, value)| (key.into(), value.into())).collect(),
+        restarts: restarts(&value, &gates),
     })
 }
 
-/// What a client of the CRI says of a socket at which nobody listens.
-pub fn no_runtime(socket: &str) -> String {
-    format!(
-        "validate service connection: validate CRI v1 runtime API for endpoint \
-         \"unix://{socket}\": rpc error: code = Unavailable desc = connection error: desc = \
-         \"transport: Error while dialing: dial unix {socket}: connect: no such file or directory\""
-    )
+/// The feature gates of a configuration, and those of the flag above them.
+fn gates(config: &Value, flag: &str) -> Result<Gates, String> {
+    let named = config.at("featureGates").as_map().into_iter().flat_map(|all| all.iter());
+    let text: String = named.map(|(name, is_on)| format!("{name}={},", is_on.to_json())).collect();
+    Gates::read(&(text + flag)).map_err(|why| {
+        format!("failed to set feature gates from initial flags-based config: {why}")
+    })
+}
+
+/// Models pkg/kubelet/kubelet.go newCrashLoopBackOff.
+fn restarts(config: &Value, gates: &Gates) -> Waits {
+    let is_reduced = gates.get("ReduceDefaultCrashLoopBackOffDecay") == Some(true);
+    let waits = if is_reduced { Waits::REDUCED } else { Waits::USUAL };
+    let longest = config.at_path(&["crashLoopBackOff", "maxContainerRestartPeriod"]).text();
+    let allowed = Waits::REDUCED.first..=Waits::USUAL.longest;
+    let longest = parse_duration(longest).ok().filter(|it| allowed.contains(it));
+    Waits { longest: longest.unwrap_or(waits.longest), ..waits }
 }
 
 /// What is in the file of `--config`.

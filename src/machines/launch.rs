@@ -18,7 +18,8 @@ pub const PROGRAMS: [&str; 4] =
 pub struct Launch {
     /// The file that says so.
     pub file: String,
-    /// Its pod. A service is taken for a pod that sees all files of its machine.
+    /// Its pod. A service is taken for a pod that sees all files of its machine, and runs
+    /// as its `User`, or as -1 if there is none of that name.
     pub pod: Typed<Pod>,
 }
 
@@ -26,7 +27,8 @@ impl Launch {
     /// How a machine with this folder of static pods starts a program, if it does.
     pub fn of(name: &str, folder: &str, units: &Units, files: &dyn Files) -> Option<Self> {
         if let Some((file, command)) = units.command(name, files) {
-            return Some(Self { file: file.into(), pod: as_pod(name, command)? });
+            let user = units.user(name, files).map_or(-1, i64::from);
+            return Some(Self { file: file.into(), pod: as_pod(name, command, user)? });
         }
         let mut texts = manifest::texts(folder, files);
         // Reading takes its time, and mostly the file is called as its pod is.
@@ -58,13 +60,14 @@ impl Launch {
     }
 }
 
-fn as_pod(name: &str, command: Vec<Str>) -> Option<Typed<Pod>> {
+fn as_pod(name: &str, command: Vec<Str>, user: i64) -> Option<Typed<Pod>> {
     let mount = Value::map([("mountPath", "/".into()), ("name", "all".into())]);
     let volume =
         Value::map([("hostPath", Value::map([("path", "/".into())])), ("name", "all".into())]);
     let container = Value::map([
         ("command", command.into_iter().map(Value::Str).collect()),
         ("name", name.into()),
+        ("securityContext", Value::map([("runAsGroup", user.into()), ("runAsUser", user.into())])),
         ("volumeMounts", vec![mount].into()),
     ]);
     let spec =

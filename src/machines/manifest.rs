@@ -139,9 +139,21 @@ impl Visible<'_> {
         (!host.is_empty()).then(|| format!("{}{rest}", host.trim_end_matches('/')))
     }
 
-    /// What is at a path in the container.
+    /// The user and the group as whom it runs; `None` if there is no such user.
+    pub fn user(&self) -> Option<(u32, u32)> {
+        let own = self.pod.spec.containers.first().and_then(|it| it.other("securityContext"));
+        let number = |name: &str| {
+            let mut contexts = own.into_iter().chain(self.pod.spec.other("securityContext"));
+            u32::try_from(contexts.find_map(|it| it.at(name).as_int()).unwrap_or(0)).ok()
+        };
+        number("runAsUser").zip(number("runAsGroup"))
+    }
+
+    /// What is at a path in the container, if its user may read that.
     pub fn entry(&self, path: &str) -> Result<Entry, Fault> {
-        self.files.entry(&self.path(path).ok_or(Fault::Missing)?)
+        let entry = self.files.entry(&self.path(path).ok_or(Fault::Missing)?)?;
+        let may = self.user().is_some_and(|user| entry.allows(user, 4));
+        if may { Ok(entry) } else { Err(Fault::Denied) }
     }
 }
 

@@ -7,6 +7,7 @@
 
 mod certificate;
 pub mod components;
+pub mod containers;
 mod der;
 pub mod diagnosis;
 pub mod drills;
@@ -18,6 +19,7 @@ mod logs;
 pub mod manifest;
 pub mod network;
 pub mod packages;
+pub mod runtime;
 pub mod ssh;
 mod system;
 pub mod systemd;

@@ -22,14 +22,6 @@ const DROP_IN: &str = "# Note: This dropin only works with kubeadm and kubelet v
     EnvironmentFile=-/etc/default/kubelet\nExecStart=\n\
     ExecStart=/usr/bin/kubelet $KUBELET_KUBECONFIG_ARGS $KUBELET_CONFIG_ARGS \
     $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS\n";
-const CONTAINERD: &str = "version = 3\n\n[plugins.'io.containerd.cri.v1.images'.pinned_images]\n  \
-    sandbox = 'registry.k8s.io/pause:3.10.2'\n\n\
-    [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]\n  \
-    runtime_type = 'io.containerd.runc.v2'\n\n  \
-    [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]\n    \
-    SystemdCgroup = true\n";
-const CRIO: &str = "[crio.runtime]\ndefault_runtime = \"crun\"\ncgroup_manager = \"systemd\"\n";
-const DOCKER: &str = "{\n  \"exec-opts\": [\"native.cgroupdriver=systemd\"]\n}\n";
 const CRICTL: &str = "runtime-endpoint: unix:///run/containerd/containerd.sock\n\
     image-endpoint: unix:///run/containerd/containerd.sock\n";
 /// The programs of the pod network.
@@ -68,14 +60,11 @@ pub fn install(about: &About, disk: &mut Disk) {
     if about.has_network {
         disk.text("/etc/cni/net.d/10-bridge.conflist", 0o644, network);
     }
+    let (runtime_file, runtime_text) = super::runtime::configuration(about.runtime);
     let texts = [
         (packages::SOURCES, packages::sources()),
         (packages::STATUS, packages::status()),
-        match about.runtime {
-            Engine::Containerd => ("/etc/containerd/config.toml", CONTAINERD.to_owned()),
-            Engine::CriO => ("/etc/crio/crio.conf.d/10-crio.conf", CRIO.to_owned()),
-            Engine::Docker => ("/etc/docker/daemon.json", DOCKER.to_owned()),
-        },
+        (runtime_file, runtime_text.to_owned()),
         ("/etc/crictl.yaml", CRICTL.replace(Engine::Containerd.socket(), about.runtime.socket())),
         ("/etc/group", "root:x:0:\n".to_owned()),
         ("/etc/hostname", format!("{name}\n")),

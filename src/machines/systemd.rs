@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::{About, Disk, manifest, text_of};
 use crate::api::Str;
-use crate::programs::files::Files;
+use crate::programs::files::{Files, account};
 use crate::programs::words_of;
 
 /// Where units are; the first that has one counts.
@@ -48,6 +48,13 @@ impl Units {
         self.0.get(name).map_or(&[], Vec::as_slice)
     }
 
+    /// The number of the user as whom a service runs; `None` if the machine has no such user.
+    pub fn user(&self, name: &str, files: &dyn Files) -> Option<u32> {
+        let lines = self.files(name).iter().flat_map(|(_, text)| text.lines());
+        let user = lines.rev().find_map(|line| line.trim().strip_prefix("User=")).unwrap_or("root");
+        account(&text_of("/etc/passwd", files).unwrap_or_default(), user)
+    }
+
     /// The file that says how a service is started, and the words of its command.
     pub fn command(&self, name: &str, files: &dyn Files) -> Option<(Str, Vec<Str>)> {
         let (mut variables, mut start) = (BTreeMap::new(), None);
@@ -82,6 +89,9 @@ impl Units {
         })
     }
 }
+
+/// What systemd says of a service whose user does not exist.
+pub const NO_USER: &str = "Failed to determine user credentials: No such process";
 
 /// Why systemd cannot run a command, if it does not name the program where it is installed.
 pub fn not_found(command: &[Str], installed: &str) -> Option<String> {

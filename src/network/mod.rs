@@ -179,6 +179,11 @@ impl<P> Network<P> {
         host.up && host.port(address.port).open
     }
 
+    /// Whether a stream leads from one end to the other.
+    pub fn is_connected(&self, from: Address, to: Address) -> bool {
+        self.hosts[usize::from(from.host.0)].streams.iter().any(|(key, _)| *key == (from.port, to))
+    }
+
     /// Whether `host` has power.
     pub fn is_up(&self, host: HostId) -> bool {
         self.hosts[usize::from(host.0)].up

@@ -41,6 +41,7 @@ pub enum Fault {
     IsFolder,
     NotFolder,
     Denied,
+    NotPermitted,
     ReadOnly,
     Exists,
     NotEmpty,
@@ -57,6 +58,7 @@ impl Fault {
             Self::IsFolder => "Is a directory",
             Self::NotFolder => "Not a directory",
             Self::Denied => "Permission denied",
+            Self::NotPermitted => "Operation not permitted",
             Self::ReadOnly => "Read-only file system",
             Self::Exists => "File exists",
             Self::NotEmpty => "Directory not empty",
@@ -86,6 +88,13 @@ impl Entry {
     /// Whether it is a folder.
     pub fn is_folder(&self) -> bool {
         self.kind == Kind::Folder
+    }
+
+    /// Whether a user with a group may do with it what the bits of `wanted` say: 4 is to read, 2 to
+    /// write, 1 to enter.
+    pub fn allows(&self, (user, group): (u32, u32), wanted: u16) -> bool {
+        let shift = if self.owner == user { 6 } else { 3 * u16::from(self.group == group) };
+        user == 0 || self.mode >> shift & wanted == wanted
     }
 
     /// How many bytes it holds.
@@ -118,6 +127,9 @@ pub trait Files {
     /// Lets others use a file otherwise.
     fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), Fault>;
 
+    /// Gives a file to a user and a group.
+    fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), Fault>;
+
     /// A number that changes whenever any file does.
     fn version(&self) -> u64;
 }
@@ -130,6 +142,16 @@ pub trait Shown: std::fmt::Debug + Send + Sync {
 
     /// What is in a folder, in the order of names.
     fn list(&self, path: &str) -> Vec<(Str, Entry)>;
+}
+
+/// The number that a name has in a file such as `/etc/passwd`. A number stands for itself.
+pub fn account(text: &str, name: &str) -> Option<u32> {
+    let line = text.lines().find(|line| line.split(':').next() == Some(name));
+    line.and_then(|line| line.split(':').nth(2))
+        .unwrap_or(name)
+        .parse()
+        .ok()
+        .or((name == "root").then_some(0))
 }
 
 /// The whole path that `name` means to somebody who works in the folder `here`.

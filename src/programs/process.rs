@@ -14,7 +14,7 @@ use super::shell::work::Work;
 use super::tools::{Call, find_tool};
 use super::{BYTES_MAX, Stream, World};
 use crate::api::Str;
-use crate::programs::files::Kind;
+use crate::programs::files::{Fault, Kind};
 use crate::sim::{Duration, Time};
 
 /// What a process finds around it while it has its turn.
@@ -51,6 +51,8 @@ pub struct Process {
     /// The program that it runs.
     pub job: Option<Job>,
     pub io: Io,
+    /// Whether what its program printed did not fit into a file: that program has failed.
+    has_lost_output: bool,
     /// What it read from at first.
     pub first_input: Option<u32>,
     /// What it has put into the background.
@@ -123,6 +125,7 @@ impl Process {
             io,
             behind: Vec::new(),
             steady: None,
+            has_lost_output: false,
             caught: 0,
             heard: Vec::new(),
             end: None,
@@ -280,7 +283,11 @@ impl Process {
                 };
                 if before.len() + text.len() <= BYTES_MAX {
                     let whole = Str::from(before.to_string() + text);
-                    _ = kernel.world.write(path, Kind::Text(whole));
+                    let is_full = kernel.world.write(path, Kind::Text(whole)) == Err(Fault::Full);
+                    if is_full && stream == Stream::Out && !self.has_lost_output {
+                        self.has_lost_output = true;
+                        self.complain(kernel, &format!("write error: {}", Fault::Full.text()));
+                    }
                 }
             }
         }
@@ -296,6 +303,9 @@ impl Process {
     pub fn turn(&mut self, kernel: &mut Kernel<'_>) -> Flow {
         if let Some(end) = self.end {
             return Flow::Ends(end);
+        }
+        if self.job.is_none() && std::mem::take(&mut self.has_lost_output) {
+            self.shell.code = 1;
         }
         // Others hear first what it has told them.
         if !kernel.signals.is_empty() {

@@ -70,6 +70,10 @@ impl Files for Small {
         self.files.get_mut(path).map(|entry| entry.mode = mode).ok_or(Fault::Missing)
     }
 
+    fn set_owner(&mut self, _: &str, _: u32, _: u32) -> Result<(), Fault> {
+        Err(Fault::NotPermitted)
+    }
+
     fn version(&self) -> u64 {
         self.version
     }

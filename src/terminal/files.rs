@@ -49,6 +49,10 @@ pub struct Files {
     /// Who works there.
     owner: u32,
     bytes: u64,
+    /// How many bytes the disk holds.
+    pub room: u64,
+    /// The sizes of all files together.
+    used: u64,
     version: u64,
 }
 
@@ -73,9 +77,21 @@ impl Files {
     /// Files that are there from the start, for somebody who works in the folder `here`.
     pub fn of(all: impl Iterator<Item = (Str, Entry)>, here: &'static str, owner: u32) -> Self {
         let (here, now) = (Str::new_static(here), Time::default());
-        let entries: Map<Str, Entry> = all.collect();
-        let bytes = entries.values().map(held).sum();
-        Self { entries, shown: None, here, now, owner, bytes, version: 0 }
+        let (entries, room) = (Map::new(), u64::MAX);
+        let mut files =
+            Self { entries, shown: None, here, now, owner, bytes: 0, room, used: 0, version: 0 };
+        files.replace(all.collect());
+        Self { version: 0, ..files }
+    }
+
+    /// How many bytes of the disk are taken.
+    pub fn used(&self) -> u64 {
+        self.used.min(self.room)
+    }
+
+    /// Whether the disk has no room left.
+    pub fn is_full(&self) -> bool {
+        self.used >= self.room
     }
 
     /// All there is, by whole paths.
@@ -87,6 +103,7 @@ impl Files {
     pub fn replace(&mut self, all: Vec<(Str, Entry)>) {
         self.entries = all.into_iter().collect();
         self.bytes = self.entries.values().map(held).sum();
+        self.used = self.entries.values().map(Entry::size).fold(0, u64::saturating_add);
         self.version += 1;
     }
 
@@ -220,11 +237,21 @@ impl Files {
             }
             () => {}
         }
+        let others = self.used.saturating_sub(before.map_or(0, Entry::size));
+        let free = self.room.saturating_sub(others);
+        let (owner, group) = before.map_or((self.owner, self.owner), |it| (it.owner, it.group));
+        let mut entry = Entry { owner, group, changed: self.now, ..entry };
+        let fits = entry.size() <= free;
+        match entry.kind {
+            _ if fits => {}
+            // What fits is written.
+            Kind::Bytes(_) => entry.kind = Kind::Bytes(free),
+            _ => return Err(Fault::Full),
+        }
         self.version += 1;
-        self.bytes = bytes;
-        let entry = Entry { owner: self.owner, group: self.owner, changed: self.now, ..entry };
+        (self.bytes, self.used) = (bytes, others + entry.size());
         self.entries.insert(path.into(), entry);
-        Ok(())
+        if fits { Ok(()) } else { Err(Fault::Full) }
     }
 }
 
@@ -290,6 +317,7 @@ impl crate::programs::Files for Files {
             return Err(Fault::NotEmpty);
         }
         self.bytes -= held(entry);
+        self.used = self.used.saturating_sub(entry.size());
         self.version += 1;
         self.entries.remove(path.as_str());
         Ok(())
@@ -298,6 +326,17 @@ impl crate::programs::Files for Files {
     fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), Fault> {
         let entry = self.entry(path)?;
         self.insert(&self.follow(path)?, entry.with_mode(mode))
+    }
+
+    fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), Fault> {
+        self.entry(path)?;
+        let path = self.follow(path)?;
+        let may = self.owner == ROOT || owner == self.owner;
+        let entry =
+            self.entries.get_mut(path.as_str()).filter(|_| may).ok_or(Fault::NotPermitted)?;
+        (entry.owner, entry.group) = (owner, group);
+        self.version += 1;
+        Ok(())
     }
 
     fn version(&self) -> u64 {

@@ -20,7 +20,7 @@ pub const HOME: &str = "/root";
 /// The kubeconfig of root.
 const KUBECONFIG: &str = "/root/.kube/config";
 /// The programs that work for the machine.
-const TOOLS: [&str; 25] = [
+const TOOLS: [&str; 26] = [
     "apt",
     "apt-cache",
     "apt-get",
@@ -46,6 +46,7 @@ const TOOLS: [&str; 25] = [
     "ss",
     "systemctl",
     "uptime",
+    "useradd",
 ];
 
 /// A machine that somebody has logged in to.
@@ -57,8 +58,6 @@ pub struct Host {
     pub place: Place,
     /// Its files.
     pub files: Files,
-    /// How many bytes its disk holds.
-    pub disk: u64,
     /// Where the URLs of kubeconfigs lead from there.
     pub servers: Arc<[(Str, Address)]>,
 }

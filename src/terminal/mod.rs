@@ -194,6 +194,12 @@ impl Terminal {
         self.clients.all.iter().any(|client| client.program.shell() == Some(true))
     }
 
+    /// The prompt of the machine to which the person is logged in, if they are.
+    pub fn prompt_away(&self) -> Option<String> {
+        let (place, shell) = self.machine.reader(self.shell)?;
+        Some(self.world.hosts.get(&place)?.prompt(&shell.here))
+    }
+
     /// What Tab makes of `line`; `objects` are those of a resource.
     pub fn complete(&self, line: &str, objects: &dyn Fn(Resource) -> Vec<Key>) -> Completion {
         struct With<'a>(&'a Terminal, &'a dyn Fn(Resource) -> Vec<Key>);
@@ -362,9 +368,7 @@ impl Terminal {
     /// Runs the line that was typed first, if that can be done now.
     fn begin_line(&mut self, now: Time, out: &mut Out) -> bool {
         let Some(line) = self.typed.get(self.typed.start()).cloned() else { return false };
-        let away = self.machine.reader(self.shell).filter(|(place, _)| *place > 0);
-        let away =
-            away.and_then(|(at, shell)| Some(self.world.hosts.get(&at)?.prompt(&shell.here)));
+        let away = self.prompt_away();
         let is_ours = is_for_this_machine(&line) && (away.is_none() || self.names_file(&line));
         let shell = |client: &Client| Some((client.id, client.program.shell()?));
         let inside = self.clients.all.iter().filter(|_| !is_ours).find_map(shell);

@@ -433,13 +433,7 @@ fn typed_on_a_machine(lines: &[&str]) -> World {
     let folders = ["/", "/etc", "/root", "/tmp"].map(|path| (path.into(), Entry::folder()));
     let files = Files::of(folders.into_iter(), ROOT_HOME, ROOT);
     let place = Place { hostname: "node-1".into(), ..Place::default() };
-    world.terminal.introduce(Host {
-        id: HostId(3),
-        place,
-        files,
-        disk: 1 << 30,
-        servers: [].into(),
-    });
+    world.terminal.introduce(Host { id: HostId(3), place, files, servers: [].into() });
     world.handle(Input::Line("ssh node-1".into()));
     let errand = world.terminal.take_errands().remove(0);
     assert_eq!((errand.place, errand.words.join(" ").as_str()), (0, "ssh node-1"));

@@ -243,6 +243,10 @@ impl programs::Files for World {
         self.files_at_mut(self.at).set_mode(path, mode)
     }
 
+    fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), Fault> {
+        self.files_at_mut(self.at).set_owner(path, owner, group)
+    }
+
     fn version(&self) -> u64 {
         self.files.version() + self.hosts.values().map(|host| host.files.version()).sum::<u64>()
     }
@@ -292,9 +296,7 @@ impl programs::World for World {
         let Some(host) = self.hosts.get(&self.at) else {
             return ("/dev/sda1".into(), 61_255_492, 18_482_284, "/".into());
         };
-        let used =
-            host.files.all().map(|(_, entry)| entry.size() >> 10).fold(0, u64::saturating_add);
-        ("/dev/sda1".into(), host.disk >> 10, used.min(host.disk >> 10), "/".into())
+        ("/dev/sda1".into(), host.files.room >> 10, host.files.used() >> 10, "/".into())
     }
 
     fn start(&mut self, id: u32, words: &[Str], input: Option<&str>) -> Start {

@@ -62,6 +62,7 @@ pub fn untyped(
     admission::mutate(resource, &mut value, request, ctx)?;
     escalation::check(resource, &value, None, request, ctx)?;
     ctx.stages.reached = Stage::Validation;
+    super::gated::drop_fields(resource, &mut value, &Value::Null, &ctx.cache.options.gates);
     defaults::prepare_create(resource, &mut value);
     if resource == Resource::CERTIFICATESIGNINGREQUESTS {
         note_requester(&mut value, request);

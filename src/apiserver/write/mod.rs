@@ -8,6 +8,7 @@ mod bind;
 mod create;
 mod delete;
 mod evict;
+mod gated;
 mod managers;
 mod patch;
 mod scale;

@@ -216,6 +216,7 @@ fn judge(
         defaults::prepare_resize_update(value, old);
         validation::validate_resize_update(value, old)
     } else {
+        super::gated::drop_fields(resource, value, old, &ctx.cache.options.gates);
         defaults::prepare_update(resource, value, old);
         extra = allocation::allocate(resource, value, Some(old), ctx)?;
         validation::validate_update(resource, value, old)

@@ -2,9 +2,7 @@
 //!
 //! Models containerd's default list, and how Linux tells them in `/proc`.
 
-use crate::api::types::{Container, Pod, ResourceList};
 use crate::api::{Str, Value};
-use crate::kubelet::config::Config;
 use crate::programs::Place;
 
 /// The capabilities that people give and take, with their numbers.
@@ -62,21 +60,6 @@ pub fn status(capabilities: &Value, is_privileged: bool, place: &Place) -> Str {
         0, 0
     )
     .into()
-}
-
-/// How gladly the kernel ends a container when memory runs out. Models pkg/kubelet/qos/policy.go.
-pub fn oom_score(pod: &Pod, container: &Container, config: &Config) -> i64 {
-    const CRITICAL: i32 = 2_000_001_000;
-    match pod.status.qos_class.as_str() {
-        _ if pod.spec.priority.is_some_and(|priority| priority >= CRITICAL) => -997,
-        "Guaranteed" => -997,
-        "BestEffort" => 1000,
-        _ => {
-            let amount = |list: &ResourceList| list.get("memory").map_or(0, |it| it.value());
-            let (request, all) = (amount(&container.resources.requests), amount(&config.capacity));
-            (1000 - 1000 * request / all.max(1)).clamp(3, 999)
-        }
-    }
 }
 
 #[cfg(test)]

@@ -23,6 +23,7 @@ pub fn config(name: &str) -> Config {
     let quantity = |(name, text): (&str, &str)| (Str::from(name), Quantity::parse(text).unwrap());
     Config {
         is_external: false,
+        restarts: crate::kubelet::Waits::USUAL,
         name: name.into(),
         address: "192.168.1.101".into(),
         pod_network: [10, 244, 1],

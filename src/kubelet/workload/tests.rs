@@ -107,7 +107,9 @@ fn files_do_not_grow_without_bound() {
     for folder in ["/tmp", "/data"] {
         let fill = format!("for i in $(seq 12); do echo $x > {folder}/$i; done; cat {folder}/12");
         let (text, _) = lab.exec("c", &format!("{double}; {fill}"));
-        assert_eq!(text, "", "{folder} is full by then");
+        let full = "sh: write error: No space left on device\n";
+        assert!(text.starts_with(full), "{folder} is full by then");
+        assert_eq!(text.replace(full, ""), "", "the last file of {folder} is empty");
     }
 }
 

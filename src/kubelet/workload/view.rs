@@ -350,6 +350,15 @@ impl Files for View<'_> {
         self.put(path, Some(Entry { mode, ..entry }))
     }
 
+    fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), Fault> {
+        let path = &self.follow(path)?;
+        let (entry, user) = (self.entry(path)?, self.room().scene.place.user);
+        if user != 0 && (entry.owner, owner) != (user, user) {
+            return Err(Fault::NotPermitted);
+        }
+        self.put(path, Some(Entry { owner, group, ..entry }))
+    }
+
     fn version(&self) -> u64 {
         version_of(self.rooms, self.disks, *self.version)
     }

@@ -12,7 +12,7 @@ use crate::api::types::Pod;
 use crate::api::{Str, Typed, klog, quote};
 use crate::kubelet::cri::Failure;
 use crate::kubelet::workload::words;
-use crate::programs::files::{Entry, Files};
+use crate::programs::files::{Entry, Fault, Files};
 use crate::sim::{Duration, Time};
 
 /// The flags that each program has.
@@ -22,6 +22,9 @@ const READ: Duration = Duration::from_millis(80);
 const OPENED: Duration = Duration::from_millis(400);
 /// How long an API server tries to reach etcd.
 const UNREACHABLE: Duration = Duration::from_secs(20);
+
+/// Where etcd gives up its start, and what it calls that.
+const DISCOVERY: (&str, &str) = ("etcdmain/etcd.go:183", "discovery failed");
 
 /// The flags of a program, or of what others take from; none if there is no such program.
 fn flags_of(program: &str) -> Vec<&'static str> {
@@ -147,13 +150,16 @@ pub fn start(name: &str, pod: &Typed<Pod>, files: &dyn Files, now: Time) -> Resu
         });
     }
     let visible = Visible { pod, files };
+    if let Some(failure) = unfit_user(&given, &visible) {
+        return Err(failure);
+    }
     if let Some(why) = given_files(name, &given).find_map(|flag| trouble(name, flag, &visible)) {
         return Err(match name {
-            "etcd" => told("fatal", ("etcdmain/etcd.go:183", "discovery failed"), &why, OPENED),
+            "etcd" => told("fatal", DISCOVERY, &why, OPENED),
             _ => failed(name, &why, OPENED, now),
         });
     }
-    if let Some(why) = given.iter().find_map(|flag| values::invalid(flag, &visible)) {
+    if let Some(why) = given.iter().find_map(|flag| values::invalid(name, flag, &visible)) {
         return Err(failed(name, &why, OPENED, now));
     }
     let mut range = given.iter().filter(|_| name == "kube-apiserver");
@@ -162,6 +168,24 @@ pub fn start(name: &str, pod: &Typed<Pod>, files: &dyn Files, now: Time) -> Resu
         return Err(failed(name, "service-cluster-ip-range[0] is not a valid cidr", READ, now));
     }
     store::trouble(name, &given, &visible, now).map_or(Ok(()), Err)
+}
+
+/// How a program ends whose user does not exist, or may not write to the folder of its data.
+fn unfit_user(given: &[Flag], visible: &Visible<'_>) -> Option<Failure> {
+    let Some(user) = visible.user() else {
+        let lines = vec![(Duration::ZERO, super::systemd::NO_USER.to_owned())];
+        return Some(Failure { after: Duration::ZERO, code: 217, lines });
+    };
+    let folder = &given.iter().find(|flag| flag.name == "data-dir")?.value;
+    let entry = visible.files.entry(&visible.path(folder)?).ok()?;
+    let why = format!("cannot access data directory: open {folder}/.touch: permission denied");
+    (!entry.allows(user, 7)).then(|| told("fatal", DISCOVERY, &why, OPENED))
+}
+
+/// etcd ends because the disk is full.
+pub fn no_room() -> Failure {
+    let why = "cannot access data directory: write /var/lib/etcd/.touch: no space left on device";
+    told("fatal", DISCOVERY, why, OPENED)
 }
 
 /// Whether a text is a range of addresses, such as `10.96.0.0/12`.
@@ -215,6 +239,7 @@ fn trouble(name: &str, flag: &Flag, visible: &Visible<'_>) -> Option<String> {
             Some(format!("error loading config file {}: read {path}: is a directory", quote(path)))
         }
         Ok(_) => Some(format!("read {path}: is a directory")),
+        Err(Fault::Denied) => Some(format!("open {path}: permission denied")),
         Err(_) if is_kubeconfig => Some(format!("stat {path}: no such file or directory")),
         Err(_) if name == "kube-apiserver" && flag.name.starts_with("service-account") => {
             Some(format!(

@@ -3,6 +3,7 @@
 //! Models pflag, and Validate of the programs' options.
 
 use super::{Flag, flags_of};
+use crate::api::gates::Gates;
 use crate::api::{Value, parse_duration, quote};
 use crate::machines::manifest::Visible;
 use crate::manifest;
@@ -30,17 +31,17 @@ pub fn mistyped(Flag { name, value }: &Flag) -> Option<String> {
         "service-node-port-range" if ports(value).is_none() => {
             format!("unable to parse port range: {value}")
         }
-        "feature-gates" => {
-            let gate = value.split(',').find(|gate| !gate.is_empty() && !gate.contains('='))?;
-            format!("missing bool value for {gate}")
-        }
         _ => return None,
     };
     Some(format!("invalid argument {} for \"--{name}\" flag: {why}", quote(value)))
 }
 
 /// Why a program cannot work with a value.
-pub fn invalid(Flag { name, value }: &Flag, visible: &Visible<'_>) -> Option<String> {
+pub fn invalid(
+    program: &str,
+    Flag { name, value }: &Flag,
+    visible: &Visible<'_>,
+) -> Option<String> {
     let stranger = |list: &str| {
         let known: Vec<&str> = flags_of(list).into_iter().flat_map(|it| it.split('=')).collect();
         let mut all = value.split(',').map(|it| it.trim_start_matches('-'));
@@ -56,6 +57,8 @@ pub fn invalid(Flag { name, value }: &Flag, visible: &Visible<'_>) -> Option<Str
         "controllers" => {
             format!("{} is not in the list of known controllers", stranger("controllers")?)
         }
+        // etcd has gates of its own.
+        "feature-gates" if program != "etcd" => Gates::read(value).err()?,
         "cloud-provider" => foreign_cloud(value)?,
         "audit-policy-file" => {
             format!(
@@ -113,9 +116,12 @@ pub fn is_enabled(controller: &str, value: &str) -> bool {
 /// Whether the simulation heeds all that a flag says.
 pub fn has_effect(flag: &Flag) -> bool {
     let heeded = flags_of("heeded");
-    let is_list = flag.name.ends_with("-admission-plugins") || flag.name == "authorization-mode";
+    let is_list = flag.name.ends_with("-admission-plugins")
+        || matches!(flag.name.as_str(), "authorization-mode" | "feature-gates");
     match is_list {
-        true => flag.value.split(',').all(|it| heeded.contains(&it)),
+        true => {
+            flag.value.split(',').all(|it| heeded.contains(&it.split('=').next().unwrap_or(it)))
+        }
         false => heeded.contains(&flag.name.as_str()),
     }
 }

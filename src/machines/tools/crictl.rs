@@ -83,8 +83,8 @@ pub fn crictl(args: &[&str], look: &Look<'_>) -> Outcome {
     let args = Args { all: rest };
     let Some(kubelet) = look.kubelet else { return Outcome::said("") };
     let engine = look.about.runtime;
-    if look.is_runtime_down() {
-        return complaint(&crate::machines::kubelet::no_runtime(engine.socket()), look.now);
+    if let Some(why) = look.outage(engine.socket()) {
+        return complaint(&why, look.now);
     }
     match *command {
         "ps" => ps(&args, kubelet, look.now),

@@ -6,6 +6,7 @@
 use super::foreign::{self, Listed};
 use super::{Deed, Look, Outcome, crictl};
 use crate::kubelet::cri::Engine;
+use crate::sim::Duration;
 
 const RUNTIME: &str = "io.containerd.runc.v2";
 const MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";
@@ -122,12 +123,20 @@ fn change(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, S
             let deeds = (namespace == "k8s.io").then_some(Deed::Pull(name)).into_iter().collect();
             Outcome { deeds, ..Outcome::said(format!("unpacking linux/amd64 {digest}...\ndone\n")) }
         }
-        ["run", image, id, ref command @ ..] if words.contains(&"-d") => Outcome::does(
-            Listed { id: id.to_owned(), ..foreign::new(namespace, id, image, command, look)? }
-                .kept(),
-        ),
+        ["run", image, id, ..] => {
+            let args =
+                words.iter().position(|word| *word == id).map_or(&[][..], |at| &words[at + 1..]);
+            let mut new = foreign::new((namespace, id), (image, args), &[], look)?;
+            new.id = id.to_owned();
+            match words.contains(&"-d") {
+                true => Outcome::does(Deed::Keep(new)),
+                false => foreign::attend(new, words.contains(&"--rm"), look),
+            }
+        }
         ["tasks" | "task" | "t", "kill", id] => {
-            Outcome::does(foreign::called(namespace, id, look)?.stopped(look))
+            let mut outcome = Outcome::default();
+            foreign::called(namespace, id, look)?.stop(Duration::ZERO, look, &mut outcome);
+            outcome
         }
         ["containers" | "container" | "c", "rm" | "delete" | "del", id] => {
             Outcome::does(foreign::called(namespace, id, look)?.removed(false)?)

@@ -7,8 +7,9 @@ use super::ctr::{self, head};
 use super::foreign::{self, Listed};
 use super::text::{ago, columns, size};
 use super::{Deed, Look, Outcome, crictl};
-use crate::api::{Timestamp, Value};
+use crate::api::{Str, Timestamp, Value};
 use crate::kubelet::cri::Engine;
+use crate::sim::Duration;
 
 /// Flags that have a value.
 const VALUED: [&str; 8] = ["--env", "--name", "--network", "--restart", "--tail", "-e", "-p", "-v"];
@@ -48,6 +49,7 @@ pub fn nerdctl(args: &[&str], look: &Look<'_>) -> Outcome {
     done.unwrap_or_else(|why| Outcome::failed(1, format!("FATA[0000] {why}\n")))
 }
 
+// long: one arm a command.
 fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let (command, rest) = match words {
         ["container", "ls", rest @ ..] => ("ps", rest),
@@ -84,18 +86,23 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
                 &format!("Digest: {digest}\n{name}"),
             )
         }
-        ("run", [image, command @ ..]) if has('d', "--detach") => {
-            let apart = flags.windows(2).find(|pair| pair[0] == "--name").map(|pair| pair[1]);
-            let name = apart.or_else(|| flags.iter().find_map(|it| it.strip_prefix("--name=")));
-            let new = foreign::new(namespace, name.unwrap_or_default(), image, command, look)?;
-            let pull = is_shared.then(|| Deed::Pull((*image).into()));
-            done(pull.into_iter().chain([new.kept()]).collect(), &new.id)
+        ("run", [image, args @ ..]) => {
+            let (name, variables) = (values(flags, &["--name"]), values(flags, &["-e", "--env"]));
+            let name = name.last().copied().unwrap_or_default();
+            let new = foreign::new((namespace, name), (image, args), &variables, look)?;
+            let mut outcome = match has('d', "--detach") {
+                true => done(vec![Deed::Keep(new.clone())], &new.id),
+                false => foreign::attend(new, flags.contains(&"--rm"), look),
+            };
+            outcome.deeds.extend(is_shared.then(|| Deed::Pull((*image).into())));
+            outcome
         }
-        ("run", _) => return Err("only run -d IMAGE is simulated".to_owned()),
-        ("stop" | "kill", [_, ..]) => done(
-            all().map(|it| Ok(it?.stopped(look))).collect::<Result<_, String>>()?,
-            &named.join("\n"),
-        ),
+        ("stop" | "kill", [_, ..]) => {
+            let grace = if command == "stop" { foreign::PATIENCE } else { Duration::ZERO };
+            let mut outcome = done(Vec::new(), &named.join("\n"));
+            all().try_for_each(|it| it.map(|it| it.stop(grace, look, &mut outcome)))?;
+            outcome
+        }
         ("rm", [_, ..]) => done(
             all().map(|it| it?.removed(has('f', "--force"))).collect::<Result<_, _>>()?,
             &named.join("\n"),
@@ -105,17 +112,23 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
             &all().map(|it| it.map(inspected)).collect::<Result<Value, _>>()?.to_json_pretty(),
         ),
         ("logs" | "exec", [name, more @ ..]) => match foreign::called(namespace, name, look)? {
-            Listed { pod: Some(_), id, .. } => {
-                crictl::crictl(&[&[command], flags, &[&id], more].concat(), look)
+            Listed { own: Some(own), .. } if command == "logs" => Outcome::said(own.log()),
+            Listed { own: Some(mut own), .. } => {
+                let words: Vec<Str> = more.iter().copied().map(Str::from).collect();
+                let (text, code, takes) = own.exec(&words, look.now, foreign::PATIENCE)?;
+                Outcome { code, takes, deeds: vec![Deed::Keep(own)], ..Outcome::said(text) }
             }
-            _ => {
-                return Err(
-                    "programs in containers outside Kubernetes are not simulated".to_owned()
-                );
-            }
+            Listed { id, .. } => crictl::crictl(&[&[command], flags, &[&id], more].concat(), look),
         },
         _ => return Err(format!("{command}: this is not simulated")),
     })
+}
+
+/// The values of the flags with these names, be they written with `=` or apart.
+fn values<'a>(flags: &[&'a str], names: &[&str]) -> Vec<&'a str> {
+    let apart = flags.windows(2).map(|pair| (pair[0], pair[1]));
+    let all = apart.chain(flags.iter().filter_map(|flag| flag.split_once('=')));
+    all.filter(|(name, _)| names.contains(name)).map(|(_, value)| value).collect()
 }
 
 fn ps(mut all: Vec<Listed>, is_all: bool, is_quiet: bool, look: &Look<'_>) -> Outcome {

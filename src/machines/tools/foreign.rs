@@ -1,18 +1,18 @@
 //! Containers as the clients of a runtime list them: those of pods, and those that a person has
 //! made past Kubernetes, of which the kubelet and `crictl` know nothing.
-//!
-//! Each of the latter is a file of the machine. Departure: they are listed, stopped and removed,
-//! but no program runs in them.
 
-use super::{Deed, Look, ctr, processes};
+use super::{Deed, Look, Outcome, ctr, processes};
 use crate::api::types::Uid;
 use crate::api::{Str, quote};
 use crate::kubelet::Seen;
 use crate::kubelet::cri::{Engine, Reference, digest_text, resolve};
-use crate::machines::manifest;
-use crate::sim::{Fingerprint, Time};
+use crate::machines::containers::Foreign;
+use crate::sim::{Duration, Fingerprint, Time};
 
-const FOLDER: &str = "/var/lib/containerd/containers";
+/// How many containers people may make on one machine.
+const MADE_MAX: usize = 50;
+/// How long somebody waits for a program, and how long one may take to stop.
+pub const PATIENCE: Duration = Duration::from_secs(10);
 const PAUSE: &str = "registry.k8s.io/pause:3.10.2";
 
 /// A container.
@@ -29,19 +29,24 @@ pub struct Listed {
     pub ended: Option<(i32, Time)>,
     /// Its pod and its name there, if the kubelet has made it.
     pub pod: Option<(Uid, Str)>,
+    /// The container itself, if a person has made it.
+    pub own: Option<Foreign>,
 }
 
 /// The containers that people have made.
 pub fn all(look: &Look<'_>) -> Vec<Listed> {
-    let read = |(_, text, _): (Str, Str, Time)| {
-        let mut lines = text.lines().map(str::to_owned);
-        let [namespace, id, name, image, command, since, ended] =
-            [(); 7].map(|()| lines.next().unwrap_or_default());
-        let time = |text: String| text.parse().ok().map(|it| Time::from_micros(it).min(look.now));
-        let (since, ended) = (time(since)?, time(ended).map(|at| (0, at)));
-        Some(Listed { namespace, id, name, image, command, since, ended, pod: None })
+    let listed = |it: &Foreign| Listed {
+        namespace: it.namespace.clone(),
+        id: it.id.clone(),
+        name: it.name.to_string(),
+        image: it.image.to_string(),
+        command: it.words.join(" ").replace('\n', " "),
+        since: it.since,
+        ended: it.ended,
+        pod: None,
+        own: Some(it.clone()),
     };
-    manifest::texts(FOLDER, look.files).into_iter().filter_map(read).collect()
+    look.containers.iter().map(listed).collect()
 }
 
 /// All containers of a namespace.
@@ -100,56 +105,45 @@ pub fn find(image: &str) -> Result<(Str, String), String> {
 
 /// A container that begins now. Without a name it is called after its identity.
 pub fn new(
-    namespace: &str,
-    name: &str,
-    image: &str,
-    command: &[&str],
+    (namespace, name): (&str, &str),
+    (image, args): (&str, &[&str]),
+    variables: &[&str],
     look: &Look<'_>,
-) -> Result<Listed, String> {
+) -> Result<Foreign, String> {
     if with_pods(namespace, look).iter().any(|it| it.name == name) {
         return Err(format!("the container name {} is already in use", quote(name)));
     }
+    if look.containers.len() >= MADE_MAX {
+        return Err(format!("no more than {MADE_MAX} containers are simulated here; remove some"));
+    }
     let id = digest_text(Fingerprint::of_str(name) ^ look.now.as_micros());
-    let id = super::crictl::digest(&id).to_owned();
+    let id = super::crictl::digest(&id);
     let program = image.rsplit('/').next().and_then(|it| it.split(':').next()).unwrap_or_default();
-    Ok(Listed {
-        namespace: namespace.to_owned(),
-        name: if name.is_empty() { format!("{program}-{id:.5}") } else { name.to_owned() },
-        id,
-        image: find(image)?.0.into(),
-        command: if command.is_empty() {
-            program.to_owned()
-        } else {
-            command.join(" ").replace('\n', " ")
-        },
-        since: look.now,
-        ..Listed::default()
-    })
+    let name = if name.is_empty() { format!("{program}-{id:.5}") } else { name.to_owned() };
+    Foreign::start((namespace, id, &name), (find(image)?.0, args), variables, look.now)
+}
+
+/// Somebody stays with a new container until it ends, and then has it removed if `is_removed`.
+pub fn attend(mut new: Foreign, is_removed: bool, look: &Look<'_>) -> Outcome {
+    new.advance(look.now + PATIENCE);
+    let mut outcome = Outcome::said(new.log());
+    let (code, until) = new.ended.unwrap_or((0, look.now + PATIENCE));
+    (outcome.code, outcome.takes) = (code, until.since(look.now));
+    if new.ended.is_none() {
+        let note = "the container goes on in the background: staying attached is not simulated\n";
+        outcome.said.push((crate::programs::Stream::Err, note.to_owned()));
+    }
+    outcome.deeds.extend((new.ended.is_none() || !is_removed).then_some(Deed::Keep(new)));
+    outcome
 }
 
 impl Listed {
-    fn file(&self) -> String {
-        format!("{FOLDER}/{:016x}", Fingerprint::of_str(&format!("{} {}", self.namespace, self.id)))
-    }
-
-    /// Has the machine keep it as it is.
-    pub fn kept(&self) -> Deed {
-        let Self { namespace, id, name, image, command, since, ended, .. } = self;
-        let (since, ended) = (
-            since.as_micros(),
-            ended.map(|(_, at)| at.as_micros().to_string()).unwrap_or_default(),
-        );
-        Deed::Write(
-            self.file(),
-            format!("{namespace}\n{id}\n{name}\n{image}\n{command}\n{since}\n{ended}\n").into(),
-        )
-    }
-
-    /// Ends it.
-    pub fn stopped(self, look: &Look<'_>) -> Deed {
-        match self.pod {
-            Some((pod, name)) => Deed::StopContainer(pod, name),
-            None => Self { ended: self.ended.or(Some((0, look.now))), ..self }.kept(),
+    /// Ends it, by force after `grace`.
+    pub fn stop(self, grace: Duration, look: &Look<'_>, outcome: &mut Outcome) {
+        outcome.deeds.extend(self.pod.map(|(pod, name)| Deed::StopContainer(pod, name)));
+        if let Some(mut own) = self.own {
+            outcome.takes = outcome.takes.max(own.stop(look.now, grace));
+            outcome.deeds.push(Deed::Keep(own));
         }
     }
 
@@ -160,7 +154,7 @@ impl Listed {
                 Err(format!("cannot remove container {}: container is running", quote(&self.name)))
             }
             Some((pod, name)) if self.ended.is_none() => Ok(Deed::StopContainer(pod, name)),
-            _ => Ok(Deed::Remove(self.file())),
+            _ => Ok(Deed::Discard(self.namespace, self.id)),
         }
     }
 }

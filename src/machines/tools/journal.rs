@@ -80,7 +80,7 @@ pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
         lines.push(systemd(*at, format!("Started {what}.")));
         let said = Said { at: *at, level: 'E', from: "run.go:72", text };
         match unit {
-            _ if trouble.is_not_found() => {
+            _ if trouble.is_of_systemd() => {
                 lines.push(systemd(*at, format!("{name}.service: {why}")))
             }
             Unit::Kubelet => lines.push(line(&said, (host, name, pid))),

@@ -19,11 +19,13 @@ mod processes;
 mod service;
 pub mod text;
 mod units;
+mod users;
 
 use crate::api::types::Uid;
 use crate::api::{Collection, Resource, Str};
 use crate::kubelet::Kubelet;
-use crate::machines::About;
+use crate::machines::containers::Foreign;
+use crate::machines::{About, runtime};
 use crate::programs::Stream;
 use crate::programs::files::{Entry, Files, whole};
 use crate::proxy;
@@ -50,6 +52,10 @@ pub struct Look<'a> {
     pub memory: u64,
     /// Its services.
     pub services: &'a [Service],
+    /// Whether containerd runs without its plugin for the CRI.
+    pub lacks_cri: bool,
+    /// The containers that people have made past Kubernetes.
+    pub containers: &'a [Foreign],
     /// The kubelet that runs, or that ran last.
     pub kubelet: Option<&'a Kubelet>,
     /// Who has written the rules of its kernel, if anybody has.
@@ -72,7 +78,7 @@ pub struct Look<'a> {
 }
 
 /// What a tool wants done to the machine.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, Debug)]
 pub enum Deed {
     /// It is to be switched off.
     PowerOff,
@@ -98,10 +104,14 @@ pub enum Deed {
     Clear,
     /// A container of a pod is to end.
     StopContainer(Uid, Str),
+    /// A container outside Kubernetes is to be so from now on.
+    Keep(Foreign),
+    /// The one with this namespace and identity is to go.
+    Discard(String, String),
 }
 
 /// What came of a tool.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Outcome {
     /// What it has printed.
     pub said: Vec<(Stream, String)>,
@@ -143,6 +153,14 @@ impl Look<'_> {
         self.services.iter().any(|it| matches!(it.unit, Unit::Runtime(_)) && it.stopped.is_some())
     }
 
+    /// Why a client of the CRI gets no answer at the socket of the runtime, if it gets none.
+    pub fn outage(&self, socket: &str) -> Option<String> {
+        match self.is_runtime_down() {
+            true => Some(runtime::nobody_at(socket)),
+            false => self.lacks_cri.then(|| runtime::no_cri_at(socket)),
+        }
+    }
+
     /// The number of a process that has run since then.
     fn pid(&self, name: &str, since: Time) -> u32 {
         let mut hash = Fingerprint::new();
@@ -163,6 +181,7 @@ pub fn run(words: &[Str], look: &Look<'_>) -> Outcome {
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
     match name.rsplit('/').next().unwrap_or_default() {
         name @ ("apt" | "apt-cache" | "apt-get" | "apt-mark") => packages::run(name, &args, look),
+        "containerd" if args == ["config", "default"] => Outcome::said(runtime::CONTAINERD),
         "crictl" => crictl::crictl(&args, look),
         name @ ("ctr" | "nerdctl" | "docker") if !docker::is_installed(name, look) => {
             Outcome::failed(127, format!("bash: {name}: command not found\n"))
@@ -188,6 +207,7 @@ pub fn run(words: &[Str], look: &Look<'_>) -> Outcome {
         "service" if args.len() == 2 => units::systemctl(&[args[1], args[0]], look),
         "ss" => network::ss(&args, look),
         "systemctl" => units::systemctl(&args, look),
+        "useradd" => users::useradd(&args, look),
         "uptime" => processes::uptime(look),
         name => {
             let called = [&[name][..], &args[..args.len().min(1)]].concat().join(" ");

@@ -123,13 +123,17 @@ impl Service {
 }
 
 impl Trouble {
-    /// Whether systemd has not found the program at all.
-    pub(super) fn is_not_found(&self) -> bool {
-        self.why.starts_with("Failed to locate executable")
+    /// Whether systemd has not even got as far as running the program.
+    pub(super) fn is_of_systemd(&self) -> bool {
+        self.status() != "1/FAILURE"
     }
 
     /// Its exit status, as systemd names it.
     pub(super) fn status(&self) -> &'static str {
-        if self.is_not_found() { "203/EXEC" } else { "1/FAILURE" }
+        match self.why.as_str() {
+            crate::machines::systemd::NO_USER => "217/USER",
+            why if why.starts_with("Failed to locate executable") => "203/EXEC",
+            _ => "1/FAILURE",
+        }
     }
 }

@@ -17,11 +17,6 @@ fn missing(call: &mut Call<'_>, what: &str) -> Outcome {
     call.fail(1, &format!("missing {what}\nTry '{name} --help' for more information."))
 }
 
-/// `chown` and what else is not told apart here.
-pub fn nothing(_: &mut Call<'_>) -> Outcome {
-    Ok(0)
-}
-
 /// `basename PATH [SUFFIX]`.
 pub fn basename(call: &mut Call<'_>) -> Outcome {
     let Some(path) = call.args.first() else { return missing(call, "operand") };

@@ -286,6 +286,7 @@ pub fn fallocate(call: &mut Call<'_>) -> Outcome {
     let path = call.path(&name);
     match call.world.write(&path, crate::programs::files::Kind::Bytes(size)) {
         Ok(()) => Ok(0),
+        Err(Fault::Full) => call.fail(1, "fallocate failed: No space left on device"),
         Err(fault) => call.fail(1, &format!("cannot open {name}: {}", fault.text())),
     }
 }

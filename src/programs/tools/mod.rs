@@ -5,6 +5,7 @@
 //! there is no more.
 
 mod awk;
+mod chown;
 mod diff;
 pub mod echo;
 pub mod file;
@@ -61,7 +62,7 @@ const TOOLS: &[(&str, Tool)] = &[
     ("basename", file::basename),
     ("cat", filter::cat),
     ("chmod", file::chmod),
-    ("chown", file::nothing),
+    ("chown", chown::chown),
     ("clear", machine::clear),
     ("cp", file::cp),
     ("cut", filter::cut),

@@ -24,7 +24,8 @@ const REST: &str = "rest";
 
 /// Long texts that only functions of the second part read, and that come with them. The rehearsal
 /// does without, so a cluster that needs one to come up does not.
-const LATE: [&str; 9] = [
+const LATE: [&str; 10] = [
+    include_str!("../../../src/api/gates.txt"),
     include_str!("../../../src/machines/components/flags.txt"),
     include_str!("../../../src/machines/tools/kubeadm/init-defaults.yaml"),
     include_str!("../../../src/machines/tools/kubeadm/join-defaults.yaml"),

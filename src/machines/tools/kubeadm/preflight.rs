@@ -4,10 +4,10 @@
 
 use super::{Look, used_ports};
 
-/// What kubeadm says of a runtime that does not run.
-pub fn no_runtime(look: &Look<'_>) -> String {
-    let why = crate::machines::kubelet::no_runtime(&format!("/var{}", look.about.runtime.socket()));
-    format!("failed to create new CRI runtime service: {why}")
+/// What kubeadm says of a runtime that does not answer, if it does not.
+pub fn no_runtime(look: &Look<'_>) -> Option<String> {
+    let why = look.outage(&format!("/var{}", look.about.runtime.socket()))?;
+    Some(format!("failed to create new CRI runtime service: {why}"))
 }
 const ADVICE: &str = "[preflight] If you know what you are doing, you can make a check non-fatal with \
                       `--ignore-preflight-errors=...`\n";
@@ -71,8 +71,8 @@ impl Check {
                 .then(|| (format!("Port-{port}"), format!("Port {port} is in use"))),
             Self::Runtime => {
                 let why =
-                    || format!("could not connect to the container runtime: {}", no_runtime(look));
-                look.is_runtime_down().then(|| ("CRI".to_owned(), why()))
+                    format!("could not connect to the container runtime: {}", no_runtime(look)?);
+                Some(("CRI".to_owned(), why))
             }
         }
     }

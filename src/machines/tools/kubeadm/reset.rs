@@ -134,11 +134,12 @@ fn clean(given: &Arguments<'_>, look: &Look<'_>) -> Outcome {
         .say("[reset] Stopping the kubelet service\n")
         .say(&format!("[reset] Unmounting mounted directories in \"{KUBELET}\"\n"));
     let mut deeds = vec![Deed::Stop(Unit::Kubelet)];
-    if !look.is_runtime_down() {
-        deeds.push(Deed::Clear);
-    } else {
-        let text = format!("[reset] Failed to remove containers: {}", preflight::no_runtime(look));
-        script = script.complain(&warning("cleanupnode.go:105", &text, look));
+    match preflight::no_runtime(look) {
+        None => deeds.push(Deed::Clear),
+        Some(why) => {
+            let text = format!("[reset] Failed to remove containers: {why}");
+            script = script.complain(&warning("cleanupnode.go:105", &text, look));
+        }
     }
     deeds.extend(folders.iter().flat_map(|folder| emptied(folder, look)));
     deeds.extend(FILES.map(|path| Deed::Remove(path.to_owned())));

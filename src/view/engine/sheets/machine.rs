@@ -3,7 +3,6 @@
 use crate::api::{Key, Resource};
 use crate::cluster::rooms::kubelet::Kubelet;
 use crate::cluster::rooms::machines::diagnosis::{Ailment, Finding};
-use crate::cluster::rooms::machines::kubelet::no_runtime;
 use crate::cluster::rooms::machines::tools::{Look, Service, Unit, journal};
 use crate::cluster::{Cluster, Engine};
 use crate::sim::HostId;
@@ -130,11 +129,8 @@ pub fn visited(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
 
 fn containers(kubelet: &Kubelet, look: &Look<'_>, lang: Lang) -> Vec<Block> {
     let title = Block::title(lang.machine_containers(), "crictl ps -a");
-    if look.is_runtime_down() {
-        return vec![
-            title,
-            Block::Head(Head { said: no_runtime(look.about.runtime.socket()), ..Head::default() }),
-        ];
+    if let Some(said) = look.outage(look.about.runtime.socket()) {
+        return vec![title, Block::Head(Head { said, ..Head::default() })];
     }
     let mut all: Vec<_> = kubelet.containers_called("").collect();
     all.retain(|(seen, run)| {

@@ -1,0 +1,131 @@
+//! Feature gates: which there are, and which values a program refuses.
+//!
+//! Models component-base/featuregate.
+
+use super::{Str, quote};
+
+const TABLE: &str = include_str!("gates.txt");
+
+/// What a program has been told about feature gates.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Gates(Vec<(Str, bool)>);
+
+/// A line of the table.
+struct Gate {
+    name: &'static str,
+    default: bool,
+    /// `locked`, or the name that sets all gates of its stage.
+    stage: &'static str,
+    /// The gates that it needs, with `>` between them.
+    needs: &'static str,
+}
+
+fn all() -> impl Iterator<Item = Gate> {
+    TABLE.lines().filter(|line| !line.starts_with('#')).flat_map(|line| {
+        let mut words = line.split(' ');
+        let (default, stage) = (words.next() == Some("on"), words.next().unwrap_or_default());
+        words.map(move |word| {
+            let (name, needs) = word.split_once('>').unwrap_or((word, ""));
+            Gate { name, default, stage, needs }
+        })
+    })
+}
+
+impl Gates {
+    /// Reads `A=true,B=false`. Of two values for one gate the later counts.
+    ///
+    /// # Errors
+    ///
+    /// What a program says of it before it ends.
+    pub fn read(text: &str) -> Result<Self, String> {
+        let mut gates = Self::default();
+        for part in text.split(',').filter(|part| !part.is_empty()) {
+            let (name, value) = part.split_once('=').unwrap_or((part, "\n"));
+            let name = name.trim();
+            let is_on = match value.trim_matches(' ') {
+                "1" | "t" | "T" | "true" | "TRUE" | "True" => true,
+                "0" | "f" | "F" | "false" | "FALSE" | "False" => false,
+                "\n" => return Err(format!("missing bool value for {name}")),
+                value => {
+                    return Err(format!(
+                        "invalid value of {name}={value}, err: strconv.ParseBool: parsing {}: \
+                         invalid syntax",
+                        quote(value)
+                    ));
+                }
+            };
+            match all().find(|gate| gate.name == name) {
+                Some(Gate { stage: "locked", default, .. }) if default != is_on => {
+                    return Err(format!(
+                        "cannot set feature gate {name} to {is_on}, feature is locked to {default}"
+                    ));
+                }
+                None if !matches!(name, "AllAlpha" | "AllBeta") => {
+                    return Err(format!("unrecognized feature gate: {name}"));
+                }
+                _ => gates.0.retain(|(other, _)| other != name),
+            }
+            gates.0.push((name.into(), is_on));
+        }
+        gates.unmet_need().map_or(Ok(gates), Err)
+    }
+
+    /// What has been said of a gate, by its name or by its stage. `None` leaves it at its default.
+    pub fn get(&self, name: &str) -> Option<bool> {
+        if self.0.is_empty() {
+            return None;
+        }
+        let said = |name: &str| self.0.iter().find(|(it, _)| it == name).map(|(_, is_on)| *is_on);
+        said(name).or_else(|| said(all().find(|gate| gate.name == name)?.stage))
+    }
+
+    fn unmet_need(&self) -> Option<String> {
+        let is_on = |gate: &Gate| self.get(gate.name).unwrap_or(gate.default);
+        all().filter(|gate| !gate.needs.is_empty() && is_on(gate)).find_map(|gate| {
+            let is_off = |name: &&str| all().any(|it| it.name == *name && !is_on(&it));
+            let off: Vec<&str> = gate.needs.split('>').filter(is_off).collect();
+            let (name, list) = (gate.name, off.join(" "));
+            (!off.is_empty()).then(|| {
+                format!("{name} is enabled, but depends on features that are disabled: [{list}]")
+            })
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrong_gates_are_refused() {
+        for (text, expected) in [
+            ("Foo=true", "unrecognized feature gate: Foo"),
+            ("EnvFiles", "missing bool value for EnvFiles"),
+            (
+                "EnvFiles=maybe",
+                "invalid value of EnvFiles=maybe, err: strconv.ParseBool: parsing \"maybe\": \
+                 invalid syntax",
+            ),
+            (
+                "SidecarContainers=false",
+                "cannot set feature gate SidecarContainers to false, feature is locked to true",
+            ),
+            (
+                "ContainerRestartRules=false",
+                "RestartAllContainersOnContainerExits is enabled, but depends on features that \
+                 are disabled: [ContainerRestartRules]",
+            ),
+        ] {
+            assert_eq!(Gates::read(text).unwrap_err(), expected);
+        }
+    }
+
+    #[test]
+    fn a_name_counts_before_its_stage() {
+        assert_eq!(Gates::read(""), Ok(Gates::default()));
+        let gates = Gates::read("MemoryQoS=true,AllBeta=false,MemoryQoS=0,WatchList=true").unwrap();
+        let said = ["MemoryQoS", "EnvFiles", "WatchList", "SidecarContainers", "HPAScaleToZero"];
+        let expected = [Some(false), Some(false), Some(true), None, None];
+        assert_eq!(said.map(|name| gates.get(name)), expected);
+    }
+}

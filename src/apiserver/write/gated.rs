@@ -1,0 +1,117 @@
+//! Fields of features that are switched off: the server drops them without a word.
+//!
+//! Models pkg/api/pod/util.go dropDisabledFields and its like. An object that uses a feature
+//! already may go on using it.
+
+use crate::api::gates::Gates;
+use crate::api::{Resource, Value};
+
+/// A gate, its default, and the paths of its fields. `*` is every item of a list.
+type Gated = (&'static str, bool, &'static [&'static str]);
+
+/// Of the spec of a pod, wherever that stands.
+const OF_PODS: [Gated; 6] = [
+    (
+        "ContainerRestartRules",
+        true,
+        &[
+            "containers.*.restartPolicy",
+            "containers.*.restartPolicyRules",
+            "initContainers.*.restartPolicyRules",
+        ],
+    ),
+    (
+        "ContainerStopSignals",
+        false,
+        &["containers.*.lifecycle.stopSignal", "initContainers.*.lifecycle.stopSignal"],
+    ),
+    ("GenericWorkload", false, &["schedulingGroup"]),
+    ("HostnameOverride", true, &["hostnameOverride"]),
+    ("MatchLabelKeysInPodTopologySpread", true, &["topologySpreadConstraints.*.matchLabelKeys"]),
+    ("PodLevelResources", true, &["resources"]),
+];
+
+const OF_OTHERS: [(Resource, Gated); 3] = [
+    (
+        Resource::HORIZONTALPODAUTOSCALERS,
+        (
+            "HPAConfigurableTolerance",
+            true,
+            &["behavior.scaleDown.tolerance", "behavior.scaleUp.tolerance"],
+        ),
+    ),
+    (Resource::LEASES, ("CoordinatedLeaderElection", false, &["preferredHolder", "strategy"])),
+    (
+        Resource::STATEFULSETS,
+        ("MaxUnavailableStatefulSet", false, &["updateStrategy.rollingUpdate.maxUnavailable"]),
+    ),
+];
+
+/// Drops such fields of `new`, which is to replace `old` unless that is `Null`.
+pub fn drop_fields(resource: Resource, new: &mut Value, old: &Value, gates: &Gates) {
+    let pod = match resource {
+        Resource::PODS => Some("spec"),
+        Resource::PODTEMPLATES => Some("template.spec"),
+        Resource::CRONJOBS => Some("spec.jobTemplate.spec.template.spec"),
+        Resource::DAEMONSETS
+        | Resource::DEPLOYMENTS
+        | Resource::JOBS
+        | Resource::REPLICASETS
+        | Resource::REPLICATIONCONTROLLERS
+        | Resource::STATEFULSETS => Some("spec.template.spec"),
+        _ => None,
+    };
+    let of_pods = pod.into_iter().flat_map(|root| OF_PODS.iter().map(move |it| (root, it)));
+    let own = OF_OTHERS.iter().filter(|(of, _)| *of == resource).map(|(_, it)| ("spec", it));
+    for (root, (gate, default, paths)) in of_pods.chain(own) {
+        if gates.get(gate).unwrap_or(*default) {
+            continue;
+        }
+        let paths = || paths.iter().map(|path| root.split('.').chain(path.split('.')));
+        if paths().any(|path| has(new, path)) && !paths().any(|path| has(old, path)) {
+            paths().for_each(|path| remove(new, path));
+        }
+    }
+}
+
+fn has<'a>(value: &Value, mut path: impl Iterator<Item = &'a str> + Clone) -> bool {
+    match path.next() {
+        _ if value.is_null() => false,
+        None => true,
+        Some("*") => value.items().iter().any(|item| has(item, path.clone())),
+        Some(name) => has(value.at(name), path),
+    }
+}
+
+fn remove<'a>(value: &mut Value, mut path: impl Iterator<Item = &'a str> + Clone) {
+    if !has(value, path.clone()) {
+        return;
+    }
+    match (path.next().unwrap_or_default(), path.clone().next()) {
+        (name, None) => _ = value.make_map().remove(name),
+        ("*", _) => value.make_list().iter_mut().for_each(|item| remove(item, path.clone())),
+        (name, _) => remove(value.entry(name), path),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::manifest::parse_json;
+
+    #[test]
+    fn fields_stay_while_their_gate_is_on_or_they_are_in_use() {
+        let text =
+            r#"{"spec":{"containers":[{"name":"a"},{"lifecycle":{"stopSignal":"SIGINT"}}]}}"#;
+        let pod = parse_json(text).unwrap();
+        let stored = |old: &Value, gates| {
+            let mut new = pod.clone();
+            drop_fields(Resource::PODS, &mut new, old, &Gates::read(gates).unwrap());
+            new.to_json()
+        };
+        let dropped = r#"{"spec":{"containers":[{"name":"a"},{"lifecycle":{}}]}}"#;
+        assert_eq!(stored(&Value::Null, ""), dropped);
+        assert_eq!(stored(&Value::Null, "ContainerStopSignals=true"), text);
+        assert_eq!(stored(&pod, ""), text);
+    }
+}

@@ -1,0 +1,114 @@
+//! Programs that take more memory than the machine has: the kernel ends containers before the
+//! kubelet can evict anybody.
+//!
+//! Models mm/oom_kill.c oom_badness with the adjustments of pkg/kubelet/qos/policy.go, and the
+//! kubelet's OOM watcher. Departure: the kernel looks when the kubelet does.
+
+use super::agent::Kubelet;
+use super::container::all;
+use super::cri::Note;
+use super::host::Out;
+use super::node::reference;
+use super::static_pods::KILLED;
+use super::workload::{self, usage};
+use super::{Config, Used};
+use crate::api::types::{Container, Pod, ResourceList};
+
+/// How gladly the kernel ends a container when memory runs out: its `oom_score_adj`.
+pub fn adjustment(pod: &Pod, container: &Container, config: &Config) -> i64 {
+    const CRITICAL: i32 = 2_000_001_000;
+    match pod.status.qos_class.as_str() {
+        _ if pod.spec.priority.is_some_and(|priority| priority >= CRITICAL) => -997,
+        "Guaranteed" => -997,
+        "BestEffort" => 1000,
+        _ => {
+            let amount = |list: &ResourceList| list.get("memory").map_or(0, |it| it.value());
+            let (request, all) = (amount(&container.resources.requests), amount(&config.capacity));
+            (1000 - request.saturating_mul(1000) / all.max(1)).clamp(3, 999)
+        }
+    }
+}
+
+/// The highest goes first: thousandths of the machine's memory, and the adjustment.
+fn score(bytes: u64, adjustment: i64, memory: u64) -> i64 {
+    (bytes.saturating_mul(1000) / memory) as i64 + adjustment
+}
+
+impl Kubelet {
+    /// Ends containers until the programs of the others fit into `memory`. What lies on disks in
+    /// memory does not go with a program, and is left to eviction.
+    pub(super) fn kill_by_score(
+        &mut self,
+        mut used: Vec<Used>,
+        memory: u64,
+        out: &mut Out,
+    ) -> Vec<Used> {
+        let mut running = Vec::new();
+        for worker in self.workers.values().filter(|worker| !worker.is_process) {
+            for (at, container) in all(&worker.pod.spec).enumerate() {
+                let is_it =
+                    |it: &Used| it.pod == worker.about.pod && container.name == it.container;
+                let stress = usage::Stress::of(container).map_or(0, |it| it.bytes);
+                let limit = container.resources.limits.get("memory").filter(|it| it.value() > 0);
+                let limit = limit.map_or(u64::MAX, |it| it.value().unsigned_abs());
+                let bytes = limit.min(stress + usage::memory_of(&container.image));
+                let adjustment = adjustment(&worker.pod, container, &self.host.config);
+                let found = (score(bytes, adjustment, memory), worker.clone(), at, bytes);
+                running.extend(used.iter().any(is_it).then_some(found));
+            }
+        }
+        running.sort_by_key(|(score, ..)| *score);
+        let mut taken = running.iter().map(|(.., bytes)| *bytes).fold(0, u64::saturating_add);
+        while let Some((_, worker, at, bytes)) = running.pop().filter(|_| taken > memory) {
+            taken -= bytes;
+            let container = super::worker::nth(&worker.pod.spec, at);
+            used.retain(|it| it.pod != worker.about.pod || container.name != it.container);
+            let program = workload::words(container, &[]).into_iter().next().unwrap_or_default();
+            let message = format!("System OOM encountered, victim process: {program}, pid: 1");
+            self.host.warning(out, &reference(&self.host), "SystemOOM", message);
+            let note = Note { reason: "OOMKilled", ..Note::default() };
+            self.host.runtime.leave(worker.uid(), &container.name, note);
+            self.work(worker.uid(), out, |worker, host, out| {
+                worker.end(at..at + 1, KILLED, host, out)
+            });
+        }
+        used
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::{
+        Codec,
+        types::{PodSpec, PodStatus},
+    };
+    use crate::manifest::parse_json;
+
+    #[test]
+    fn adjustments_are_the_documented_ones() {
+        // The machine has 8Gi.
+        for (class, request, priority, expected) in [
+            ("Guaranteed", "1Gi", 0, -997),
+            ("BestEffort", "0", 0, 1000),
+            ("Burstable", "2Gi", 0, 750),
+            ("Burstable", "0", 0, 999),
+            ("Burstable", "8Gi", 0, 3),
+            ("BestEffort", "0", 2_000_001_000, -997),
+        ] {
+            let text = format!(r#"{{"resources": {{"requests": {{"memory": "{request}"}}}}}}"#);
+            let spec = PodSpec::load(&crate::api::Value::map([("priority", priority.into())]));
+            let status = PodStatus { qos_class: class.into(), ..PodStatus::default() };
+            let pod = Pod { spec: spec.into(), status: status.into() };
+            let container = Container::load(&parse_json(&text).unwrap());
+            let config = crate::kubelet::tests::config("n");
+            assert_eq!(adjustment(&pod, &container, &config), expected, "{class} {request}");
+        }
+    }
+
+    #[test]
+    fn a_small_best_effort_container_goes_before_a_large_guaranteed_one() {
+        let order = [(10, 1000), (300, 700), (100, 700), (990, -997)];
+        assert!(order.map(|(bytes, it)| score(bytes, it, 1000)).is_sorted_by(|a, b| a > b));
+    }
+}

@@ -1,0 +1,138 @@
+//! What comes of starting a container runtime with its configuration.
+//!
+//! Models how containerd, CRI-O and dockerd refuse a file that they cannot read, and containerd's
+//! `disabled_plugins`. Their other settings change nothing here.
+
+use super::{Engine, text_of};
+use crate::manifest;
+use crate::programs::files::Files;
+
+/// What `containerd config default` prints, as far as it matters here.
+pub const CONTAINERD: &str = "version = 3\n\n\
+    [plugins.'io.containerd.cri.v1.images'.pinned_images]\n  \
+    sandbox = 'registry.k8s.io/pause:3.10.2'\n\n\
+    [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]\n  \
+    runtime_type = 'io.containerd.runc.v2'\n\n  \
+    [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]\n    \
+    SystemdCgroup = true\n";
+const CRIO: &str = "[crio.runtime]\ndefault_runtime = \"crun\"\ncgroup_manager = \"systemd\"\n";
+const DOCKER: &str = "{\n  \"exec-opts\": [\"native.cgroupdriver=systemd\"]\n}\n";
+
+/// The path of a runtime's configuration, and the text that it is installed with.
+pub const fn configuration(engine: Engine) -> (&'static str, &'static str) {
+    match engine {
+        Engine::Containerd => ("/etc/containerd/config.toml", CONTAINERD),
+        Engine::CriO => ("/etc/crio/crio.conf.d/10-crio.conf", CRIO),
+        Engine::Docker => ("/etc/docker/daemon.json", DOCKER),
+    }
+}
+
+/// Whether a runtime that starts now serves the CRI. Without a file it has its defaults.
+///
+/// # Errors
+///
+/// What it says before it ends.
+pub fn start(engine: Engine, files: &dyn Files) -> Result<bool, String> {
+    let (path, _) = configuration(engine);
+    let text = text_of(path, files).unwrap_or_default();
+    match engine {
+        Engine::Containerd => {
+            let settings = toml(&text)
+                .map_err(|why| format!("containerd: failed to load TOML: {path}: {why}"))?;
+            let is_off = |(key, value): &(&str, String)| {
+                *key == "disabled_plugins" && value.split(['"', '\'', '.']).any(|it| it == "cri")
+            };
+            Ok(!settings.iter().any(is_off))
+        }
+        Engine::CriO => toml(&text)
+            .map(|_| true)
+            .map_err(|why| format!("unable to decode configuration {path}: {why}")),
+        Engine::Docker if text.trim().is_empty() => Ok(true),
+        Engine::Docker => manifest::parse_json(&text).map(|_| true).map_err(|why| {
+            format!("unable to configure the Docker daemon with file {path}: {why}")
+        }),
+    }
+}
+
+/// What a client of the CRI says of a socket at which nobody listens.
+pub fn nobody_at(socket: &str) -> String {
+    let why = format!(
+        "Unavailable desc = connection error: desc = \"transport: Error while dialing: dial unix \
+         {socket}: connect: no such file or directory\""
+    );
+    refusal(socket, &why)
+}
+
+/// What it says of one at which containerd listens without its plugin for the CRI.
+pub fn no_cri_at(socket: &str) -> String {
+    refusal(socket, "Unimplemented desc = unknown service runtime.v1.RuntimeService")
+}
+
+fn refusal(socket: &str, why: &str) -> String {
+    format!(
+        "validate service connection: validate CRI v1 runtime API for endpoint \
+         \"unix://{socket}\": rpc error: code = {why}"
+    )
+}
+
+/// The keys of a TOML text, each with its value as it is written. It finds the mistakes that people
+/// make by hand; a whole parser would make the page larger for nothing more.
+fn toml(text: &str) -> Result<Vec<(&str, String)>, String> {
+    let (mut settings, mut lines) = (Vec::new(), text.lines().map(without_comment).zip(1..));
+    while let Some((line, number)) = lines.next() {
+        let wrong = |why: &str| format!("toml: line {number}: {why}");
+        if line.starts_with('[') && !line.ends_with(']') {
+            return Err(wrong("expected character ]"));
+        }
+        if line.is_empty() || line.starts_with('[') {
+            continue;
+        }
+        let (key, value) = line.split_once('=').ok_or_else(|| wrong("expected character ="))?;
+        let mut value = value.trim().to_owned();
+        while value.starts_with('[') && !value.ends_with(']') {
+            value += lines.next().ok_or_else(|| wrong("array is incomplete"))?.0;
+        }
+        let pairs = [('"', '"'), ('\'', '\''), ('[', ']'), ('{', '}')];
+        let is_closed = |(a, b)| value.strip_prefix(a).is_some_and(|rest| rest.ends_with(b));
+        let is_number = value.trim_start_matches(['-', '+']).starts_with(char::is_numeric);
+        if !(pairs.into_iter().any(is_closed) || is_number || value.parse::<bool>().is_ok()) {
+            return Err(wrong(&format!("expected a value but found {value}")));
+        }
+        settings.push((key.trim(), value));
+    }
+    Ok(settings)
+}
+
+fn without_comment(line: &str) -> &str {
+    let mut quote = None;
+    let end = line.find(|c| {
+        match quote {
+            None if matches!(c, '"' | '\'') => quote = Some(c),
+            Some(open) if open == c => quote = None,
+            _ => {}
+        }
+        c == '#' && quote.is_none()
+    });
+    line[..end.unwrap_or(line.len())].trim()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn toml_is_read_and_mistakes_have_their_line() {
+        assert!(toml(CONTAINERD).is_ok() && toml(CRIO).is_ok());
+        let read = toml("a = [ # list\n 'x#',\n]\n[t]\nb=-1").unwrap();
+        assert_eq!(read, [("a", "['x#',]".to_owned()), ("b", "-1".to_owned())]);
+        for (text, expected) in [
+            ("\n[plugins", "toml: line 2: expected character ]"),
+            ("SystemdCgroup: true", "toml: line 1: expected character ="),
+            ("a = [", "toml: line 1: array is incomplete"),
+            ("a = True", "toml: line 1: expected a value but found True"),
+            ("a = \"", "toml: line 1: expected a value but found \""),
+        ] {
+            assert_eq!(toml(text).unwrap_err(), expected);
+        }
+    }
+}
