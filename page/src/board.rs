@@ -258,6 +258,8 @@ pub struct Board {
     pub busy: RwSignal<bool>,
     /// Whether the next line of it is for a shell in a container.
     pub in_container: RwSignal<bool>,
+    /// The prompt of the machine to which the person is logged in, if they are.
+    pub prompt: RwSignal<Option<String>>,
     /// What a line of the terminal can become, as was asked last.
     pub completion: RwSignal<Completion>,
     /// What is wrong with which file.
@@ -306,6 +308,7 @@ impl Board {
             lines: RwSignal::new(Vec::new()),
             busy: RwSignal::new(false),
             in_container: RwSignal::new(false),
+            prompt: RwSignal::new(None),
             completion: RwSignal::new(Completion::default()),
             diagnostics: RwSignal::new(BTreeMap::new()),
             examples: RwSignal::new(Vec::new()),
@@ -418,6 +421,7 @@ impl Board {
     fn print(self, change: ConsoleChange) {
         match change {
             ConsoleChange::Busy(busy) => self.busy.set(busy),
+            ConsoleChange::LoggedIn(prompt) => self.prompt.set(prompt),
             ConsoleChange::InContainer(is_there) => self.in_container.set(is_there),
             ConsoleChange::Completion(completion) => self.completion.set(completion),
             ConsoleChange::Clear => self.lines.update(Vec::clear),

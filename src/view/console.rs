@@ -110,6 +110,8 @@ pub enum ConsoleChange {
     Busy(bool),
     /// Whether the next line is for a shell in a container.
     InContainer(bool),
+    /// The prompt of the machine to which the person is logged in, if they are.
+    LoggedIn(Option<String>),
     /// The screen was cleared.
     Clear,
     /// What a line can become, as was asked.

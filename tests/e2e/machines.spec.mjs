@@ -72,6 +72,7 @@ const repairs = {
     await run(page, "kubectl get nodes", "NotReady");
     await run(page, "ssh worker-1");
     await page.locator(".dock__machine").getByText("inactive").waitFor();
+    await page.locator(".terminal__sign", { hasText: "root@worker-1:~#" }).waitFor();
     await run(page, "systemctl start kubelet");
   },
   async "scheduler-moved"(page) {

@@ -204,7 +204,7 @@ fn Prompt(
         <Options node=node/>
         <div class="terminal__prompt" class:terminal__prompt--busy=page.board.busy>
             <span class="terminal__sign" aria-hidden="true">
-                {move || if in_container.get() { "#" } else { "$" }}
+                {move || sign(page)}
             </span>
             <input
                 node_ref=node
@@ -222,12 +222,22 @@ fn Prompt(
     }
 }
 
+/// What stands before the line.
+fn sign(page: Page) -> String {
+    match page.board.prompt.get() {
+        _ if page.board.in_container.get() => "#".to_owned(),
+        Some(prompt) => prompt.trim_end().to_owned(),
+        None => "$".to_owned(),
+    }
+}
+
 /// What an empty line says.
 fn hint(page: Page) -> &'static str {
     let lang = page.lang.get();
     match (page.board.busy.get(), page.board.in_container.get()) {
         (true, _) => lang.terminal_busy(),
         (false, true) => lang.terminal_in_container(),
+        (false, false) if page.board.prompt.with(Option::is_some) => lang.terminal_logged_in(),
         (false, false) => lang.terminal_hint(),
     }
 }

@@ -29,6 +29,7 @@ pub struct Console {
     waiting: VecDeque<Line>,
     busy: bool,
     in_container: bool,
+    prompt: Option<String>,
     /// The file that is being edited for a program that waits.
     editing: Option<SmolStr>,
 }
@@ -93,6 +94,12 @@ impl Console {
         if in_container != self.in_container {
             self.in_container = in_container;
             out.push(ConsoleChange::InContainer(in_container));
+        }
+        // While a program runs, the prompt stays as it was.
+        let prompt = cluster.terminal().prompt_away();
+        if !busy && prompt != self.prompt {
+            self.prompt.clone_from(&prompt);
+            out.push(ConsoleChange::LoggedIn(prompt));
         }
         out
     }

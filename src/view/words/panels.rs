@@ -19,6 +19,7 @@ words! {
     terminal_output = "Terminal output", "터미널 출력";
     terminal_input = "Command", "명령";
     terminal_hint = "Try kubectl get pods -o wide", "예: kubectl get pods -o wide";
+    terminal_logged_in = "exit logs out", "로그아웃하려면 exit";
     terminal_in_container = "a shell in the container; exit leaves it", "컨테이너 셸, 종료하려면 exit";
     terminal_busy = "running; Ctrl+C stops it", "실행 중, 중단하려면 Ctrl+C";
     record = "Record", "기록";

@@ -81,8 +81,41 @@ words! {
     cloud_add = "Rent a machine", "머신 추가";
     cloud_start = "Start", "시작";
     cloud_stop = "Stop", "중지";
+    cloud_unroute = "Delete route", "라우트 삭제";
     cloud_fail = "Make it fail", "장애 발생";
     cloud_mend = "Mend all", "모두 복구";
+
+    advice_title = "What to do", "해결 방법";
+    advice_sold_out =
+        "The cloud refused a new machine. The autoscaler tries again in five minutes; until then, make room on the nodes you have.",
+        "클라우드가 새 머신을 내주지 않았습니다. 오토스케일러가 5분 뒤에 다시 시도합니다. 그동안은 기존 노드의 리소스를 비워 보세요.";
+    advice_no_machines =
+        "The quota of machines is used up. Lower the requests, or run fewer pods.",
+        "머신 쿼터를 모두 사용했습니다. 리소스 요청량이나 파드 수를 줄이세요.";
+    advice_other_zone =
+        "The pod can run only where its disk is. Free or add a node in that zone. A class with WaitForFirstConsumer makes disks where their pods go.",
+        "파드는 디스크가 있는 영역에서만 실행됩니다. 그 영역의 노드를 비우거나 추가하세요. WaitForFirstConsumer 클래스를 쓰면 파드가 배치될 영역에 디스크가 만들어집니다.";
+    advice_unbound =
+        "A claim of this pod has no volume yet. Select the claim to see why.",
+        "이 파드의 PVC에 아직 볼륨이 바인딩되지 않았습니다. PVC를 선택해 원인을 확인하세요.";
+    advice_attached =
+        "The disk is attached to another node. End the pod that uses it there; a lost node keeps it for six minutes more.",
+        "디스크가 다른 노드에 연결되어 있습니다. 그 노드에서 디스크를 쓰는 파드를 종료하세요. 응답 없는 노드라면 6분 더 지나야 분리됩니다.";
+    advice_full_disk =
+        "The pod ran out of disk. Have it write less, give it a volume, or free space on the node.",
+        "디스크 공간이 부족했습니다. 쓰는 양을 줄이거나, 볼륨을 붙이거나, 노드의 공간을 확보하세요.";
+    advice_no_class =
+        "Name a StorageClass that exists (kubectl get sc), or create a PersistentVolume that fits.",
+        "존재하는 StorageClass를 지정하거나(kubectl get sc), 조건에 맞는 PersistentVolume을 만드세요.";
+    advice_no_disk =
+        "The driver could not make the disk, and keeps trying. Ask for less, or delete claims you do not need.",
+        "드라이버가 디스크를 만들지 못해 재시도하고 있습니다. 요청 용량을 줄이거나 쓰지 않는 PVC를 삭제하세요.";
+    advice_no_provisioner =
+        "No provisioner has made the volume yet. Check its name in the class, and install its driver from the library.",
+        "볼륨을 만든 프로비저너가 아직 없습니다. 클래스에 적힌 프로비저너 이름을 확인하고, 예제 목록에서 드라이버를 설치하세요.";
+    advice_no_balancer =
+        "The cloud refused the balancer, and the controller keeps trying. Delete balancers you do not need, or use a NodePort.",
+        "클라우드가 로드밸런서 생성을 거부해 컨트롤러가 재시도하고 있습니다. 쓰지 않는 로드밸런서를 삭제하거나 NodePort를 사용하세요.";
 }
 
 phrases! {

@@ -71,6 +71,8 @@ fn instances(cluster: &Cluster, cloud: &Cloud, lang: Lang) -> Block {
         if places.host(name).is_some_and(|host| !places.is_master(host)) {
             buttons.push(runs(lang.hand_delete(), format!("cloud delete {name}")));
         }
+        let unroute = |_| runs(lang.cloud_unroute(), format!("cloud unroute {name}"));
+        buttons.extend(cloud.route_to(name).map(unroute));
         let route = Cell::of(cloud.route_to(name).map_or("<none>", |it| it));
         vec![
             Cell::to(name, Subject::node(name)),

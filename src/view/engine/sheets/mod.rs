@@ -1,5 +1,6 @@
 //! Sheets, worked out when the page asks for them: one file a topic.
 
+mod advice;
 mod cloud;
 mod logs;
 mod machine;
@@ -59,7 +60,8 @@ impl Sheets {
                 plain(machine::beneath(cluster, subject, lang).unwrap_or_default())
             }
             Topic::Work(subject) => {
-                plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
+                let usage = self.samples.of_subject(session, subject, lang).unwrap_or_default();
+                plain(advice::block(cluster, subject, lang).into_iter().chain(usage).collect())
             }
             Topic::Table(filter) => tables::sheet(cluster, filter, lang),
             Topic::Usage(filter) => plain(self.samples.of_nodes(session, filter, lang)),

@@ -112,3 +112,26 @@ fn the_cloud_shows_what_is_paid_for() {
         &["$0.1000 an hour", "203.0.113.10", "1/2", "cloud start node-2"],
     );
 }
+
+#[test]
+fn what_waits_for_storage_or_the_cloud_is_told_what_helps() {
+    let mut session = played(
+        "cluster kubeadm cloud=yes
+nodes 1
+cloud fail balancers \"quota exceeded\"
+file claim.yaml <<EOF
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: far}, provisioner: a.io/b}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
+  spec: {storageClassName: far, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+EOF
+$ kubectl apply -f claim.yaml; kubectl create service loadbalancer web --tcp=80
+wait 20s",
+    );
+    let of = |kind, name| Topic::Work(Subject::Object(ObjectId::new(kind, "default", name)));
+    check(&session, &of("PersistentVolumeClaim", "data"), &["a.io/b", "install its driver"]);
+    check(&session, &of("Service", "web"), &["quota exceeded", "or use a NodePort"]);
+    session.execute(Command::Type { line: "cloud ok".into() });
+    session.play(session.cluster().now() + crate::sim::Duration::from_secs(60), u64::MAX);
+    check(&session, &of("Service", "web"), &["!What to do"]);
+}

@@ -1,0 +1,61 @@
+//! What to do about a pod, a claim or a Service that waits for storage or for the cloud.
+
+use crate::api::types::{Event, Pod};
+use crate::api::{Key, Object, Resource};
+use crate::cluster::Cluster;
+use crate::view::pod::PodLook;
+use crate::view::sheet::{Block, Head};
+use crate::view::subject::Subject;
+use crate::view::words::Lang;
+
+/// The reason of an event, a part of its message, and what helps. The first that fits counts.
+type Advice = (&'static str, &'static str, fn(Lang) -> &'static str);
+
+const ADVICE: [Advice; 11] = [
+    ("FailedToScaleUpGroup", "", Lang::advice_sold_out),
+    ("NotTriggerScaleUp", "max node group size", Lang::advice_no_machines),
+    ("FailedScheduling", "PersistentVolume's node affinity", Lang::advice_other_zone),
+    ("FailedScheduling", "unbound immediate", Lang::advice_unbound),
+    ("FailedAttachVolume", "Multi-Attach", Lang::advice_attached),
+    ("Evicted", "ephemeral", Lang::advice_full_disk),
+    ("ProvisioningFailed", "storageclass", Lang::advice_no_class),
+    ("ProvisioningFailed", "", Lang::advice_no_disk),
+    ("ExternalProvisioning", "", Lang::advice_no_provisioner),
+    ("FailedBinding", "no storage class is set", Lang::advice_no_class),
+    ("SyncLoadBalancerFailed", "", Lang::advice_no_balancer),
+];
+
+/// The event that says why an object waits, with what helps; nothing for one that does not wait.
+pub fn block(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Block> {
+    let Subject::Object(id) = subject else { return None };
+    let resource = Resource::of_kind("v1", &id.kind)?;
+    let object = cluster.collection(resource)?.get(&Key::new(&id.namespace, &id.name))?;
+    waits(object).then_some(())?;
+    let events = cluster.collection(Resource::EVENTS)?.in_namespace(&id.namespace);
+    let events = events.filter_map(|event| Some(&*event.get::<Event>()?.body));
+    let own: Vec<_> = events.filter(|event| event.involved_object.uid == object.uid()).collect();
+    ADVICE.into_iter().find_map(|(reason, part, advice)| {
+        let event = own.iter().rfind(|it| it.reason == reason && it.message.contains(part))?;
+        Some(Block::Head(Head {
+            look: Some(PodLook::Failed),
+            title: lang.advice_title().into(),
+            text: advice(lang).into(),
+            said: format!("{reason}: {}", event.message),
+            ..Head::default()
+        }))
+    })
+}
+
+fn waits(object: &Object) -> bool {
+    match (object.get::<Pod>(), object.resource()) {
+        (Some(pod), _) => pod.status.phase == "Pending" || pod.status.reason == "Evicted",
+        (_, Resource::PERSISTENTVOLUMECLAIMS) => {
+            object.part("status").at("phase").text() == "Pending"
+        }
+        (_, Resource::SERVICES) => {
+            object.field("spec.type").is_some_and(|kind| kind == "LoadBalancer")
+                && object.to_value().at_path(&["status", "loadBalancer", "ingress"]).is_empty()
+        }
+        _ => false,
+    }
+}
