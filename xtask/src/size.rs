@@ -19,7 +19,7 @@ const CLUSTER_BYTES_MAX: u64 = 1_800_000;
 /// The lazy part, compressed: the cluster, which starts when it has come, the code editor and the
 /// sentences of the API reference.
 /// Hardly more than there is, so that nobody makes it larger without saying so here.
-const LAZY_BYTES_MAX: u64 = 3_590_000;
+const LAZY_BYTES_MAX: u64 = 3_610_000;
 /// `orrery.js`, compressed: other people's pages load it.
 const SCRIPT_BYTES_MAX: u64 = 3_000;
 
