@@ -27,7 +27,7 @@ pub fn search_ms(meter: Meter) -> f64 {
             format!("10.244.1.{} - - \"GET /items/{n:07} HTTP/1.1\" 200 615 \"Wget\"", n % 250);
         store.push(Time::from_secs(n), "default/web-0", &text);
     }
-    let (found, seconds) = meter.time(|| store.search(&Search::new("items/0000000"), 100));
+    let (found, seconds) = meter.time(|| store.search(&mut Search::new("items/0000000"), 100));
     assert_eq!(found.len(), 1);
     seconds * 1000.0
 }

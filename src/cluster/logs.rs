@@ -30,7 +30,8 @@ pub struct LogLine {
 /// What has been collected.
 #[derive(Clone, Debug, Default)]
 pub struct LogStore {
-    lines: Log<LogLine>,
+    /// Each with its [`marks`].
+    lines: Log<(u128, LogLine)>,
     bytes: usize,
     /// Up to when the logs of each host have been read.
     read: Map<HostId, Time>,
@@ -39,44 +40,27 @@ pub struct LogStore {
 /// Words that must all be in a text, in capitals or not.
 #[derive(Clone, Debug)]
 pub struct Search {
-    words: Vec<Word>,
+    words: Vec<String>,
+    scratch: String,
 }
 
-/// A word that is looked for by Horspool's method, which passes over most bytes of a text.
-#[derive(Clone, Debug)]
-struct Word {
-    text: String,
-    /// By the last byte of a place where the word is not: how far on it can be at the earliest.
-    skips: [u8; 256],
-}
-
-impl Word {
-    fn new(text: &str) -> Self {
-        let skip = |bytes: usize| u8::try_from(bytes).unwrap_or(u8::MAX);
-        let mut skips = [skip(text.len()); 256];
-        for (byte, behind) in text.bytes().zip((1..text.len()).rev()) {
-            skips[usize::from(byte.to_ascii_lowercase())] = skip(behind);
-            skips[usize::from(byte.to_ascii_uppercase())] = skip(behind);
-        }
-        Self { text: text.to_owned(), skips }
-    }
-
-    fn is_in(&self, text: &str) -> bool {
-        let (word, text, mut at) = (self.text.as_bytes(), text.as_bytes(), 0);
-        while let Some(place @ [.., last]) = text.get(at..at + word.len()) {
-            if place.iter().zip(word).all(|(a, b)| a.eq_ignore_ascii_case(b)) {
-                return true;
-            }
-            at += usize::from(self.skips[usize::from(*last)]);
-        }
-        false
-    }
+/// A bit for every three bytes in a row of some texts. A line that lacks a bit of a search cannot
+/// have its words, so a search passes over most lines without reading them.
+fn marks<'a>(texts: impl IntoIterator<Item = &'a str>) -> u128 {
+    let triples = texts.into_iter().flat_map(|text| text.as_bytes().windows(3));
+    triples.fold(0, |marks, triple| {
+        let bytes = triple.iter().fold(0, |all, it| all << 8 | u32::from(it.to_ascii_lowercase()));
+        marks | 1 << (bytes.wrapping_mul(0x9e37_79b1) >> 25)
+    })
 }
 
 impl Search {
     /// A search for the words of a text.
     pub fn new(text: &str) -> Self {
-        Self { words: text.split_whitespace().map(Word::new).collect() }
+        Self {
+            words: text.split_whitespace().map(str::to_ascii_lowercase).collect(),
+            scratch: String::new(),
+        }
     }
 
     /// Whether it finds everything.
@@ -85,8 +69,11 @@ impl Search {
     }
 
     /// Whether each word is in one of these parts.
-    pub fn finds(&self, parts: &[&str]) -> bool {
-        self.words.iter().all(|word| parts.iter().any(|part| word.is_in(part)))
+    pub fn finds(&mut self, parts: &[&str]) -> bool {
+        self.scratch.clear();
+        parts.iter().for_each(|part| self.scratch.extend([part, " "]));
+        self.scratch.make_ascii_lowercase();
+        self.words.iter().all(|word| self.scratch.contains(word.as_str()))
     }
 }
 
@@ -94,18 +81,22 @@ impl LogStore {
     /// Takes a line in, and lets the oldest go if there is no room.
     pub fn push(&mut self, time: Time, pod: &str, text: &str) {
         self.bytes += text.len();
-        self.lines.push(LogLine { time, pod: Key::parse(pod), text: text.into() });
+        let line = LogLine { time, pod: Key::parse(pod), text: text.into() };
+        self.lines.push((marks([pod, text]), line));
         while self.lines.len() > LINES_MAX || self.bytes > BYTES_MAX {
             let first = self.lines.start();
-            self.bytes -= self.lines.get(first).map_or(0, |line| line.text.len());
+            self.bytes -= self.lines.get(first).map_or(0, |(_, line)| line.text.len());
             self.lines.cut_front(first + 1);
         }
     }
 
     /// The latest lines that a search finds, so many at most.
-    pub fn search(&self, search: &Search, most: usize) -> Vec<LogLine> {
-        let found =
-            self.lines.iter().rev().filter(|line| search.finds(&[line.pod.as_str(), &line.text]));
+    pub fn search(&self, search: &mut Search, most: usize) -> Vec<LogLine> {
+        let wanted = marks(search.words.iter().map(String::as_str));
+        let likely = self.lines.iter().rev().filter(|(marks, _)| marks & wanted == wanted);
+        let found = likely
+            .map(|(_, line)| line)
+            .filter(|line| search.finds(&[line.pod.as_str(), &line.text]));
         found.take(most).cloned().collect()
     }
 }
@@ -134,7 +125,7 @@ impl Cluster {
     }
 
     /// The latest lines of containers that a search finds, in the store and on the nodes.
-    pub fn search_logs(&self, search: &Search, most: usize) -> Vec<LogLine> {
+    pub fn search_logs(&self, search: &mut Search, most: usize) -> Vec<LogLine> {
         let mut found = self.logs.search(search, most);
         let on_node = |host| {
             Some(printed(
@@ -180,14 +171,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_are_found_wherever_a_plain_search_finds_them() {
-        let text = format!("GET /aAab/ababc 오류 {}!", "x".repeat(300));
-        let long = format!("{}!", "x".repeat(280));
-        for word in ["get", "G", "aab", "ABC", "abab", "abcd", "오류", "!", "?", "x!x", &long] {
-            let expected = text.to_ascii_lowercase().contains(&word.to_ascii_lowercase());
-            assert_eq!(Search::new(word).finds(&[&text]), expected, "{word}");
+    fn words_are_found_in_pods_and_texts_in_capitals_or_not() {
+        let mut store = LogStore::default();
+        store.push(Time::default(), "default/web-0", "GET /Items 오류");
+        store.push(Time::default(), "default/db-0", "get ready");
+        for (words, expected) in
+            [("", 2), ("G", 2), ("gEt", 2), ("WEB items", 1), ("오류", 1), ("db items", 0)]
+        {
+            assert_eq!(store.search(&mut Search::new(words), 9).len(), expected, "{words}");
         }
-        assert!(Search::new("web get").finds(&["web-0", &text]));
-        assert!(!Search::new("db get").finds(&["web-0", &text]));
     }
 }

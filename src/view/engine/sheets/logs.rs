@@ -26,9 +26,9 @@ pub fn sheet(session: &Session, filter: &Filter, lang: Lang) -> Sheet {
     let (cluster, [source, minutes]) = (session.cluster(), &filter.chosen);
     let period =
         minutes.parse::<u8>().map_or(Duration::MAX, |it| Duration::from_secs(u64::from(it) * 60));
-    let (search, mut found) = (Search::new(&filter.words), Vec::<Found>::new());
+    let (mut search, mut found) = (Search::new(&filter.words), Vec::<Found>::new());
     if source != "components" {
-        found.extend(cluster.search_logs(&search, LINES_MAX).into_iter().map(|line| {
+        found.extend(cluster.search_logs(&mut search, LINES_MAX).into_iter().map(|line| {
             let pod = ObjectId::pod(line.pod.namespace(), line.pod.name());
             (
                 line.time,
@@ -39,7 +39,7 @@ pub fn sheet(session: &Session, filter: &Filter, lang: Lang) -> Sheet {
         }));
     }
     if source != "containers" {
-        found.extend(of_components(session, &search));
+        found.extend(of_components(session, &mut search));
     }
     found.retain(|line| cluster.now().since(line.0) <= period);
     found.sort_by_key(|line| Reverse(line.0));
@@ -93,7 +93,7 @@ fn choices(lang: Lang) -> Vec<Choice> {
     ]
 }
 
-fn of_components(session: &Session, search: &Search) -> Vec<Found> {
+fn of_components(session: &Session, search: &mut Search) -> Vec<Found> {
     let cluster = session.cluster();
     let records =
         session.timeline().back_from(RecordId(cluster.next_record().0 - 1)).take(RECORDS_MAX);

@@ -29,7 +29,7 @@ pub fn sheet(cluster: &Cluster, filter: &Filter, lang: Lang) -> Sheet {
         chosen => chosen,
     };
     let objects = all(resource).filter(|it| namespace == "*" || it.namespace() == namespace);
-    let (mut table, search) = (
+    let (mut table, mut search) = (
         server.table(resource, objects, cluster.now(), Clock::default()),
         Search::new(&filter.words),
     );

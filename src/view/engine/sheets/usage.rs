@@ -54,7 +54,7 @@ fn pods(cluster: &Cluster) -> impl Iterator<Item = Typed<Pod>> {
 impl Samples {
     /// A card for each node, the workers first.
     pub fn of_nodes(&mut self, session: &Session, filter: &Filter, lang: Lang) -> Vec<Block> {
-        let (cluster, search) = (session.cluster(), Search::new(&filter.words));
+        let (cluster, mut search) = (session.cluster(), Search::new(&filter.words));
         let (places, Some(nodes)) = (cluster.places(), cluster.collection(Resource::NODES)) else {
             return vec![Block::Note(lang.sheet_no_api().into())];
         };
