@@ -18,7 +18,7 @@ pub enum Topic {
     Drill,
     /// The machine that the person is logged in to.
     Machine,
-    /// What is wrong with the machine beneath something.
+    /// What is wrong beneath something: with its machine, its storage or the cloud.
     Beneath(Subject),
     /// What a pod or a node uses, and who runs a node's containers.
     Work(Subject),

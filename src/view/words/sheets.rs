@@ -115,7 +115,7 @@ words! {
         "볼륨을 만든 프로비저너가 아직 없습니다. 클래스에 적힌 프로비저너 이름을 확인하고, 예제 목록에서 드라이버를 설치하세요.";
     advice_no_balancer =
         "The cloud refused the balancer, and the controller keeps trying. Delete balancers you do not need, or use a NodePort.",
-        "클라우드가 로드밸런서 생성을 거부해 컨트롤러가 재시도하고 있습니다. 쓰지 않는 로드밸런서를 삭제하거나 NodePort를 사용하세요.";
+        "클라우드가 로드 밸런서 생성을 거부해 컨트롤러가 재시도하고 있습니다. 쓰지 않는 로드 밸런서를 삭제하거나 NodePort를 사용하세요.";
 }
 
 phrases! {

@@ -57,11 +57,11 @@ impl Sheets {
             Topic::Drill => plain(machine::drill(cluster, lang).unwrap_or_default()),
             Topic::Machine => plain(machine::visited(cluster, lang).unwrap_or_default()),
             Topic::Beneath(subject) => {
-                plain(machine::beneath(cluster, subject, lang).unwrap_or_default())
+                let found = machine::beneath(cluster, subject, lang).unwrap_or_default();
+                plain(found.into_iter().chain(advice::block(cluster, subject, lang)).collect())
             }
             Topic::Work(subject) => {
-                let usage = self.samples.of_subject(session, subject, lang).unwrap_or_default();
-                plain(advice::block(cluster, subject, lang).into_iter().chain(usage).collect())
+                plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
             }
             Topic::Table(filter) => tables::sheet(cluster, filter, lang),
             Topic::Usage(filter) => plain(self.samples.of_nodes(session, filter, lang)),

@@ -128,7 +128,7 @@ EOF
 $ kubectl apply -f claim.yaml; kubectl create service loadbalancer web --tcp=80
 wait 20s",
     );
-    let of = |kind, name| Topic::Work(Subject::Object(ObjectId::new(kind, "default", name)));
+    let of = |kind, name| Topic::Beneath(Subject::Object(ObjectId::new(kind, "default", name)));
     check(&session, &of("PersistentVolumeClaim", "data"), &["a.io/b", "install its driver"]);
     check(&session, &of("Service", "web"), &["quota exceeded", "or use a NodePort"]);
     session.execute(Command::Type { line: "cloud ok".into() });
