@@ -106,13 +106,16 @@ impl Relay {
         const FRAME: Duration = Duration::from_millis(16);
         /// A minute of them.
         const FRAMES: usize = 3_750;
-        let FileView { name, text } = library::first();
-        self.send(Intent::Apply { file: name, text });
-        self.send(Intent::Play);
         while !self.is_up {
             self.run(FRAME);
             self.changes();
         }
+        // The cluster rests until the visitor does something.
+        self.run(FRAME);
+        self.changes();
+        let FileView { name, text } = library::first();
+        self.send(Intent::Apply { file: name, text });
+        self.send(Intent::Play);
         for _ in 0..FRAMES {
             self.run(FRAME);
             self.changes();
