@@ -1,6 +1,6 @@
 // Shortens a built page in place, `node editor/shorten.mjs FOLDER`: the scripts and styles that lie
-// in it, those that stand in its HTML, and the WebAssembly that a visitor waits for. Here because
-// this is where the tools for it are.
+// in it, those that stand in its HTML, and its WebAssembly. Here because this is where the
+// tools for it are.
 
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -42,7 +42,7 @@ function shortenModule(file) {
 const [folder] = process.argv.slice(2);
 for (const name of readdirSync(folder, { recursive: true })) {
   const file = join(folder, name);
-  if (/(engine-\w+|_bg)\.wasm$/.test(name)) shortenModule(file);
+  if (name.endsWith(".wasm")) shortenModule(file);
   const kind = /\.(html|js|css)$/.exec(name)?.[1];
   // The editor was bundled short, and the pages beside it hold YAML and are there to be read.
   if (!kind || name.endsWith("editor.js") || (kind === "html" && name !== "index.html")) continue;

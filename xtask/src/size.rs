@@ -19,7 +19,10 @@ const CLUSTER_BYTES_MAX: u64 = 1_800_000;
 /// The lazy part, compressed: the cluster, which starts when it has come, the code editor and the
 /// sentences of the API reference.
 /// Hardly more than there is, so that nobody makes it larger without saying so here.
-const LAZY_BYTES_MAX: u64 = 3_610_000;
+const LAZY_BYTES_MAX: u64 = 3_590_000;
+/// The second part of the engine, uncompressed. The page compiles it on the spot when it is needed
+/// early, and Chromium refuses that for more than 8 MiB.
+const REST_BYTES_MAX: u64 = 8 << 20;
 /// `orrery.js`, compressed: other people's pages load it.
 const SCRIPT_BYTES_MAX: u64 = 3_000;
 
@@ -86,6 +89,14 @@ pub fn check() -> Result<()> {
         return Err(format!(
             "what is loaded after the page is {lazy_bytes} bytes compressed, more than the \
              {LAZY_BYTES_MAX} of LAZY_BYTES_MAX; make it smaller, or admit it there"
+        ));
+    }
+    let rest = files.iter().find(|file| file.name.starts_with("lazy/rest-"));
+    let rest_bytes = rest.map_or(0, |rest| rest.raw_bytes);
+    if rest_bytes > REST_BYTES_MAX {
+        return Err(format!(
+            "the second part of the engine is {rest_bytes} bytes, more than the {REST_BYTES_MAX} \
+             that Chromium compiles on the spot; make it smaller, or cut it in two"
         ));
     }
     let script = files.iter().find(|file| file.name == "embed/orrery.js");
