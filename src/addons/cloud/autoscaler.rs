@@ -1,20 +1,18 @@
 //! cluster-autoscaler: rents machines for pods that fit nowhere, and gives back those that have
 //! not been needed for ten minutes.
 //!
-//! Models kubernetes/autoscaler with one group of machines. It compares requests, taints, node
-//! selectors, required affinities and where volumes can be used; spread constraints and host ports
-//! it does not weigh.
+//! Models kubernetes/autoscaler with one group of machines.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::room::{Room, is_movable, stays_with_its_node};
+use super::snapshot::{Snapshot, WATCHED, is_movable, stays_with_its_node};
 use super::{LEAVING, UNINITIALIZED, everything, has_taint, taints_without, update, with_taints};
 use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
 use crate::api::rpc::{Call, DeleteOptions, Selection};
 use crate::api::types::{Node, Pod, Taint};
 use crate::api::{Key, Resource, Str, Typed};
 use crate::client::Delta;
-use crate::cloud::{Delivery, Group, Order, Rented};
+use crate::cloud::{Delivery, Group, Order};
 use crate::sim::{Duration, Rng, Time};
 
 /// `--scan-interval`.
@@ -61,19 +59,19 @@ impl Autoscaler {
                 && group.members.iter().any(|it| it.0 == *name)
                 && now.since(*since) < PROVISION
         });
-        let mut rooms = Room::all(caches);
+        let mut snapshot = Snapshot::of(caches);
         let coming = group.members.iter().filter(|(name, _)| self.coming.contains_key(name));
-        rooms.extend(coming.map(|(_, machine)| Room::of_new(machine)));
+        coming.for_each(|machine| snapshot.add(machine));
         let is_refused = |pod: &Typed<Pod>| {
             let scheduled = pod.condition("PodScheduled");
             !pod.is_assigned() && scheduled.is_some_and(|it| it.reason == "Unschedulable")
         };
         let pods = caches.all(Resource::PODS).iter().filter_map(|pod| pod.typed::<Pod>());
         let homeless: Vec<_> =
-            pods.filter(is_refused).filter(|pod| !Room::place(&mut rooms, pod, caches)).collect();
-        self.grow(group, rooms.clone(), homeless, work);
+            pods.filter(is_refused).filter(|pod| snapshot.place(pod, None).is_err()).collect();
+        self.grow(group, snapshot.clone(), homeless, work);
         if self.asked.is_none() {
-            self.shrink(group, &rooms, work);
+            self.shrink(group, snapshot, work);
         }
     }
 
@@ -81,35 +79,30 @@ impl Autoscaler {
     fn grow(
         &mut self,
         group: &Group,
-        mut rooms: Vec<Room>,
+        mut snapshot: Snapshot<'_>,
         homeless: Vec<Typed<Pod>>,
         work: &mut Work<'_>,
     ) {
         let rests = self.failed.is_some_and(|at| work.now.since(at) < BACKOFF);
-        let (mut offers, caches) = (group.offers.clone(), work.caches);
+        let mut offers = group.offers.clone();
         let (mut new, mut helped, mut told) = (Vec::new(), Vec::new(), 0);
         for pod in homeless {
-            let refusal = |(_, it): &(Str, Rented)| Room::of_new(it).refusal(&pod, &rooms, caches);
-            let fits = rooms.iter().any(|room| room.refusal(&pod, &rooms, caches).is_none());
-            let why = match offers.iter().position(|offer| refusal(offer).is_none()) {
-                _ if fits => None,
-                _ if rests && !offers.is_empty() => Some("in backoff after failed scale-up"),
-                Some(at) => {
-                    let (name, machine) = offers.remove(at);
-                    rooms.push(Room::of_new(&machine));
-                    new.push(name);
-                    None
+            let placed = snapshot.place(&pod, None).or_else(|_| {
+                if rests && !offers.is_empty() {
+                    return Err("in backoff after failed scale-up".into());
                 }
-                None => offers.first().and_then(refusal).or(Some("max node group size reached")),
-            };
-            if let Some(why) = why {
-                told += 1;
-                if told <= TOLD_MAX {
+                let at = snapshot.grow_for(&pod, &offers)?;
+                new.push(offers.remove(at).0);
+                Ok::<(), Str>(())
+            });
+            match placed {
+                Ok(()) if helped.len() < TOLD_MAX => helped.push(pod),
+                Err(why) if told < TOLD_MAX => {
+                    told += 1;
                     let message = format!("pod didn't trigger scale-up: 1 {why}");
                     work.normal(pod.object(), "NotTriggerScaleUp", message);
                 }
-            } else if Room::place(&mut rooms, &pod, caches) && helped.len() < TOLD_MAX {
-                helped.push(pod);
+                _ => {}
             }
         }
         if !new.is_empty() {
@@ -148,17 +141,13 @@ impl Autoscaler {
     }
 
     /// Notes which nodes the cluster could do without, and lets one go that has waited long enough.
-    fn shrink(&mut self, group: &Group, rooms: &[Room], work: &mut Work<'_>) {
-        let (now, mut left, mut spare) = (work.now, rooms.to_vec(), BTreeSet::new());
+    fn shrink(&mut self, group: &Group, mut left: Snapshot<'_>, work: &mut Work<'_>) {
+        let (now, mut spare) = (work.now, BTreeSet::new());
         for (name, _) in group.members.iter().rev() {
-            let Some(at) = left.iter().position(|room| room.name == *name && room.is_half_empty())
-            else {
-                continue;
-            };
             let mut others = left.clone();
-            let pods = others.remove(at).pods;
+            let Some(pods) = others.remove_if_half_empty(name) else { continue };
             let mut moved = pods.iter().filter(|pod| !stays_with_its_node(pod));
-            if moved.all(|pod| is_movable(pod) && Room::place(&mut others, pod, work.caches)) {
+            if moved.all(|pod| is_movable(pod) && others.place(pod, None).is_ok()) {
                 left = others;
                 spare.insert(name);
                 self.unneeded.entry(name.clone()).or_insert(now);
@@ -225,8 +214,7 @@ impl Program for Autoscaler {
     }
 
     fn watches(&self) -> Vec<Selection> {
-        let volumes = [Resource::PERSISTENTVOLUMECLAIMS, Resource::PERSISTENTVOLUMES];
-        [Resource::NODES, Resource::PODS].into_iter().chain(volumes).map(Selection::all).collect()
+        WATCHED.map(Selection::all).into()
     }
 
     fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Tasks<'_>) {}

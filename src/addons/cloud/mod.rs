@@ -8,8 +8,8 @@ mod autoscaler;
 mod balancers;
 mod lifecycle;
 mod nodes;
-mod room;
 mod routes;
+mod snapshot;
 
 pub use autoscaler::Autoscaler;
 pub use balancers::Balancers;

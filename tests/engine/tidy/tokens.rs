@@ -32,7 +32,7 @@ const ROOMS: &[(&str, &[&str])] = &[
     ("scheduler", &["sim", "api", "client"]),
     ("controllers", &["sim", "api", "manifest", "client"]),
     ("cloud", &["sim", "api"]),
-    ("addons", &["sim", "api", "client", "cloud", "programs"]),
+    ("addons", &["sim", "api", "client", "cloud", "programs", "scheduler"]),
     ("kubelet", &["sim", "api", "manifest", "client", "network", "dns", "programs"]),
     ("proxy", &["sim", "api", "client", "network"]),
     ("machines", &["sim", "api", "manifest", "programs", "kubelet", "proxy"]),
