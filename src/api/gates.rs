@@ -2,7 +2,7 @@
 //!
 //! Models component-base/featuregate.
 
-use super::{Str, quote};
+use super::{Str, parse_bool};
 
 const TABLE: &str = include_str!("gates.txt");
 
@@ -31,6 +31,12 @@ fn all() -> impl Iterator<Item = Gate> {
     })
 }
 
+/// Whether a gate is on when nothing is said of it.
+#[cfg(test)]
+pub fn default_of(name: &str) -> Option<bool> {
+    all().find(|gate| gate.name == name).map(|gate| gate.default)
+}
+
 impl Gates {
     /// Reads `A=true,B=false`. Of two values for one gate the later counts.
     ///
@@ -43,16 +49,9 @@ impl Gates {
             let (name, value) = part.split_once('=').unwrap_or((part, "\n"));
             let name = name.trim();
             let is_on = match value.trim_matches(' ') {
-                "1" | "t" | "T" | "true" | "TRUE" | "True" => true,
-                "0" | "f" | "F" | "false" | "FALSE" | "False" => false,
                 "\n" => return Err(format!("missing bool value for {name}")),
-                value => {
-                    return Err(format!(
-                        "invalid value of {name}={value}, err: strconv.ParseBool: parsing {}: \
-                         invalid syntax",
-                        quote(value)
-                    ));
-                }
+                value => parse_bool(value)
+                    .map_err(|why| format!("invalid value of {name}={value}, err: {why}"))?,
             };
             match all().find(|gate| gate.name == name) {
                 Some(Gate { stage: "locked", default, .. }) if default != is_on => {

@@ -7,6 +7,7 @@
 mod access;
 pub mod age;
 pub mod base64;
+mod boolean;
 pub mod bootstrap;
 pub mod budget;
 pub mod certificate;
@@ -64,6 +65,7 @@ mod value;
 pub mod volumes;
 pub mod warnings;
 
+pub use boolean::parse_bool;
 pub use clock::Clock;
 pub use codec::{Codec, List, StrMap};
 pub use collection::{Change, Collection};

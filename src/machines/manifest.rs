@@ -152,7 +152,7 @@ impl Visible<'_> {
     /// What is at a path in the container, if its user may read that.
     pub fn entry(&self, path: &str) -> Result<Entry, Fault> {
         let entry = self.files.entry(&self.path(path).ok_or(Fault::Missing)?)?;
-        let may = self.user().is_some_and(|user| entry.allows(user, 4));
+        let may = self.user().is_some_and(|user| entry.allows(user, &[], 4));
         if may { Ok(entry) } else { Err(Fault::Denied) }
     }
 }

@@ -90,10 +90,11 @@ impl Entry {
         self.kind == Kind::Folder
     }
 
-    /// Whether a user with a group may do with it what the bits of `wanted` say: 4 is to read, 2 to
-    /// write, 1 to enter.
-    pub fn allows(&self, (user, group): (u32, u32), wanted: u16) -> bool {
-        let shift = if self.owner == user { 6 } else { 3 * u16::from(self.group == group) };
+    /// Whether a user with a group, and with others, may do with it what the bits of `wanted` say:
+    /// 4 is to read, 2 to write, 1 to enter.
+    pub fn allows(&self, (user, group): (u32, u32), others: &[u32], wanted: u16) -> bool {
+        let is_member = self.group == group || others.contains(&self.group);
+        let shift = if self.owner == user { 6 } else { 3 * u16::from(is_member) };
         user == 0 || self.mode >> shift & wanted == wanted
     }
 

@@ -100,6 +100,13 @@ mod tests {
     use crate::manifest::parse_json;
 
     #[test]
+    fn the_defaults_are_those_of_the_table() {
+        for (gate, default, _) in OF_PODS.iter().chain(OF_OTHERS.iter().map(|(_, gated)| gated)) {
+            assert_eq!(crate::api::gates::default_of(gate), Some(*default), "{gate}");
+        }
+    }
+
+    #[test]
     fn fields_stay_while_their_gate_is_on_or_they_are_in_use() {
         let text =
             r#"{"spec":{"containers":[{"name":"a"},{"lifecycle":{"stopSignal":"SIGINT"}}]}}"#;

@@ -153,13 +153,7 @@ impl View<'_> {
     /// Whether who runs programs here may use a file so.
     fn may(&self, entry: &Entry, bit: u16) -> bool {
         let Place { user, group, groups, .. } = &self.room().scene.place;
-        let shift = match () {
-            () if *user == 0 => return true,
-            () if entry.owner == *user => 6,
-            () if entry.group == *group || groups.contains(&entry.group) => 3,
-            () => 0,
-        };
-        entry.mode >> shift & bit != 0
+        entry.allows((*user, *group), groups, bit)
     }
 
     /// What is at a path, be it a link.

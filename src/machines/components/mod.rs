@@ -179,7 +179,7 @@ fn unfit_user(given: &[Flag], visible: &Visible<'_>) -> Option<Failure> {
     let folder = &given.iter().find(|flag| flag.name == "data-dir")?.value;
     let entry = visible.files.entry(&visible.path(folder)?).ok()?;
     let why = format!("cannot access data directory: open {folder}/.touch: permission denied");
-    (!entry.allows(user, 7)).then(|| told("fatal", DISCOVERY, &why, OPENED))
+    (!entry.allows(user, &[], 7)).then(|| told("fatal", DISCOVERY, &why, OPENED))
 }
 
 /// etcd ends because the disk is full.

@@ -61,13 +61,9 @@ fn alone(call: &Call<'_>, flag: &str, of: &str) -> Result<bool, String> {
     let place = call.world.place();
     let may = |bit: u16| {
         entry().is_some_and(|entry| {
-            let shift = match () {
-                () if place.user == 0 => return bit != 1 || entry.mode & 0o111 != 0,
-                () if entry.owner == place.user => 6,
-                () if entry.group == place.group || place.groups.contains(&entry.group) => 3,
-                () => 0,
-            };
-            entry.mode >> shift & bit != 0
+            // Not even root runs what nobody may run.
+            let is_inert = bit == 1 && entry.mode & 0o111 == 0;
+            !is_inert && entry.allows((place.user, place.group), &place.groups, bit)
         })
     };
     Ok(match flag {

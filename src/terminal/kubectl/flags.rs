@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::globals;
-use crate::api::{parse_duration, quote};
+use crate::api::{parse_bool, parse_duration, quote};
 use crate::sim::Duration;
 
 /// A flag a command takes.
@@ -348,15 +348,6 @@ pub fn takes_next(tables: Tables, arg: &str) -> bool {
         }
     };
     flag.is_some_and(|flag| flag.without_value().is_none())
-}
-
-/// Models strconv.ParseBool.
-pub fn parse_bool(text: &str) -> Result<bool, String> {
-    match text {
-        "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
-        "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
-        _ => Err(format!("strconv.ParseBool: parsing {}: invalid syntax", quote(text))),
-    }
 }
 
 fn parse_int(text: &str) -> Result<i64, String> {

@@ -157,5 +157,5 @@ fn misused(invocation: &Invocation) -> Task {
 
 /// Reads a switch as Go does.
 fn read_bool(text: &str) -> Result<bool, Error> {
-    super::flags::parse_bool(text).map_err(Error::plain)
+    crate::api::parse_bool(text).map_err(Error::plain)
 }
