@@ -92,6 +92,9 @@ pub fn start(
     let value =
         flag("config").map(|path| configuration(path, files)).transpose()?.unwrap_or_default();
     let gates = gates(&value, flag("feature-gates").unwrap_or_default())?;
+    let restarts = restarts(&value, &gates).map_err(|why| {
+        format!("failed to validate kubelet configuration, error: invalid configuration: {why}")
+    })?;
     let authority = value.at_path(&["authentication", "x509", "clientCAFile"]).text();
     let endpoint =
         flag("container-runtime-endpoint").unwrap_or(value.at("containerRuntimeEndpoint").text());
@@ -117,7 +120,7 @@ pub fn start(
         pods_max: pods_max.filter(|most| *most > 0),
         is_external: flag("cloud-provider") == Some("external"),
         labels: labels.map(|(key, value)| (key.into(), value.into())).collect(),
-        restarts: restarts(&value, &gates),
+        restarts,
     })
 }
 
@@ -130,14 +133,22 @@ fn gates(config: &Value, flag: &str) -> Result<Gates, String> {
     })
 }
 
-/// Models pkg/kubelet/kubelet.go newCrashLoopBackOff.
-fn restarts(config: &Value, gates: &Gates) -> Waits {
+/// Models pkg/kubelet/kubelet.go newCrashLoopBackOff; an error is what its validation says.
+fn restarts(config: &Value, gates: &Gates) -> Result<Waits, String> {
+    const FIELD: &str = "CrashLoopBackOff.MaxContainerRestartPeriod";
+    const GATE: &str = "KubeletCrashLoopBackOffMax";
     let is_reduced = gates.get("ReduceDefaultCrashLoopBackOffDecay") == Some(true);
     let waits = if is_reduced { Waits::REDUCED } else { Waits::USUAL };
     let longest = config.at_path(&["crashLoopBackOff", "maxContainerRestartPeriod"]).text();
-    let allowed = Waits::REDUCED.first..=Waits::USUAL.longest;
-    let longest = parse_duration(longest).ok().filter(|it| allowed.contains(it));
-    Waits { longest: longest.unwrap_or(waits.longest), ..waits }
+    let Ok(longest) = parse_duration(longest) else { return Ok(waits) };
+    if gates.get(GATE) == Some(false) {
+        return Err(format!("FeatureGate {GATE} not enabled, {FIELD} must not be set"));
+    }
+    if !(Waits::REDUCED.first..=Waits::USUAL.longest).contains(&longest) {
+        let seconds = longest.as_secs_f64();
+        return Err(format!("{FIELD} (got: {seconds} seconds) must be set between 1s and 300s"));
+    }
+    Ok(Waits { longest, ..waits })
 }
 
 /// What is in the file of `--config`.
@@ -167,4 +178,23 @@ fn configuration(path: &str, files: &dyn Files) -> Result<Value, String> {
         }
     }
     Ok(value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_longest_wait_between_restarts_is_checked() {
+        let seconds = |longest: &str, gates: &str| {
+            let period = Value::map([("maxContainerRestartPeriod", Value::from(longest))]);
+            let config = Value::map([("crashLoopBackOff", period)]);
+            restarts(&config, &Gates::read(gates).unwrap()).map(|it| it.longest.as_secs())
+        };
+        assert_eq!((seconds("", ""), seconds("30s", "")), (Ok(300), Ok(30)));
+        assert!(seconds("10m", "").unwrap_err().contains("(got: 600 seconds) must be set between"));
+        assert!(seconds("500ms", "").unwrap_err().contains("(got: 0.5 seconds)"));
+        let off = seconds("30s", "KubeletCrashLoopBackOffMax=false").unwrap_err();
+        assert!(off.ends_with("must not be set"));
+    }
 }
