@@ -11,8 +11,8 @@ use super::{Caches, Place, Program, Reply, Subject, Tasks, Verdict, Work};
 use crate::api::labels::Selector;
 use crate::api::rpc::{Answer, Call, Selection};
 use crate::api::{
-    Connect, HttpRequest, HttpResponse, Key, Object, ProxyOptions, Reason, Resource, Status, Str,
-    Timestamp, Value,
+    Connect, HttpRequest, HttpResponse, Key, Object, ProxyOptions, Quantity, Reason, Resource,
+    Status, Str, Timestamp, Value,
 };
 use crate::client::Delta;
 use crate::sim::{Duration, Rng, Time};
@@ -109,7 +109,8 @@ impl Usage {
     fn amounts(&self) -> Value {
         let nanos = (self.cpu * 1e9).round() as u64;
         let kib = (self.memory / 1024.0).round() as u64;
-        Value::map([("cpu", format!("{nanos}n").into()), ("memory", format!("{kib}Ki").into())])
+        let amount = |text: String| Quantity::parse(&text).unwrap_or_default().to_string().into();
+        Value::map([("cpu", amount(format!("{nanos}n"))), ("memory", amount(format!("{kib}Ki")))])
     }
 }
 
@@ -220,7 +221,7 @@ fn described(kind: &str, object: &Object, at: f64, window: f64) -> Value {
         ("kind", kind.into()),
         ("metadata", meta),
         ("timestamp", time.into()),
-        ("window", format!("{window:.3}s").into()),
+        ("window", format!("{}s", (window * 1000.0).round() / 1000.0).into()),
     ])
 }
 
@@ -230,6 +231,33 @@ fn list(kind: &str, items: Vec<Value>) -> Value {
         ("items", items.into()),
         ("kind", kind.into()),
         ("metadata", Value::map::<&str, 0>([])),
+    ])
+}
+
+/// One node or pod, or a list of them, as a table. Models pkg/api/table.go.
+fn table(found: &Value) -> Value {
+    let is_list = found.at("kind").text().ends_with("List");
+    let items = if is_list { found.at("items").items() } else { std::slice::from_ref(found) };
+    let row = |item: &Value| {
+        let sum = |name: &str| {
+            let parts = item.at("containers").items().iter().chain([item]);
+            let amounts = parts.filter_map(|it| Quantity::parse(it.at("usage").at(name).text()));
+            Value::from(amounts.reduce(Quantity::plus).unwrap_or_default().to_string())
+        };
+        let name = item.at("metadata").at("name").clone();
+        let cells = vec![name, sum("cpu"), sum("memory"), item.at("window").clone()];
+        Value::map([("cells", cells.into()), ("object", item.clone())])
+    };
+    let column = |name: &str| {
+        let format = if name == "Name" { "name" } else { "" };
+        Value::map([("format", format.into()), ("name", name.into()), ("type", "string".into())])
+    };
+    let columns = ["Name", "cpu", "memory", "Window"].into_iter().map(column);
+    Value::map([
+        ("apiVersion", "meta.k8s.io/v1".into()),
+        ("columnDefinitions", columns.collect()),
+        ("kind", "Table".into()),
+        ("rows", items.iter().map(row).collect()),
     ])
 }
 
@@ -312,7 +340,9 @@ impl Program for MetricsServer {
         let selector = parameters.iter().find(|(name, _)| name == "labelSelector");
         let selector =
             selector.and_then(|(_, text)| Selector::parse(text).ok()).unwrap_or_default();
+        let wants_table = !rest.is_empty() && request.header("accept").contains("as=Table");
         let (code, body) = match self.find(rest, &selector, caches) {
+            Ok(value) if wants_table => (200, table(&value).to_json()),
             Ok(value) => (200, value.to_json()),
             Err(status) => (status.code, status.to_value().to_json()),
         };

@@ -17,6 +17,36 @@ pub struct Family<'a> {
     head: String,
 }
 
+/// How many of some values were at most each of `N` bounds, which whoever counts knows.
+#[derive(Clone, Debug)]
+pub struct Histogram<const N: usize> {
+    /// Each value is counted at the first bound that it does not exceed.
+    within: [u32; N],
+    count: u64,
+    sum: f64,
+}
+
+impl<const N: usize> Default for Histogram<N> {
+    fn default() -> Self {
+        Self { within: [0; N], count: 0, sum: 0.0 }
+    }
+}
+
+impl<const N: usize> Histogram<N> {
+    /// Counts a value.
+    pub fn observe(&mut self, bounds: &[f64; N], value: f64) {
+        if let Some(at) = bounds.iter().position(|bound| value <= *bound) {
+            self.within[at] = self.within[at].saturating_add(1);
+        }
+        (self.count, self.sum) = (self.count + 1, self.sum + value);
+    }
+
+    /// How many values there were.
+    pub fn count(&self) -> u64 {
+        self.count
+    }
+}
+
 impl Page {
     /// Begins the samples of a value that goes up and down. `help` may be empty.
     pub fn gauge<'a>(&'a mut self, name: &'a str, help: &str) -> Family<'a> {
@@ -28,6 +58,11 @@ impl Page {
         self.family(name, "counter", help)
     }
 
+    /// Begins those of a histogram.
+    pub fn histogram<'a>(&'a mut self, name: &'a str, help: &str) -> Family<'a> {
+        self.family(name, "histogram", help)
+    }
+
     fn family<'a>(&'a mut self, name: &'a str, kind: &str, help: &str) -> Family<'a> {
         let help = if help.is_empty() { String::new() } else { format!("# HELP {name} {help}\n") };
         Family { text: &mut self.0, name, head: format!("{help}# TYPE {name} {kind}\n") }
@@ -37,8 +72,30 @@ impl Page {
 impl Family<'_> {
     /// Adds a sample. Labels have names of Kubernetes as their values, which need no escapes.
     pub fn add(&mut self, labels: &[(&str, &str)], value: impl Display) {
+        self.sample("", labels, &value);
+    }
+
+    /// Adds the samples of a histogram.
+    pub fn add_histogram<const N: usize>(
+        &mut self,
+        labels: &[(&str, &str)],
+        bounds: &[f64; N],
+        histogram: &Histogram<N>,
+    ) {
+        let mut below = 0;
+        for (bound, count) in bounds.iter().zip(histogram.within) {
+            below += u64::from(count);
+            self.sample("_bucket", &[labels, &[("le", &bound.to_string())]].concat(), &below);
+        }
+        self.sample("_bucket", &[labels, &[("le", "+Inf")]].concat(), &histogram.count);
+        self.sample("_sum", labels, &histogram.sum);
+        self.sample("_count", labels, &histogram.count);
+    }
+
+    fn sample(&mut self, suffix: &str, labels: &[(&str, &str)], value: &dyn Display) {
         *self.text += &std::mem::take(&mut self.head);
         *self.text += self.name;
+        *self.text += suffix;
         for (at, (label, value)) in labels.iter().enumerate() {
             _ = write!(self.text, "{}{label}=\"{value}\"", if at == 0 { '{' } else { ',' });
         }
@@ -66,6 +123,21 @@ mod tests {
         total.add(&[("a", "4")], 0.5);
         let expected = "# TYPE up gauge\nup 1\n# HELP total All.\n# TYPE total counter\n\
                         total{a=\"1\",b=\"2\"} 3\ntotal{a=\"4\"} 0.5\n";
+        assert_eq!(page.0, expected);
+    }
+
+    #[test]
+    fn buckets_count_all_values_up_to_their_bound() {
+        let (bounds, mut page, mut took) = ([0.5, 2.0], Page::default(), Histogram::default());
+        [0.25, 0.5, 1.0, 7.0].into_iter().for_each(|value| took.observe(&bounds, value));
+        page.histogram("t", "").add_histogram(&[("a", "1")], &bounds, &took);
+        let expected = r#"# TYPE t histogram
+t_bucket{a="1",le="0.5"} 2
+t_bucket{a="1",le="2"} 3
+t_bucket{a="1",le="+Inf"} 4
+t_sum{a="1"} 8.75
+t_count{a="1"} 4
+"#;
         assert_eq!(page.0, expected);
     }
 }

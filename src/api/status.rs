@@ -110,6 +110,34 @@ impl Status {
         }
     }
 
+    /// The refusal that an answer with this code is: the status in its body, or what the code
+    /// stands for. Models client-go/rest/request.go transformResponse and NewGenericServerResponse.
+    pub fn read(code: u16, value: &Value) -> Self {
+        if value.at("kind").text() == "Status" {
+            let reason = Reason::named(value.at("reason").text());
+            let details = value.at("details");
+            let text = |value: &Value, field: &str| Str::from(value.at(field).text());
+            let cause = |cause: &Value| Cause {
+                reason: text(cause, "reason"),
+                message: text(cause, "message"),
+                field: text(cause, "field"),
+            };
+            let status = Self::new(code, reason, value.at("message").text());
+            let causes = details.at("causes").items().iter().map(cause).collect();
+            let (kind, name) = (text(details, "kind"), text(details, "name"));
+            return Self { kind, name, causes, ..status };
+        }
+        let (reason, text) = match code {
+            404 => (Reason::NotFound, "the server could not find the requested resource"),
+            500 => (
+                Reason::InternalError,
+                "an error on the server (\"unknown\") has prevented the request from succeeding",
+            ),
+            _ => (Reason::Unknown, "the server responded with an unexpected status code"),
+        };
+        Self::new(code, reason, text)
+    }
+
     /// There is no such object.
     pub fn not_found(resource: Resource, name: &str) -> Self {
         let message = format!("{} {} not found", resource.qualified(), quote(name));

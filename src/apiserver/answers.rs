@@ -22,7 +22,7 @@ impl Apiserver {
         }
         let result = match result {
             Err(why) if job.waits_to_watch() => return self.refuse_watch(&job, why, out),
-            result => result,
+            result => result.and_then(|answer| self.brought_back(&job, answer)),
         };
         let code = match &result {
             Ok(Answer::Http(response)) => response.code,
@@ -38,7 +38,7 @@ impl Apiserver {
             Ok(Answer::Http(page)) if page.code == 429 => Some(page.body.trim_end().into()),
             Ok(_) => None,
         };
-        self.counts.count(&what, code);
+        self.counts.count(&what, code, out.now().since(job.came));
         self.audit(&job.request, code, result.as_ref().ok(), out.now());
         let is_write = job.request.call.is_write();
         let stages = is_write.then(|| job.stages.trace(refusal.is_some())).flatten();

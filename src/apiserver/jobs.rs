@@ -13,7 +13,7 @@ use super::plan::{Ctx, Extra, Found, Plan, Refusal};
 use super::stages::{Stage as Reached, Stages};
 use super::storage::{Stored, guarded, key_of, object_at, put};
 use super::write::plan;
-use super::{Apiserver, Out, Timer, authorization, custom, storage, tokens};
+use super::{Apiserver, Out, Timer, authorization, storage, tokens};
 use crate::api::rpc::{Answer, Call, ListMeta, Request};
 use crate::api::{Clock, Collection, Key, Object, Reason, Resource, Status, Str};
 use crate::etcd::mvcc::{KeyRange, Op, OpResult};
@@ -40,6 +40,8 @@ pub struct Job {
     attempts: u32,
     /// Whether something that a plan rested on had changed.
     overtaken: bool,
+    /// When the request came, and when the store was last asked for it.
+    pub(super) came: Time,
     since: Time,
     /// Objects that are still to be deleted one by one.
     pub(super) remaining: Vec<Key>,
@@ -78,6 +80,10 @@ pub(super) enum Stage {
     Write(Object, bool),
     /// Nothing is to be written: it is only asked whether a new object's key is taken.
     Taken(Object),
+    /// The server of an APIService is asked what it serves.
+    Discovering(Key),
+    /// Another server is asked in the place of the client.
+    HandedOn,
 }
 
 /// Tries to find another name when a generated one is taken. Models apiserver/pkg/registry/generic
@@ -102,6 +108,7 @@ impl Job {
             stages: Stages::default(),
             attempts: 0,
             overtaken: false,
+            came: now,
             since: now,
             remaining: Vec::new(),
             listed: None,
@@ -171,8 +178,7 @@ impl Apiserver {
                 self.finish(job, answer.map(Answer::Value), out);
             }
             Call::Discover => {
-                let served = custom::served(&self.cache);
-                self.finish(job, Ok(Answer::Served(served)), out);
+                self.finish(job, Ok(Answer::Served(self.served())), out);
             }
             Call::Connect { .. } => self.connect(job, out),
             Call::Review(review) => {
@@ -240,6 +246,7 @@ impl Apiserver {
                 self.finish(job, taken.map_or(Ok(answer), Err), out);
             }
             Stage::New | Stage::Fresh | Stage::Asked(_) | Stage::Lease | Stage::Past(_) => {}
+            Stage::Discovering(_) | Stage::HandedOn => {}
         }
     }
 

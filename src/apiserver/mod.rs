@@ -249,6 +249,7 @@ pub struct Apiserver {
     has_begun: bool,
     identity: Identity,
     rights: Known,
+    aggregated: aggregation::Aggregated,
 }
 
 /// How far an apiserver is with its cache.
@@ -297,6 +298,7 @@ impl Apiserver {
             counts: Counts::default(),
             has_begun: false,
             rights: Known::default(),
+            aggregated: aggregation::Aggregated::default(),
         }
     }
 
@@ -418,6 +420,9 @@ impl Apiserver {
                 job.stages.reached = Stage::Authorization;
             }
             return self.finish(job, Err(status), out);
+        }
+        if self.is_aggregated(job.call.resource()) {
+            return self.hand_on(job, out);
         }
         if let Some(status) = custom::refusal(&self.cache, &job.request.call) {
             return self.finish(job, Err(status), out);

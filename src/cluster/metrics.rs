@@ -1,7 +1,7 @@
 //! `/metrics` of etcd, the scheduler, the controllers, the kubelet and kube-proxy.
 //!
 //! The names are upstream's. Invariant: each figure is read off the component when somebody asks;
-//! what it does not know, such as how long its work took, is left out.
+//! what it does not know is left out.
 
 use super::event::Payload;
 use super::place::port;
@@ -77,6 +77,7 @@ impl Cluster {
                     let there = all.filter(|pod| pod.place().name().eq_ignore_ascii_case(queue));
                     pending.add(&[("queue", queue)], there.count());
                 }
+                scheduler.work().into_iter().for_each(|work| work.counts.write(&mut page));
             }
             port::CONTROLLER_MANAGER => {
                 let manager = self.controller_manager(master?)?;

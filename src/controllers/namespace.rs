@@ -303,7 +303,9 @@ fn on_discovered(mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
             // All versions of a custom resource are the same objects.
             for resource in served.iter().map(|served| served.resource) {
                 let is_it = |known: &Resource| known.qualified() == resource.qualified();
-                if resource.info().namespaced && !sweep.content.iter().any(is_it) {
+                let info = resource.info();
+                let can_go = info.namespaced && info.verbs.contains(&"deletecollection");
+                if can_go && !sweep.content.iter().any(is_it) {
                     sweep.content.push(resource);
                 }
             }

@@ -29,6 +29,7 @@ mod failure;
 mod fake;
 pub mod framework;
 mod handlers;
+pub mod metrics;
 pub mod node_info;
 pub mod nominations;
 pub mod plugins;

@@ -13,6 +13,7 @@ use super::cycle::{Algorithm, Outcome, Verdict};
 use super::explain::{Decision, Recent};
 use super::failure::{Failure, Nomination};
 use super::framework::{Ctx, Diagnosis, Event, Preemption, Status};
+use super::metrics::Counts;
 use super::nominations::Nominations;
 use super::pod::PodInfo;
 use super::queue::{Place, Queue, Queued};
@@ -33,6 +34,8 @@ pub struct Work {
     pub queue: Queue,
     /// Pods for which room is being made.
     pub nominations: Nominations,
+    /// What has come of the pods that were tried.
+    pub counts: Counts,
     algorithm: Algorithm,
     recent: Recent,
     cycle: Option<Cycle>,
@@ -91,6 +94,7 @@ impl Work {
             queue: Queue::new(plugins::DEFAULT),
             nominations: Nominations::default(),
             algorithm: Algorithm::new(plugins::DEFAULT, percentage),
+            counts: Counts::default(),
             recent: Recent::default(),
             cycle: None,
             bindings: Map::new(),
@@ -252,6 +256,7 @@ impl Work {
             return;
         };
         let causes = Causes::with(desk.out.current(), &[decided]);
+        self.counts.count_bound(queued.attempts);
         let pod = queued.pod.key.clone();
         let bound = Binding { pod, node: node.clone(), error: Str::default() };
         let before = desk.out.record_now(causes, Record::Bound(bound.into()));

@@ -57,18 +57,28 @@ const VERBS: &[&str] =
 
 impl Resource {
     /// The custom resource of a kind and plural in one version of a group.
-    pub fn custom(
+    pub fn custom(api: (&str, &str), names: (&str, &str), namespaced: bool) -> Self {
+        Self::added(api, names, namespaced, VERBS)
+    }
+
+    /// The same of a resource that another server has, and that can only be read.
+    pub fn aggregated(api: (&str, &str), names: (&str, &str), namespaced: bool) -> Self {
+        Self::added(api, names, namespaced, &["get", "list"])
+    }
+
+    fn added(
         (group, version): (&str, &str),
         (kind, plural): (&str, &str),
         namespaced: bool,
+        verbs: &'static [&'static str],
     ) -> Self {
         let is_it = |info: &ResourceInfo| {
             (info.group, info.version, info.kind, info.plural) == (group, version, kind, plural)
-                && info.namespaced == namespaced
+                && (info.namespaced, info.verbs) == (namespaced, verbs)
         };
         let mut hash = Fingerprint::new();
         [group, version, kind, plural].iter().for_each(|text| hash.str(text));
-        hash.u64(namespaced.into());
+        hash.u64(u64::from(namespaced) | u64::from(verbs != VERBS) << 1);
         // All of the upper half are custom: the others are far fewer.
         let mut number = hash.finish() as u32 | 1 << 31;
         let mut known = KNOWN.write().unwrap_or_else(|broken| broken.into_inner());
@@ -88,7 +98,7 @@ impl Resource {
             short_names: &[],
             categories: &[],
             namespaced,
-            verbs: VERBS,
+            verbs,
             subresources: &[],
             ty: TypeId::CUSTOM,
             storage: keep(&format!("{group}/{plural}")),

@@ -110,6 +110,16 @@ impl Resource {
         }
     }
 
+    /// `/apis/apps/v1/namespaces/default/deployments`; of all namespaces if none is named.
+    pub fn path(self, namespace: &str) -> String {
+        let (info, version) = (self.info(), self.api_version());
+        let root = if info.group.is_empty() { "/api" } else { "/apis" };
+        match namespace {
+            "" => format!("{root}/{version}/{}", info.plural),
+            _ => format!("{root}/{version}/namespaces/{namespace}/{}", info.plural),
+        }
+    }
+
     /// `deployments.apps`, or `pods` for the core: how the API names it in messages.
     pub fn qualified(self) -> String {
         self.info().with_group(self.info().plural)

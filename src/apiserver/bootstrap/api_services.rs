@@ -63,13 +63,17 @@ fn service(group: &str, version: &str, (of, own): (i64, i64), managed: &str) -> 
 }
 
 impl Apiserver {
-    /// Registers the versions of definitions that have changed, and removes those nobody serves.
+    /// Registers the versions of definitions that have changed, and removes those nobody serves;
+    /// and follows what other servers serve.
     pub(in crate::apiserver) fn tend_api_services(
         &mut self,
         changes: &[Arc<Change>],
         out: &mut Out,
     ) {
         const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
+        if changes.iter().any(|change| change.object().resource() == Resource::APISERVICES) {
+            self.discover_others(out);
+        }
         let ours = changes.iter().filter(|change| change.object().resource() == DEFINITIONS);
         let mut versions: Vec<(Str, Str)> = Vec::new();
         for change in ours {

@@ -62,6 +62,7 @@ impl Apiserver {
         out.timer(if self.has_begun { INTERVAL } else { STARTING }, Timer::Bootstrap);
         self.ensure_own_service(out);
         self.renew_identity(out);
+        self.discover_others(out);
         for ((name, value), description) in SYSTEM_PRIORITY_CLASSES.into_iter().zip(DESCRIPTIONS) {
             let class = [
                 ("metadata", named(name)),

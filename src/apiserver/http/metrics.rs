@@ -1,19 +1,27 @@
 //! `/metrics`: what the server counts, in Prometheus' text format.
 //!
-//! Models apiserver/pkg/endpoints/metrics. Only what is really counted is shown; times are not, as
-//! the simulation decides them beforehand.
+//! Models apiserver/pkg/endpoints/metrics. Only what is really counted is shown. Times are
+//! simulated ones: what a request has waited for its turn, for webhooks and for the store.
 
 use crate::api::Resource;
-use crate::api::prometheus::Page;
+use crate::api::prometheus::{Histogram, Page};
 use crate::apiserver::What;
-use crate::sim::Map;
+use crate::sim::{Duration, Map};
+
+/// The bounds of `apiserver_request_duration_seconds`.
+const SECONDS: [f64; 23] = [
+    0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1.0, 1.25, 1.5, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0,
+    10.0, 15.0, 20.0, 30.0, 45.0, 60.0,
+];
 
 /// How often each kind of request was answered with each code.
 #[derive(Clone, Debug, Default)]
 pub struct Counts {
     /// By verb, resource, part and code.
-    answered: Map<(&'static str, Resource, u8, u16), u64>,
-    /// The same for paths that are no resources, by verb and code.
+    answered: Map<(Kind, u16), u64>,
+    /// How long they took, whatever the code.
+    took: Map<Kind, Histogram<23>>,
+    /// Requests for paths that are no resources, by verb and code.
     pages: Map<(&'static str, u16), u64>,
 }
 
@@ -28,18 +36,42 @@ pub struct Load {
     pub revision: u64,
 }
 
-/// The parts in the order of their numbers.
-const PARTS: [&str; 4] = ["", "status", "scale", "finalize"];
+/// A kind of request: its resource, verb and part.
+type Kind = (Resource, &'static str, &'static str);
+
+/// What a verb of the API is called here: mostly by its method of HTTP.
+fn method(verb: &'static str) -> &'static str {
+    match verb {
+        "create" => "post",
+        "update" => "put",
+        "deletecollection" => "delete",
+        other => other,
+    }
+}
+
+/// The labels that tell kinds of requests apart, with the verb as it is written.
+fn labels((resource, _, part): Kind, verb: &str) -> [(&str, &str); 5] {
+    let info = resource.info();
+    [
+        ("group", info.group),
+        ("resource", info.plural),
+        ("subresource", part),
+        ("verb", verb),
+        ("version", info.version),
+    ]
+}
 
 impl Counts {
-    /// Counts a request that was answered.
-    pub fn count(&mut self, what: &What, code: u16) {
+    /// Counts a request that was answered after so long.
+    pub fn count(&mut self, what: &What, code: u16, took: Duration) {
         if what.path.is_some() {
             *self.pages.entry_or((what.verb, code), || 0) += 1;
             return;
         }
-        let key = (what.verb, what.resource, what.part as u8, code);
-        *self.answered.entry_or(key, || 0) += 1;
+        let kind = (what.resource, method(what.verb), what.part.name());
+        *self.answered.entry_or((kind, code), || 0) += 1;
+        let histogram = self.took.entry_or(kind, Histogram::default);
+        histogram.observe(&SECONDS, took.as_secs_f64());
     }
 
     /// The page, with how many objects there are of each resource.
@@ -51,18 +83,16 @@ impl Counts {
         inflight.add(&[("request_kind", "readOnly")], load.inflight.0);
         page.gauge("apiserver_longrunning_requests", "Watches that are open.")
             .add(&[("verb", "WATCH")], load.watches);
+        let help = "How long requests took, by verb and resource.";
+        let mut times = page.histogram("apiserver_request_duration_seconds", help);
+        for (kind, took) in &self.took {
+            times.add_histogram(&labels(*kind, &kind.1.to_uppercase()), &SECONDS, took);
+        }
         let help = "Requests that were answered, by verb, resource and code.";
         let mut requests = page.counter("apiserver_request_total", help);
-        for ((verb, resource, part, code), count) in &self.answered {
-            let (code, verb) = (code.to_string(), verb.to_uppercase());
-            let labels = [
-                ("code", &*code),
-                ("group", resource.info().group),
-                ("resource", resource.info().plural),
-                ("subresource", PARTS.get(usize::from(*part)).copied().unwrap_or_default()),
-                ("verb", &verb),
-            ];
-            requests.add(&labels, count);
+        for ((kind, code), count) in &self.answered {
+            let (code, verb) = (code.to_string(), kind.1.to_uppercase());
+            requests.add(&[&[("code", &*code)], &labels(*kind, &verb)[..]].concat(), count);
         }
         for ((verb, code), count) in &self.pages {
             requests.add(&[("code", &code.to_string()), ("verb", &verb.to_uppercase())], count);

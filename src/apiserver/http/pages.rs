@@ -36,10 +36,8 @@ impl Apiserver {
             return page;
         }
         let lists = matches!(segments.first(), Some(&("api" | "apis")));
-        let document = lists.then(|| {
-            let custom = custom::served(&self.cache);
-            discovery::document(&segments, form.shape, &self.address(), &custom)
-        });
+        let document = lists
+            .then(|| discovery::document(&segments, form.shape, &self.address(), &self.served()));
         if let Some(document) = document.flatten() {
             let written = form.written(200, document);
             // Clients learn by this whether they have got one document for all.

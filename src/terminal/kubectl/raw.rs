@@ -12,7 +12,7 @@ use super::error::Error;
 use super::script::{Ctx, Env, Flow, How, Next};
 use super::task::Task;
 use crate::api::rpc::{Answer, Call};
-use crate::api::{Cause, HttpRequest, HttpResponse, Reason, Status, Str, Value, quote};
+use crate::api::{HttpRequest, HttpResponse, Status, Str, quote};
 use crate::manifest;
 use crate::programs::net::{Fetch, Heard};
 use crate::programs::{Files as _, Stream};
@@ -110,31 +110,7 @@ fn as_curl(fetch: &Fetch, answer: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next 
     Next::Exit(code)
 }
 
-/// The refusal that an answer is: the status in its body, or what its code stands for. Models
-/// client-go/rest/request.go transformResponse and NewGenericServerResponse.
+/// The refusal that an answer is.
 pub fn refusal(answer: &HttpResponse) -> Error {
-    let value = manifest::parse_json(&answer.body).unwrap_or_default();
-    if value.at("kind").text() == "Status" {
-        let reason = Reason::named(value.at("reason").text());
-        let details = value.at("details");
-        let text = |value: &Value, field: &str| Str::from(value.at(field).text());
-        let cause = |cause: &Value| Cause {
-            reason: text(cause, "reason"),
-            message: text(cause, "message"),
-            field: text(cause, "field"),
-        };
-        let status = Status::new(answer.code, reason, value.at("message").text());
-        let causes = details.at("causes").items().iter().map(cause).collect();
-        let (kind, name) = (text(details, "kind"), text(details, "name"));
-        return Status { kind, name, causes, ..status }.into();
-    }
-    let (reason, text) = match answer.code {
-        404 => (Reason::NotFound, "the server could not find the requested resource"),
-        500 => (
-            Reason::InternalError,
-            "an error on the server (\"unknown\") has prevented the request from succeeding",
-        ),
-        _ => (Reason::Unknown, "the server responded with an unexpected status code"),
-    };
-    Status::new(answer.code, reason, text).into()
+    Status::read(answer.code, &manifest::parse_json(&answer.body).unwrap_or_default()).into()
 }

@@ -2,7 +2,6 @@
 //!
 //! Models client-go/rest/request.go. The simulation sends no URLs; a person may still be shown one.
 
-use crate::api::Resource;
 use crate::api::rpc::{Call, Part, Review};
 
 /// The method, as Go's net/http writes it in errors.
@@ -28,7 +27,7 @@ pub fn host(server: &str) -> String {
 
 /// The URL of a call to `server`.
 pub fn of(server: &str, call: &Call) -> String {
-    let mut url = format!("{server}{}", path(call.resource(), call.namespace()));
+    let mut url = format!("{server}{}", call.resource().path(call.namespace()));
     if !call.name().is_empty() && !matches!(call, Call::Create { .. }) {
         url.push('/');
         url.push_str(call.name());
@@ -66,23 +65,11 @@ pub fn of(server: &str, call: &Call) -> String {
     url
 }
 
-/// `/apis/apps/v1/namespaces/default/deployments`.
-fn path(resource: Resource, namespace: &str) -> String {
-    let info = resource.info();
-    let root = if info.group.is_empty() { "/api" } else { "/apis" };
-    let version = resource.api_version();
-    let plural = info.plural;
-    if namespace.is_empty() {
-        return format!("{root}/{version}/{plural}");
-    }
-    format!("{root}/{version}/namespaces/{namespace}/{plural}")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Key;
     use crate::api::rpc::Selection;
+    use crate::api::{Key, Resource};
 
     #[test]
     fn names_what_is_asked_for() {

@@ -3,7 +3,12 @@
 //! Models kube-aggregator's handler_proxy.go. Who asks is judged here, by what is asked for; the
 //! server behind the Service trusts that.
 
+mod reading;
+mod served;
+
 use std::sync::Arc;
+
+pub use served::Aggregated;
 
 use super::authorization;
 use super::cache::WatchCache;
@@ -26,24 +31,29 @@ pub fn handed_on(
     else {
         return None;
     };
-    let name = Key::new("", &format!("{version}.{group}"));
-    let known = cache.get(Resource::APISERVICES, &name).map(Object::to_value)?;
-    let service = known.at_path(&["spec", "service"]);
-    if service.is_null() {
-        return None;
-    }
-    if let Some(status) = authorization::refusal_of(cache, request, &access(http, group, rest)) {
-        return Some(Err(status));
-    }
+    let call = forwarded(cache.get(Resource::APISERVICES, &name_of(group, version))?, http)?;
+    Some(match authorization::refusal_of(cache, request, &access(http, group, rest)) {
+        Some(status) => Err(status),
+        None => Ok(Request::new(Str::new_static(OWN), request.agent.clone(), call)),
+    })
+}
+
+/// The name of the APIService of a version.
+fn name_of(group: &str, version: &str) -> Key {
+    Key::new("", &format!("{version}.{group}"))
+}
+
+/// The call that brings a request to the Service of an APIService, if it names one.
+fn forwarded(api: &Object, http: &HttpRequest) -> Option<Call> {
+    let service = Some(api.part("spec").at("service")).filter(|service| !service.is_null())?;
     let port = service.at("port").as_int().unwrap_or(443).to_string();
     let options =
         ProxyOptions { port: port.into(), from: Str::default(), request: Arc::new(http.clone()) };
-    let call = Call::Connect {
+    Some(Call::Connect {
         resource: Resource::SERVICES,
         key: Key::new(service.at("namespace").text(), service.at("name").text()),
         how: Arc::new(Connect::Proxy(options)),
-    };
-    Some(Ok(Request::new(Str::new_static(OWN), request.agent.clone(), call)))
+    })
 }
 
 /// What a request to another server asks for. Models requestinfo.go.

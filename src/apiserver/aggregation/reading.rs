@@ -1,0 +1,101 @@
+//! Reading the resources of other servers, for clients whose requests are calls and not HTTP.
+//!
+//! The call is written as HTTP for the other server, and its answer is read back.
+
+use super::forwarded;
+use crate::api::rpc::{Answer, Call, Column, Part, Request, Row, Table};
+use crate::api::{HttpRequest, ListMeta, Object, Resource, Status, Str, Value};
+use crate::apiserver::http::not_allowed;
+use crate::apiserver::jobs::{Job, Stage};
+use crate::apiserver::read::no_such_part;
+use crate::apiserver::{Apiserver, Out};
+use crate::manifest;
+
+/// What a client takes that wants a table.
+const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
+
+impl Apiserver {
+    /// Whether another server has a resource.
+    pub(in crate::apiserver) fn is_aggregated(&self, resource: Resource) -> bool {
+        self.aggregated.api_of(resource).is_some()
+    }
+
+    /// Hands a call on to the server that has its resource.
+    pub(in crate::apiserver) fn hand_on(&mut self, mut job: Job, out: &mut Out) {
+        let api = self.aggregated.api_of(job.call.resource());
+        let api = api.and_then(|api| self.cache.get(Resource::APISERVICES, api));
+        let Some(http) = as_http(&job.request) else {
+            return self.finish(job, Err(not_allowed()), out);
+        };
+        let Some(call) = api.and_then(|api| forwarded(api, &http)) else {
+            return self.finish(job, Err(no_such_part()), out);
+        };
+        (job.call, job.stage) = (call, Stage::HandedOn);
+        self.connect(job, out);
+    }
+
+    /// What the answer of another server means to the job that has asked it.
+    pub(in crate::apiserver) fn brought_back(
+        &mut self,
+        job: &Job,
+        answer: Answer,
+    ) -> Result<Answer, Status> {
+        match (&job.stage, &answer) {
+            (Stage::Discovering(api), _) => self.aggregated.learn(api, &answer),
+            (Stage::HandedOn, Answer::Http(page)) => {
+                let value = manifest::parse_json(&page.body).unwrap_or_default();
+                return match page.code {
+                    200 => Ok(read(&job.request.call, &value)),
+                    code => Err(Status::read(code, &value)),
+                };
+            }
+            _ => {}
+        }
+        Ok(answer)
+    }
+}
+
+/// A request that reads, as HTTP.
+fn as_http(request: &Request) -> Option<HttpRequest> {
+    let call = &request.call;
+    let rest = match call {
+        Call::Get { key, part: Part::Main, .. } => format!("/{}?", key.name()),
+        Call::List(selection) => format!("?labelSelector={}&", selection.labels),
+        _ => return None,
+    };
+    let path = call.resource().path(call.namespace());
+    let mut http = HttpRequest::get(&format!("{path}{rest}includeObject=Object"));
+    http.headers.extend(request.as_table.then(|| ("accept".into(), TABLE.into())));
+    Some(http)
+}
+
+/// The answer to a call, from the document that has come.
+fn read(call: &Call, value: &Value) -> Answer {
+    let resource = call.resource();
+    let object = |value: &Value| Object::load(resource, value);
+    let is_meant = |object: &Object| match call {
+        Call::List(selection) => selection.fields.matches(object),
+        _ => true,
+    };
+    if value.at("kind").text() == "Table" {
+        let column = |it: &Value| Column { name: it.at("name").text().into(), priority: 0 };
+        let columns: Vec<Column> =
+            value.at("columnDefinitions").items().iter().map(column).collect();
+        let row = |row: &Value| {
+            let cell =
+                |at: usize| Str::from(row.at("cells").items().get(at).map_or("", Value::text));
+            Row { cells: (0..columns.len()).map(cell).collect(), object: object(row.at("object")) }
+        };
+        let rows = value.at("rows").items().iter().map(row);
+        let rows = rows.filter(|row| is_meant(&row.object)).collect();
+        let table = Table { resource, columns: columns.into(), rows, meta: ListMeta::default() };
+        return Answer::Table(table.into());
+    }
+    match call {
+        Call::List(_) => {
+            let objects = value.at("items").items().iter().map(object).filter(is_meant).collect();
+            Answer::List(resource, objects, ListMeta::default())
+        }
+        _ => Answer::Object(object(value)),
+    }
+}

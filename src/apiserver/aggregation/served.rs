@@ -1,0 +1,111 @@
+//! What other servers serve, as they have told when they became available.
+//!
+//! Models kube-aggregator's handler_discovery.go. Departure: an API that is not available is left
+//! out of discovery, where upstream lists it as stale.
+
+use std::sync::Arc;
+
+use super::{OWN, forwarded};
+use crate::api::rpc::{Answer, Request};
+use crate::api::{HttpRequest, Key, List, Object, Resource, Served, Str, Value};
+use crate::apiserver::jobs::{Job, Stage};
+use crate::apiserver::{Apiserver, Out, custom};
+use crate::manifest;
+
+/// How many resources of one API are taken note of.
+const RESOURCES_MAX: usize = 64;
+/// How long their names may be.
+const NAME_MAX: usize = 63;
+
+/// The resources of other servers, each with the name of its APIService.
+#[derive(Clone, Debug, Default)]
+pub struct Aggregated(Vec<(Key, Served)>);
+
+impl Aggregated {
+    /// The APIService that has a resource.
+    pub(super) fn api_of(&self, resource: Resource) -> Option<&Key> {
+        self.0.iter().find(|(_, served)| served.resource == resource).map(|(api, _)| api)
+    }
+
+    /// Takes note of what a server has answered to the question what it serves.
+    pub(in crate::apiserver) fn learn(&mut self, api: &Key, answer: &Answer) {
+        let (Answer::Http(page), Some((version, group))) = (answer, api.name().split_once('.'))
+        else {
+            return;
+        };
+        let document = manifest::parse_json(&page.body).unwrap_or_default();
+        let all = document.at("resources").items().iter().take(RESOURCES_MAX);
+        self.0.retain(|(known, _)| known != api);
+        self.0.extend(all.filter_map(|it| Some((api.clone(), served((group, version), it)?))));
+    }
+}
+
+/// A line of an APIResourceList, unless it is about a part of a resource.
+fn served(api: (&str, &str), line: &Value) -> Option<Served> {
+    let name = |field: &str| {
+        let is_name = |name: &&str| name.bytes().all(|byte| byte.is_ascii_alphanumeric());
+        Some(line.at(field).text()).filter(|it| (1..=NAME_MAX).contains(&it.len())).filter(is_name)
+    };
+    let (kind, namespaced) = (name("kind")?, line.at("namespaced").as_bool() == Some(true));
+    Some(Served {
+        resource: Resource::aggregated(api, (kind, name("name")?), namespaced),
+        singular: kind.to_ascii_lowercase().into(),
+        short_names: List::default(),
+        categories: List::default(),
+        subresources: List::default(),
+        list_kind: format!("{kind}List").into(),
+    })
+}
+
+/// Whether an APIService names a Service behind which somebody answers.
+fn is_available(api: &Object) -> bool {
+    let is_it =
+        |it: &Value| it.at("type").text() == "Available" && it.at("status").text() == "True";
+    !api.part("spec").at("service").is_null()
+        && api.part("status").at("conditions").items().iter().any(is_it)
+}
+
+impl Apiserver {
+    /// Everything that is served beside what every server serves.
+    pub(in crate::apiserver) fn served(&self) -> List<Served> {
+        let of_others = self.aggregated.0.iter().map(|(_, served)| served);
+        custom::served(&self.cache).iter().chain(of_others).cloned().collect()
+    }
+
+    /// Asks the servers that have become available what they serve, and forgets the others.
+    pub(in crate::apiserver) fn discover_others(&mut self, out: &mut Out) {
+        let all = self.cache.collection(Resource::APISERVICES).cloned().unwrap_or_default();
+        self.aggregated.0.retain(|(api, _)| all.get(api).is_some_and(is_available));
+        for api in all.iter().filter(|api| is_available(api)) {
+            let (key, spec) = (api.key(), api.part("spec"));
+            let path = format!("/apis/{}/{}", spec.at("group").text(), spec.at("version").text());
+            let is_known = self.aggregated.0.iter().any(|(known, _)| *known == key);
+            if let Some(call) = forwarded(api, &HttpRequest::get(&path)).filter(|_| !is_known) {
+                let request = Request::new(Str::new_static(OWN), "kube-apiserver".into(), call);
+                let mut job = Job::new(None, Arc::new(request), out.now());
+                job.stage = Stage::Discovering(key);
+                self.connect(job, out);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::HttpResponse;
+
+    #[test]
+    fn only_resources_with_proper_names_are_noted() {
+        let (mut known, api) = (Aggregated::default(), Key::new("", "v1.example.com"));
+        let mut learn = |body: &str| {
+            known.learn(&api, &Answer::Http(HttpResponse::new(200, "", body).into()));
+            known.0.iter().map(|(_, it)| it.resource.qualified()).collect::<Vec<_>>()
+        };
+        let lines = r#"{"resources": [{"name": "tabs", "kind": "Tab"}, {"name": "a\"", "kind": "A"},
+            {"name": "tabs/status", "kind": "Tab"}, {"name": "nameless"}, 7]}"#;
+        assert_eq!(learn(lines), ["tabs.example.com"]);
+        assert_eq!(learn(lines), ["tabs.example.com"]);
+        assert!(learn("<html>").is_empty());
+    }
+}
