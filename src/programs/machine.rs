@@ -250,7 +250,14 @@ impl Machine {
     /// Nothing more will be written to a process.
     pub fn close(&mut self, id: u32) {
         if let Some(pipe) = self.find(id).and_then(|process| process.first_input) {
-            self.pipes.close(pipe);
+            self.pipes.close(pipe, false);
+        }
+    }
+
+    /// Somebody presses Ctrl+D: the input ends for the one program that reads it.
+    pub fn end_input(&mut self, id: u32) {
+        if let Some(pipe) = self.find(id).and_then(|process| process.first_input) {
+            self.pipes.close(pipe, true);
         }
     }
 

@@ -29,6 +29,8 @@ struct Pipe {
     readers: Vec<u32>,
     /// Whether who writes has to wait for who reads.
     is_bounded: bool,
+    /// Whether it is closed only for the next program that reads to its end.
+    reopens: bool,
 }
 
 impl Pipes {
@@ -72,10 +74,20 @@ impl Pipes {
         });
     }
 
-    /// Nobody writes to a pipe from outside any more.
-    pub fn close(&mut self, id: u32) {
+    /// Nobody writes to a pipe from outside any more; or, as with Ctrl+D on a terminal, not until
+    /// a program has [read to its end](Self::pass_end).
+    pub fn close(&mut self, id: u32, reopens: bool) {
         if let Some(pipe) = self.all.get_mut(&id) {
             pipe.writers.retain(|writer| *writer != OUTSIDE);
+            pipe.reopens = reopens;
+        }
+    }
+
+    /// A program has read a pipe to its end.
+    pub fn pass_end(&mut self, id: Option<u32>) {
+        if let Some(pipe) = id.and_then(|id| self.all.get_mut(&id)).filter(|pipe| pipe.reopens) {
+            pipe.reopens = false;
+            pipe.writers.push(OUTSIDE);
         }
     }
 

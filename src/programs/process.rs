@@ -446,6 +446,7 @@ impl Process {
                 self.job = Some(Job::Tool(words, input, told));
                 return Flow::Waits;
             }
+            kernel.pipes.pass_end(self.io.input.filter(|_| input.is_some()));
             self.finish(outcome.unwrap_or(1));
             return Flow::Goes;
         }
@@ -469,6 +470,7 @@ impl Process {
             self.job = Some(job(words, text));
             return Flow::Waits;
         }
+        kernel.pipes.pass_end(self.io.input);
         match is_for_each {
             true => self.use_args(&words, &text, kernel),
             false => self.start(&words, Some(&text), kernel),

@@ -48,13 +48,16 @@ pub struct Dialect {
     pub protocol: String,
 }
 
+/// Whether a query switches something on.
+pub fn is_on(query: &str, name: &str) -> bool {
+    let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
+    pairs.filter(|pair| pair.0 == name).any(|(_, value)| !matches!(value, "0" | "false" | "False"))
+}
+
 impl Purpose {
     /// What a request to `path` with a query wants one for.
     pub fn of(path: &str, query: &str) -> Self {
-        let is_on = |name: &str| {
-            let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
-            pairs.filter(|pair| pair.0 == name).any(|(_, value)| !matches!(value, "0" | "false"))
-        };
+        let is_on = |name: &str| is_on(query, name);
         match path.rsplit('/').next() {
             Some("exec" | "attach") if is_on("stdout") => Self::Program(STDOUT),
             Some("exec" | "attach") if is_on("stderr") => Self::Program(STDERR),

@@ -12,6 +12,7 @@ mod certificates;
 mod connection;
 mod dialect;
 mod hands;
+mod keyboard;
 mod kubeconfig;
 mod listener;
 mod openapi;

@@ -26,7 +26,8 @@ use tokio_tungstenite::tungstenite::{Error, Message};
 
 use super::carrier::{Ask, Piece};
 use super::connection::Caller;
-use super::dialect::{Dialect, Purpose};
+use super::dialect::{Dialect, Purpose, is_on};
+use super::keyboard::Keyboard;
 use super::reply::Reply;
 use super::spdy;
 use crate::api::{HttpRequest, HttpResponse, base64};
@@ -128,7 +129,9 @@ impl Upgrade {
             first.extend(dialect.told(&answer.body));
         }
         let pieces = if answer.streams { Some(pieces) } else { None };
-        tokio::spawn(carry(self.upgraded, first, pieces, caller, dialect));
+        let is_typed = matches!(self.purpose, Purpose::Program(_)) && is_on(&request.query, "tty");
+        let keyboard = is_typed.then(Keyboard::default);
+        tokio::spawn(carry(self.upgraded, first, pieces, caller, dialect, keyboard));
         response
     }
 }
@@ -173,9 +176,10 @@ async fn open(upgraded: OnUpgrade) -> Option<WebSocketStream<TokioIo<Upgraded>>>
 async fn carry(
     upgraded: OnUpgrade,
     first: Vec<Message>,
-    pieces: Option<Receiver<Piece>>,
+    mut pieces: Option<Receiver<Piece>>,
     caller: Arc<Caller>,
     dialect: Dialect,
+    mut keyboard: Option<Keyboard>,
 ) {
     let Some(mut socket) = open(upgraded).await else { return };
     for message in first {
@@ -183,25 +187,32 @@ async fn carry(
             return;
         }
     }
-    let mut open = pieces;
-    while let Some(pieces) = &mut open {
-        tokio::select! {
+    while let Some(pieces) = &mut pieces {
+        let told = tokio::select! {
             piece = pieces.recv() => match piece {
                 Some(Piece::Frames(text)) => {
-                    for message in dialect.told(&text) {
-                        if socket.send(message).await.is_err() {
-                            return;
-                        }
-                    }
+                    keyboard.as_mut().is_none_or(|it| it.shows(&text)).then(|| text.to_string())
                 }
-                Some(Piece::Answer(_)) => {}
-                Some(Piece::End) | None => open = None,
+                Some(Piece::Answer(_)) => None,
+                Some(Piece::End) | None => break,
             },
             message = socket.next() => {
-                if !hear(message, &dialect, &caller) {
-                    // Dropping the caller hangs up.
+                // Dropping the caller hangs up.
+                let Some(heard) = hear(message, &dialect) else { return };
+                let (echo, input) = match (heard, &mut keyboard) {
+                    (Some(text), Some(keyboard)) => keyboard.press(text),
+                    (heard, _) => (None, heard),
+                };
+                let line = &caller.line;
+                if input.is_some_and(|text| !line.ask(Ask::Input(line.number(), text))) {
                     return;
                 }
+                echo
+            }
+        };
+        for message in told.map(|text| dialect.told(&text)).unwrap_or_default() {
+            if socket.send(message).await.is_err() {
+                return;
             }
         }
     }
@@ -212,14 +223,13 @@ async fn carry(
     while let Ok(Some(Ok(_))) = timeout(PATIENCE, socket.next()).await {}
 }
 
-/// Passes a message of a client on; false if there will be no more, or nobody takes it.
-fn hear(message: Option<Result<Message, Error>>, dialect: &Dialect, caller: &Caller) -> bool {
-    let heard = match message {
+/// What a message of a client tells, if anything; `None` if there will be no more.
+fn hear(message: Option<Result<Message, Error>>, dialect: &Dialect) -> Option<Option<String>> {
+    Some(match message?.ok()? {
         // Text is as good as bytes: some clients send what they have.
-        Some(Ok(Message::Text(text))) => dialect.heard(text.as_bytes()),
-        Some(Ok(Message::Binary(bytes))) => dialect.heard(&bytes),
-        Some(Ok(Message::Close(_)) | Err(_)) | None => return false,
-        Some(Ok(_)) => None,
-    };
-    heard.is_none_or(|text| caller.line.ask(Ask::Input(caller.line.number(), text)))
+        Message::Text(text) => dialect.heard(text.as_bytes()),
+        Message::Binary(bytes) => dialect.heard(&bytes),
+        Message::Close(_) => return None,
+        _ => None,
+    })
 }

@@ -279,6 +279,24 @@ fn pods_are_reached_by_websocket() {
             "{why:?}"
         );
     }
+    // A keyboard sends key after key, and a carriage return for Enter.
+    let mut shell = served.connect();
+    shell.send("GET", &format!("{exec}&tty=1"), upgrade, "");
+    assert_eq!(shell.head().0, 101);
+    assert_eq!([shell.message().1, shell.message().1], [&b""[..], b"# "]);
+    for (keys, shown) in [("echo hx", "echo hx"), ("\u{7f}", "\u{8} \u{8}"), ("i\r", "i\r\n")] {
+        shell.tell(0, keys);
+        assert_eq!(shell.message(), (1, shown.as_bytes().to_vec()));
+    }
+    assert_eq!([shell.message().1, shell.message().1], [&b"hi\r\n"[..], b"# "]);
+    // Ctrl+D ends the program that reads, and not the shell around it.
+    shell.tell(0, "wc -l\r");
+    assert_eq!(shell.message().1, b"wc -l\r\n");
+    shell.tell(0, "a\r\u{4}");
+    let said = [(); 3].map(|()| shell.message().1);
+    assert_eq!(said, [&b"a\r\n"[..], b"1\r\n", b"# "]);
+    shell.tell(0, "echo on\r");
+    assert_eq!([shell.message().1, shell.message().1], [&b"echo on\r\n"[..], b"on\r\n"]);
     let mut log = served.connect();
     log.send("GET", &format!("{PODS}/web/log?limitBytes=5"), UPGRADE, "");
     assert_eq!(log.head().0, 101);

@@ -33,6 +33,8 @@ pub struct Running {
     has_terminal: bool,
     /// Whether somebody has pressed Ctrl+C.
     is_interrupted: bool,
+    /// Whether somebody has pressed Ctrl+D.
+    is_ended: bool,
     /// Up to where the log of a first program has been told.
     told: u64,
     /// The version of the files in the pod when they were looked at last.
@@ -46,7 +48,8 @@ impl Running {
     /// Whether there is anything to hear of it, or will be before `wakes`.
     pub fn has_news(&self, inside: Option<&Inside>, wakes: Time) -> bool {
         let (Some(inside), Some(channel @ 1..)) = (inside, self.channel) else { return true };
-        let is_quiet = self.input.is_empty() && !self.is_closed && !self.is_interrupted;
+        let is_pressed = self.is_interrupted || self.is_ended;
+        let is_quiet = self.input.is_empty() && !self.is_closed && !is_pressed;
         !is_quiet || inside.has_news(channel) || inside.next_event().is_some_and(|at| at < wakes)
     }
 
@@ -58,6 +61,7 @@ impl Running {
             is_closed: options.input.is_some() || !options.stdin,
             has_terminal: options.tty,
             is_interrupted: false,
+            is_ended: false,
             told: 0,
             version: 0,
         }
@@ -78,7 +82,7 @@ impl Running {
                 }
                 if let Some(at) = self.input.find(END) {
                     self.input.truncate(at);
-                    self.is_closed = true;
+                    self.is_ended = true;
                 }
             }
             Some(CLOSE) if chars.next() == Some(STDIN) => self.is_closed = true,
@@ -215,6 +219,9 @@ impl Kubelet {
             }
             if !was_over && !running.input.is_empty() {
                 inside.write(name, channel, &std::mem::take(&mut running.input), disks);
+            }
+            if !was_over && std::mem::take(&mut running.is_ended) {
+                inside.end_input(name, channel, disks);
             }
             if !was_over && std::mem::take(&mut running.is_closed) {
                 inside.close(name, channel, disks);

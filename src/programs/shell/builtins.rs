@@ -377,6 +377,7 @@ impl Process {
                 self.finish(i32::from(!is_whole));
             }
             None if kernel.pipes.is_closed(id) => {
+                kernel.pipes.pass_end(Some(id));
                 self.set_line("", &names);
                 self.finish(1);
             }

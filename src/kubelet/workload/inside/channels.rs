@@ -143,6 +143,14 @@ impl Inside {
         }
     }
 
+    /// Somebody presses Ctrl+D.
+    pub fn end_input(&mut self, name: &str, channel: u32, disks: &mut Disks) {
+        if let Some(id) = self.process_of(name, channel) {
+            self.machine.end_input(id);
+            self.run(disks);
+        }
+    }
+
     /// Somebody presses Ctrl+C.
     pub fn interrupt(&mut self, name: &str, channel: u32, disks: &mut Disks) {
         if let Some(id) = self.process_of(name, channel) {

@@ -1,0 +1,153 @@
+//! The terminal between a real keyboard and a program in a container.
+//!
+//! Models the line discipline of Linux in canonical mode. Clients send each key as it is pressed;
+//! the simulation takes whole lines. So keys are echoed and erased here, and the echo that a
+//! simulated shell gives of a whole line is left out.
+
+use std::collections::VecDeque;
+
+use crate::api::channel::{END, INTERRUPT, PROMPT, STDIN, STDOUT};
+
+/// How many bytes a line may have. Models N_TTY_BUF_SIZE.
+const LINE_MAX: usize = 4095;
+/// How many lines may be typed ahead and still be shown only once.
+const AHEAD_MAX: usize = 1024;
+const ESCAPE: char = '\u{1b}';
+/// Ctrl+U and Ctrl+W.
+const ERASE_LINE: char = '\u{15}';
+const ERASE_WORD: char = '\u{17}';
+
+/// What has been typed.
+#[derive(Debug, Default)]
+pub struct Keyboard {
+    line: String,
+    /// The key before, as far as it changes what the next one means.
+    before: Before,
+    /// Lines that were sent, as a shell would echo them.
+    ahead: VecDeque<String>,
+    /// Whether the last thing that the program printed was a prompt.
+    has_asked: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+enum Before {
+    #[default]
+    Other,
+    Return,
+    Escape,
+    /// Within what an arrow or a function key sends.
+    Sequence,
+}
+
+impl Keyboard {
+    /// Takes a message of the client. Returns what is echoed, and what goes on to the program.
+    pub fn press(&mut self, message: String) -> (Option<String>, Option<String>) {
+        let Some(keys) = message.strip_prefix(STDIN) else { return (None, Some(message)) };
+        let (mut echo, mut input) = (String::new(), String::new());
+        keys.chars().for_each(|key| self.key(key, &mut echo, &mut input));
+        let on =
+            |channel: char, text: String| (!text.is_empty()).then(|| format!("{channel}{text}"));
+        (on(STDOUT, echo), on(STDIN, input))
+    }
+
+    /// Whether a message of the program is to be shown: it is not if it only repeats a line.
+    pub fn shows(&mut self, message: &str) -> bool {
+        let Some(text) = message.strip_prefix(STDOUT) else { return true };
+        let had_asked = std::mem::replace(&mut self.has_asked, text == PROMPT || text == "> ");
+        let echoed = self.ahead.iter().position(|line| had_asked && line == text);
+        echoed.map(|at| drop(self.ahead.drain(..=at))).is_none()
+    }
+
+    fn key(&mut self, key: char, echo: &mut String, input: &mut String) {
+        match (std::mem::take(&mut self.before), key) {
+            (Before::Escape, '[' | 'O') | (Before::Sequence, ' '..='?') => {
+                self.before = Before::Sequence;
+            }
+            (Before::Sequence, '@'..='~') | (Before::Return, '\n') => {}
+            (_, ESCAPE) => self.before = Before::Escape,
+            (_, '\r' | '\n') => {
+                self.before = if key == '\r' { Before::Return } else { Before::Other };
+                let line = std::mem::take(&mut self.line);
+                *echo += "\r\n";
+                input.extend([&line, "\n"]);
+                if self.ahead.len() == AHEAD_MAX {
+                    self.ahead.pop_front();
+                }
+                self.ahead.push_back(line + "\r\n");
+            }
+            (_, '\u{7f}' | '\u{8}') => {
+                self.erase(self.line.char_indices().last().map_or(0, |(at, _)| at), echo);
+            }
+            (_, ERASE_LINE) => self.erase(0, echo),
+            (_, ERASE_WORD) => {
+                self.erase(self.line.trim_end().rfind(' ').map_or(0, |at| at + 1), echo);
+            }
+            (_, INTERRUPT) => {
+                self.line.clear();
+                input.push(key);
+            }
+            (_, END) if self.line.is_empty() => input.push(key),
+            _ if (key.is_control() && key != '\t') || self.line.len() >= LINE_MAX => {}
+            _ => {
+                self.line.push(key);
+                echo.push(key);
+            }
+        }
+    }
+
+    /// Takes the line back to its first `kept` bytes.
+    fn erase(&mut self, kept: usize, echo: &mut String) {
+        for erased in self.line.drain(kept..) {
+            // Hangul, and the scripts of China and Japan, take two columns.
+            let is_wide = matches!(erased, '\u{1100}'..='\u{115f}' | '\u{2e80}'..='\u{d7a3}');
+            *echo += &"\u{8} \u{8}".repeat(1 + usize::from(is_wide));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_become_lines() {
+        for (keys, echoed, sent) in [
+            ("ls", "ls", ""),
+            ("ls\r", "ls\r\n", "ls\n"),
+            ("a\r\nb\n", "a\r\nb\r\n", "a\nb\n"),
+            ("\u{7f}lx\u{7f}s\r", "lx< <s\r\n", "ls\n"),
+            ("한\u{7f}\r", "한< << <\r\n", "\n"),
+            ("a b \u{17}c\r", "a b < << <c\r\n", "a c\n"),
+            ("ab\u{15}c\r", "ab< << <c\r\n", "c\n"),
+            ("\u{1b}[A\u{1b}[1;5C\u{1b}OPa\r", "a\r\n", "a\n"),
+            ("a\u{3}b\r", "ab\r\n", "\u{3}b\n"),
+            ("a\u{4}\r\u{4}", "a\r\n", "a\n\u{4}"),
+        ] {
+            let (mut keyboard, mut echo, mut input) =
+                (Keyboard::default(), String::new(), String::new());
+            for key in keys.chars() {
+                let (back, on) = keyboard.press(format!("{STDIN}{key}"));
+                echo += back.as_deref().map_or("", |text| &text[1..]);
+                input += on.as_deref().map_or("", |text| &text[1..]);
+            }
+            assert_eq!((&*echo.replace('\u{8}', "<"), &*input), (echoed, sent), "{keys:?}");
+        }
+    }
+
+    #[test]
+    fn a_line_is_bounded() {
+        let (_, sent) = Keyboard::default().press(format!("{STDIN}{}\r", "a".repeat(100_000)));
+        assert_eq!(sent.map(|line| line.len()), Some(LINE_MAX + 2));
+    }
+
+    #[test]
+    fn only_the_echo_of_a_shell_is_left_out() {
+        let mut keyboard = Keyboard::default();
+        keyboard.press(format!("{STDIN}cat\rcat\r"));
+        let said = [PROMPT, "cat\r\n", "cat\r\n"];
+        assert_eq!(
+            said.map(|text| keyboard.shows(&format!("{STDOUT}{text}"))),
+            [true, false, true]
+        );
+    }
+}
