@@ -14,6 +14,9 @@ pub struct Timestamp(pub i64);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct MicroTime(pub i64);
 
+const MONTHS: [&str; 12] =
+    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+
 impl Timestamp {
     /// The second in which `time` lies.
     pub fn at(time: Time) -> Self {
@@ -28,13 +31,20 @@ impl Timestamp {
     /// As `Mon, 02 Jan 2006 15:04:05 +0000`, the form `kubectl describe` prints.
     pub fn rfc1123(self) -> String {
         const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
-        const MONTHS: [&str; 12] =
-            ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
         let civil = Civil::from_unix(self.0);
         let day = DAYS[self.0.div_euclid(86_400).rem_euclid(7) as usize];
         let Civil { year, month, day: date, .. } = civil;
         let month = MONTHS[month as usize - 1];
         format!("{day}, {date:02} {month} {year:04} {} +0000", civil.clock())
+    }
+
+    /// As `02/Jan/2006:15:04:05 +0000`, the form in the logs of web servers.
+    pub fn common_log(self) -> impl fmt::Display {
+        let Civil { year, month, day, second_of_day: s, .. } = Civil::from_unix(self.0);
+        let (month, hour, minute) = (MONTHS[month as usize - 1], s / 3600, s / 60 % 60);
+        fmt::from_fn(move |f| {
+            write!(f, "{day:02}/{month}/{year:04}:{hour:02}:{minute:02}:{:02} +0000", s % 60)
+        })
     }
 }
 

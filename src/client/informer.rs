@@ -183,6 +183,11 @@ impl Informer {
         }
     }
 
+    /// Whether it waits to be started.
+    pub fn is_waiting(&self) -> bool {
+        self.state == State::Waiting
+    }
+
     /// Lists again when it is started the next time, and keeps what it holds until then.
     pub fn begin_anew(&mut self) {
         self.revision = 0;

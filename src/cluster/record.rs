@@ -197,7 +197,7 @@ impl Payload for Record {
             }
             Self::Hop(host, hop) => {
                 hash.u64(host.0.into());
-                hash.str(&hop.to_string());
+                hop.hash_into(hash);
             }
             Self::LoadBalancer(record) => record.hash_into(hash),
             Self::Terminal(record) => record.hash_into(hash),

@@ -189,7 +189,9 @@ impl Objects {
 
     /// Asks again for what could not be had.
     pub fn retry(&mut self, client: &mut Client<Token>, out: &mut Out) {
-        let numbers: Vec<u32> = self.all.keys().copied().collect();
+        // The others stay as checkpoints share them.
+        let waiting = self.all.iter().filter(|(_, known)| known.informer.is_waiting());
+        let numbers: Vec<u32> = waiting.map(|(number, _)| *number).collect();
         for number in numbers {
             if let Some(known) = self.all.get_mut(&number) {
                 Arc::make_mut(known).informer.start(client, out, Token::Object(number));

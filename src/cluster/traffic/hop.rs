@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 
 use super::Trouble;
 use crate::api::Str;
+use crate::sim::Fingerprint;
 
 /// One step of a call on its way, as the record has it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -19,6 +20,21 @@ pub enum Hop {
     Answered(Str, u16),
     /// It went no further, for this reason.
     Failed(Trouble),
+}
+
+impl Hop {
+    /// Adds it to the record hash.
+    pub fn hash_into(&self, hash: &mut Fingerprint) {
+        let (kind, text, number): (u64, _, u32) = match self {
+            Self::Found(name, ip) => (0, name, ip.to_bits()),
+            Self::Rule(rule) => (1, rule, 0),
+            Self::Reached(pod, port) => (2, pod, (*port).into()),
+            Self::Answered(pod, code) => (3, pod, (*code).into()),
+            Self::Failed(why) => return hash.str(&why.to_string()),
+        };
+        hash.u64(kind << 32 | u64::from(number));
+        hash.str(text);
+    }
 }
 
 impl fmt::Display for Hop {

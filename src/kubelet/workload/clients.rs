@@ -255,7 +255,7 @@ fn aligned(columns: &[String], rows: &[Vec<String>], is_bare: bool) -> String {
 pub fn mongosh(view: &mut View<'_>, args: &[&str], input: Option<&str>) -> Start {
     let call = Call::read(args, "uph", "");
     let Some(text) = call.flag(&["eval"]).or(input) else { return Start::Reads };
-    let version = super::images::tag(&view.room().scene.image);
+    let version = view.room().scene.image.tag.clone();
     let address = call.words.first().map_or("", |word| word.trim_start_matches("mongodb://"));
     let (host, database) = address.split_once('/').unwrap_or((address, ""));
     let host = host.split(':').next().unwrap_or_default();

@@ -7,6 +7,7 @@
 use super::{Reference, pages, short_name};
 use crate::api::Str;
 use crate::programs::{self, Flavour};
+use crate::sim::Duration;
 
 /// What an image is built on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -174,7 +175,10 @@ impl Image {
 #[derive(Clone, Debug, Default)]
 pub struct Named {
     text: Str,
-    tag: Str,
+    /// Its tag.
+    pub tag: Str,
+    /// The processor time of one request to its server.
+    pub request: Duration,
     known: Option<&'static Image>,
     files: &'static [(&'static str, &'static str)],
     folders: &'static [&'static str],
@@ -186,6 +190,7 @@ impl Named {
         Self {
             text: text.into(),
             tag: tag(text),
+            request: super::usage::of_request(text),
             known: Image::find(text),
             files: pages::files(text),
             folders: pages::folders(text),

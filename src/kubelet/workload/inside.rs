@@ -34,6 +34,8 @@ const LOOKS: u32 = 100;
 const WAKES_MAX: u32 = 200_000;
 /// Beyond this, rounds of loops that are all alike are left out.
 const LONG: Duration = Duration::from_secs(3600);
+/// Beyond this, what happens is not worked out while a program waits for an answer.
+const AFAR: Duration = Duration::from_secs(60);
 /// How long a container runs at least: as long as its runtime takes to see its end.
 const RUN_MIN: Duration = Duration::from_millis(100);
 
@@ -290,7 +292,11 @@ impl Inside {
         if self.signals.is_empty() && self.machine.is_steady(before) {
             return None;
         }
-        self.next()?;
+        let next = self.next()?;
+        // An answer is on its way, and this is asked again when it has come.
+        if !self.waiting.is_empty() && next.since(self.now) > AFAR {
+            return Some(next);
+        }
         let (mut ahead, mut disks) = (self.clone(), disks.clone());
         ahead.calls.made.clear();
         for _ in 0..LOOKS {

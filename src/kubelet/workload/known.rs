@@ -89,7 +89,7 @@ impl View<'_> {
         let scene = self.room().scene.clone();
         let version = match name {
             "nginx" => pages::version(&scene.image),
-            _ => super::images::tag(&scene.image).to_string(),
+            _ => scene.image.tag.to_string(),
         };
         let lines = startup::lines(name, &version, (self.now, &scene.place.address), is_given);
         for (after, stream, text) in lines {

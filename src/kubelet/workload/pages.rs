@@ -2,6 +2,9 @@
 //!
 //! Facts of official images; the texts of the files are our own.
 
+use std::fmt::Write;
+
+use super::images::Named;
 use super::known::Serves;
 use super::view::View;
 use super::{Reference, short_name};
@@ -73,9 +76,8 @@ const NGINX_RELEASES: [&str; 16] = [
 ];
 
 /// The version of nginx in an image.
-pub fn version(image: &str) -> String {
-    let tag = super::images::tag(image);
-    let version = tag.split('-').next().unwrap_or_default();
+pub fn version(image: &Named) -> String {
+    let version = image.tag.split('-').next().unwrap_or_default();
     let is_it = |release: &&&str| {
         release.strip_prefix(version).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     };
@@ -110,7 +112,7 @@ pub fn visit(
         let now = view.now;
         view.room_mut().log(now, Stream::Out, &line);
     }
-    let takes = super::usage::of_request(&view.room().scene.image);
+    let takes = view.room().scene.image.request;
     view.room_mut().meter.serve(takes);
     view.seat = seat;
     Some(answer)
@@ -151,8 +153,7 @@ fn greeting(view: &View<'_>, name: &str, path: &str) -> String {
     let Place { hostname: host, address, .. } = &scene.place;
     match name.rsplit('/').next().unwrap_or_default() {
         "kubernetes-bootcamp" => {
-            let tag = super::images::tag(&scene.image);
-            let version = tag.trim_start_matches('v');
+            let version = scene.image.tag.trim_start_matches('v');
             format!("Hello Kubernetes bootcamp! | Running on: {host} | v={version}\n")
         }
         "whoami" => format!(
@@ -173,15 +174,14 @@ fn greeting(view: &View<'_>, name: &str, path: &str) -> String {
 /// A page of a folder.
 fn page(view: &View<'_>, folder: &str, path: &str, server: &str) -> HttpResponse {
     let path = format!("{folder}{}", path.trim_end_matches('/'));
-    let text = |path: &str| match view.entry(path).map(|entry| entry.kind) {
-        Ok(Kind::Text(text)) => Some(text),
-        _ => None,
+    let kind = |path: &str| view.entry(path).map(|entry| entry.kind);
+    let (found, missing) = match kind(&path) {
+        Ok(Kind::Folder) => (kind(&[&path, "/index.html"].concat()), 403),
+        found => (found, 404),
     };
-    let is_folder = view.entry(&path).is_ok_and(|entry| entry.is_folder());
-    let found = if is_folder { text(&format!("{path}/index.html")) } else { text(&path) };
     match found {
-        Some(page) => HttpResponse::new(200, "text/html", page),
-        None => error_page(if is_folder { 403 } else { 404 }, server),
+        Ok(Kind::Text(page)) => HttpResponse::new(200, "text/html", page),
+        _ => error_page(missing, server),
     }
 }
 
@@ -202,16 +202,14 @@ fn log_line(
     has_agent: bool,
     now: crate::sim::Time,
 ) -> String {
-    // Sat, 21 Nov 2026 23:48:43 +0000
-    let rfc = Timestamp::at(now).rfc1123();
-    let part = |range: std::ops::Range<usize>| rfc.get(range).unwrap_or_default();
-    let time = format!("{}/{}/{}:{} +0000", part(5..7), part(8..11), part(12..16), part(17..25));
+    let time = Timestamp::at(now).common_log();
     let (method, path, agent) = (&request.method, &request.path, request.header("user-agent"));
     let agent = if agent.is_empty() { "-" } else { agent };
     let (code, len) = (answer.code, answer.body.len());
-    let line = format!("{client} - - [{time}] \"{method} {path} HTTP/1.1\" {code} {len}");
-    match has_agent {
-        true => format!("{line} \"-\" \"{agent}\" \"-\"\n"),
-        false => format!("{line}\n"),
+    let mut line = String::with_capacity(128);
+    _ = write!(line, "{client} - - [{time}] \"{method} {path} HTTP/1.1\" {code} {len}");
+    if has_agent {
+        line.extend([" \"-\" \"", agent, "\" \"-\""]);
     }
+    line + "\n"
 }

@@ -136,7 +136,7 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Reply {
         ("bgsave", _) => return Reply::Status("Background saving started"),
         ("dbsize", _) => return Reply::Number(store.len() as i64),
         ("info", _) => {
-            let version = super::images::tag(&view.room().scene.image);
+            let version = view.room().scene.image.tag.clone();
             let keys = store.len();
             return Reply::Text(Some(format!(
                 "# Server\r\nredis_version:{version}\r\nredis_mode:standalone\r\ntcp_port:6379\r\n\r\n\

@@ -96,8 +96,8 @@ impl Console {
             out.push(ConsoleChange::InContainer(in_container));
         }
         // While a program runs, the prompt stays as it was.
-        let prompt = cluster.terminal().prompt_away();
-        if !busy && prompt != self.prompt {
+        let prompt = (!busy).then(|| cluster.terminal().prompt_away());
+        if let Some(prompt) = prompt.filter(|prompt| *prompt != self.prompt) {
             self.prompt.clone_from(&prompt);
             out.push(ConsoleChange::LoggedIn(prompt));
         }
