@@ -46,7 +46,7 @@ pub struct Write<O> {
 }
 
 /// Replay may make so much again of what was forgotten, as a part of all that records may take.
-const AGAIN_PART: usize = 8;
+const AGAIN_PART: usize = 4;
 
 impl<P: Payload> Timeline<P> {
     /// An empty timeline that forgets its oldest segments when it takes more than `bytes_max`.

@@ -51,8 +51,9 @@ const CHECKPOINT_EVENTS_A_HOST: (u64, u64) = (64, 32_768);
 const CHECKPOINTS_MAX: usize = 160;
 /// Hosts up to which a cluster has as many checkpoints as there may be.
 const CROWD: usize = 100;
-/// And however large it is, at least so many.
-const CHECKPOINTS_MIN: usize = 5;
+/// And however large it is, at least so many: the first, and the latest for stepping back. One in
+/// between would share little with either, and weigh a fifteenth of the whole cluster.
+const CHECKPOINTS_MIN: usize = 4;
 
 impl Checkpoint {
     /// Whether this checkpoint of `branch` lies on the way of a branch with `commands` as well.
@@ -147,7 +148,7 @@ impl Branch {
         if self.checkpoints.len() <= max {
             return;
         }
-        let old = self.checkpoints.len() - max * 3 / 5;
+        let old = self.checkpoints.len() - (max * 3 / 5).max(CHECKPOINTS_MIN - 1);
         let position = |at: usize| self.checkpoints[at].cluster.moment().position;
         let end = position(self.checkpoints.len() - 1);
         // Distance counts less the longer ago it is.

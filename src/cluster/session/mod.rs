@@ -73,7 +73,7 @@ const GIVEN_MAX: u64 = 128;
 /// So many commands a document may bring, those that branches have in common counted each time.
 const NOTED_MAX: usize = 1_000_000;
 /// About how much the records of all branches may take.
-const RECORD_BYTES_MAX: usize = 72 << 20;
+const RECORD_BYTES_MAX: usize = 40 << 20;
 
 impl Session {
     /// A session that begins when the machines of `config` are switched on.

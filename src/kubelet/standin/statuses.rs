@@ -20,6 +20,7 @@ const CONTAINER_ID: &str = "containerd://x";
 pub(super) struct Recent {
     conditions: List<PodCondition>,
     containers: List<ContainerStatus>,
+    inits: List<ContainerStatus>,
 }
 
 /// The object by which a node registers.
@@ -78,12 +79,11 @@ pub(super) fn running(
     let containers = pod.spec.containers.iter();
     let statuses = containers.map(|c| started(&c.name, &c.image, start, 0)).collect();
     let inits = pod.spec.init_containers.iter();
+    let inits = inits.map(|c| ended(started(&c.name, &c.image, start, 0), 0, start, true));
     PodStatus {
         conditions: shared(conditions, &mut recent.conditions),
         container_statuses: shared(statuses, &mut recent.containers),
-        init_container_statuses: inits
-            .map(|c| ended(started(&c.name, &c.image, start, 0), 0, start, true))
-            .collect(),
+        init_container_statuses: shared(inits.collect(), &mut recent.inits),
         host_ip: host_ips.first().map(|host| host.ip.clone()).unwrap_or_default(),
         host_ips: host_ips.clone(),
         observed_generation: meta.generation,
