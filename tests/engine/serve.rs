@@ -226,10 +226,11 @@ impl Connection {
     }
 }
 
-#[test]
-fn pods_are_reached_by_websocket() {
-    const PODS: &str = "/api/v1/namespaces/default/pods";
-    let served = Served::start("ports", 1);
+const PODS: &str = "/api/v1/namespaces/default/pods";
+
+/// A cluster in which the pod `web` runs.
+fn with_pod(name: &str) -> Served {
+    let served = Served::start(name, 1);
     let pod = "{\"metadata\":{\"name\":\"web\"},\"spec\":{\"containers\":[{\"name\":\"web\",\
                \"image\":\"nginx\"}]}}";
     assert_eq!(served.ask("POST", PODS, "", pod).0, 201);
@@ -237,6 +238,12 @@ fn pods_are_reached_by_websocket() {
     watch.send("GET", &format!("{PODS}?watch=1&fieldSelector=metadata.name=web"), "", "");
     watch.head();
     while !watch.chunk().contains("\"phase\":\"Running\"") {}
+    served
+}
+
+#[test]
+fn pods_are_reached_by_websocket() {
+    let served = with_pod("ports");
     let upgrade = &format!("{UPGRADE}Sec-WebSocket-Protocol: v4.channel.k8s.io\r\n");
     let mut ports = served.connect();
     ports.send("GET", &format!("{PODS}/web/portforward?ports=80,8080"), upgrade, "");
@@ -279,9 +286,21 @@ fn pods_are_reached_by_websocket() {
             "{why:?}"
         );
     }
+    let mut log = served.connect();
+    log.send("GET", &format!("{PODS}/web/log?limitBytes=5"), UPGRADE, "");
+    assert_eq!(log.head().0, 101);
+    let mut text = [0; 9];
+    log.stream.read_exact(&mut text).unwrap();
+    assert_eq!(&text, b"\x82\0\x82\x05/dock", "an empty message comes first");
+}
+
+#[test]
+fn a_keyboard_types_into_a_container() {
+    let served = with_pod("keyboard");
+    let upgrade = &format!("{UPGRADE}Sec-WebSocket-Protocol: v4.channel.k8s.io\r\n");
     // A keyboard sends key after key, and a carriage return for Enter.
     let mut shell = served.connect();
-    shell.send("GET", &format!("{exec}&tty=1"), upgrade, "");
+    shell.send("GET", &format!("{PODS}/web/exec?command=sh&stdin=1&stdout=1&tty=1"), upgrade, "");
     assert_eq!(shell.head().0, 101);
     assert_eq!([shell.message().1, shell.message().1], [&b""[..], b"# "]);
     for (keys, shown) in [("echo hx", "echo hx"), ("\u{7f}", "\u{8} \u{8}"), ("i\r", "i\r\n")] {
@@ -297,12 +316,6 @@ fn pods_are_reached_by_websocket() {
     assert_eq!(said, [&b"a\r\n"[..], b"1\r\n", b"# "]);
     shell.tell(0, "echo on\r");
     assert_eq!([shell.message().1, shell.message().1], [&b"echo on\r\n"[..], b"on\r\n"]);
-    let mut log = served.connect();
-    log.send("GET", &format!("{PODS}/web/log?limitBytes=5"), UPGRADE, "");
-    assert_eq!(log.head().0, 101);
-    let mut text = [0; 9];
-    log.stream.read_exact(&mut text).unwrap();
-    assert_eq!(&text, b"\x82\0\x82\x05/dock", "an empty message comes first");
 }
 
 /// What every request for a WebSocket says.
