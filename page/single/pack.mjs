@@ -57,8 +57,6 @@ const replace = (pattern, text) => {
   if (!pattern.test(page)) throw new Error(`index.html has no ${pattern}`);
   page = page.replace(pattern, () => text);
 };
-const icon = readFileSync(join(dist, "icon.svg"));
-replace(/<link rel="icon"[^>]*>/, `<link rel="icon" href="data:image/svg+xml;base64,${icon.toString("base64")}">`);
 replace(/<link rel="modulepreload"[^>]*>/, "");
 replace(/<link rel="preload"[^>]*>/, "");
 const sheets = readdirSync(join(dist, "lazy")).filter((name) => name.endsWith(".css"));

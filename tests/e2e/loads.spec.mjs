@@ -55,3 +55,14 @@ test("a cluster is there before the rest of the engine, which can be had at once
     await page.getByText("control-plane").first().waitFor();
   });
 });
+
+test("the icon comes with the page, so a new address asks the server for nothing", () =>
+  playground.visit({}, async (page) => {
+    const icon = await page.evaluate(async () => {
+      const image = new Image();
+      image.src = document.querySelector("link[rel=icon]").href;
+      await image.decode();
+      return image.src;
+    });
+    assert.match(icon, /^data:image\/svg\+xml,/);
+  }));

@@ -52,9 +52,11 @@ fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
     let target = folder.join(value("data-target-path").unwrap_or_default());
     Ok(match value("rel").ok_or_else(unknown)? {
         "inline" => format!("<style>{}</style>", read(&source)?),
+        // Chromium asks for an icon's file again whenever the address changes, which it does with
+        // every command. So the page holds its icon; the file is for the pages beside it.
         "icon" => {
             copy(&source, &folder.join(&file_name))?;
-            format!("<link rel=\"icon\" href=\"./{file_name}\" />")
+            format!("<link rel=\"icon\" href=\"{}\" />", data_address(&read(&source)?))
         }
         "copy-file" => {
             copy(&source, &target.join(file_name))?;
@@ -75,6 +77,16 @@ fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
         ),
         _ => return Err(unknown()),
     })
+}
+
+/// An SVG picture as an address that holds it.
+fn data_address(svg: &str) -> String {
+    let line = svg.split_whitespace().collect::<Vec<_>>().join(" ");
+    let escaped = line.chars().map(|letter| match letter {
+        '"' | '#' | '%' | '&' | '<' | '>' => format!("%{:02X}", u32::from(letter)),
+        _ => letter.to_string(),
+    });
+    format!("data:image/svg+xml,{}", escaped.collect::<String>())
 }
 
 /// What starts the page.
