@@ -1,7 +1,7 @@
 // A web server for `dist/`, as strict as a careful host would be.
 //
 // It serves the page from a folder, not from the root, because addresses must be relative, and
-// with the content security policy that README.md recommends, so that every test also shows that
+// with the content security policy that docs/embedding.md names, so that every test also shows that
 // the page keeps to it.
 
 import { createHash } from "node:crypto";
