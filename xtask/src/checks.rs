@@ -113,7 +113,7 @@ fn wasm(filter: &[String]) -> Result<()> {
     let mut tests = tools::cargo();
     tests
         .args(["test", "--target", "wasm32-unknown-unknown", "--package", "playground"])
-        .args(["--test", "web", "--"])
+        .args(["--profile", "web", "--test", "web", "--"])
         .args(filter)
         .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner)
         .env("CHROMEDRIVER", &browser.chromedriver)

@@ -102,16 +102,17 @@ pub enum Bindgen {
 
 /// One of these programs, built from what Cargo.lock pins and from what our own package adds.
 pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
-    let (program, feature) = match which {
-        Bindgen::Plain => ("bindgen", ""),
-        Bindgen::Split => ("bindgen", "split"),
-        Bindgen::TestRunner => ("wasm-bindgen-test-runner", "test-runner"),
+    // The test runner brings the other program along: tests need both, and they share most crates.
+    let (program, folder, features) = match which {
+        Bindgen::Plain => ("bindgen", "plain", ""),
+        Bindgen::Split => ("bindgen", "split", "split"),
+        Bindgen::TestRunner => ("wasm-bindgen-test-runner", "split", "split,test-runner"),
     };
     let mut ours = DefaultHasher::new();
     BINDGEN_SOURCES.hash(&mut ours);
     let version = locked_version("wasm-bindgen")?;
     let home = cache_dir()?.join(format!("wasm-bindgen-{version}-{:016x}", ours.finish()));
-    let home = home.join(if feature.is_empty() { "plain" } else { feature });
+    let home = home.join(folder);
     let file = home.join("bin").join(executable(program));
     if !file.is_file() {
         let what = format!("building {program} (once)");
@@ -119,7 +120,7 @@ pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
         step(&what, || {
             let mut install = leisurely(cargo());
             install.args(["install", "--path", "xtask/bindgen", "--locked", "--profile", "tools"]);
-            install.args(["--quiet", "--bin", program, "--features", feature]);
+            install.args(["--quiet", "--force", "--features", features]);
             run(install.arg("--root").arg(&home).arg("--target-dir").arg(&build))
         })?;
         // Hundreds of megabytes that nobody needs again, but no reason to fail.
