@@ -277,8 +277,9 @@ pub enum Answer {
     List(Resource, Collection, ListMeta),
     /// Objects as a table for people.
     Table(Arc<Table>),
-    /// The custom resources that are served.
-    Served(List<Served>),
+    /// The custom and aggregated resources that are served, and the stale group versions: those of
+    /// other servers that do not answer.
+    Served(List<Served>, List<Str>),
     /// The watch is open.
     Watching,
     /// Done, and nothing to show.

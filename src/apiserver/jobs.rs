@@ -40,8 +40,9 @@ pub struct Job {
     attempts: u32,
     /// Whether something that a plan rested on had changed.
     overtaken: bool,
-    /// When the request came, and when the store was last asked for it.
+    /// When the request came.
     pub(super) came: Time,
+    /// When the store was last asked for it.
     since: Time,
     /// Objects that are still to be deleted one by one.
     pub(super) remaining: Vec<Key>,
@@ -178,7 +179,7 @@ impl Apiserver {
                 self.finish(job, answer.map(Answer::Value), out);
             }
             Call::Discover => {
-                self.finish(job, Ok(Answer::Served(self.served())), out);
+                self.finish(job, Ok(Answer::Served(self.served(), self.stale())), out);
             }
             Call::Connect { .. } => self.connect(job, out),
             Call::Review(review) => {

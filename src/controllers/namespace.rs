@@ -299,7 +299,8 @@ fn begin(namespace: Typed<Namespace>) -> Next<Progress> {
 fn on_discovered(mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
     sweep.content = content().collect();
     match replies.iter().next() {
-        Some(Ok(Answer::Served(served))) => {
+        Some(Ok(Answer::Served(served, stale))) => {
+            sweep.undiscovered = (!stale.is_empty()).then(|| partly_discovered(stale));
             // All versions of a custom resource are the same objects.
             for resource in served.iter().map(|served| served.resource) {
                 let is_it = |known: &Resource| known.qualified() == resource.qualified();
@@ -315,6 +316,20 @@ fn on_discovered(mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
     }
     let pods = Call::List(all_in(&sweep.namespace, Resource::PODS));
     Next::Call(vec![pods], Progress::Estimating(sweep))
+}
+
+/// What is said when other servers do not answer: they may hold objects in the namespace. Models
+/// ProcessDiscoverResourcesErr and client-go's ErrGroupDiscoveryFailed.
+fn partly_discovered(stale: &[Str]) -> Str {
+    let why = |api: &Str| format!("{api}: stale GroupVersion discovery: {api}");
+    let mut all: Vec<String> = stale.iter().map(why).collect();
+    all.sort_unstable();
+    let (count, all) = (all.len(), all.join(", "));
+    format!(
+        "Discovery failed for some groups, {count} failing: unable to retrieve the complete list \
+         of server APIs: {all}"
+    )
+    .into()
 }
 
 /// How long the pods may take. Models estimateGracefulTermination.

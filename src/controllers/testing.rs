@@ -240,7 +240,7 @@ impl World {
                 let found = found.filter(|o| selection.matches(o)).cloned().collect();
                 Ok(Answer::List(selection.resource, found, ListMeta::complete(self.revision)))
             }
-            Call::Discover => Ok(Answer::Served([].into())),
+            Call::Discover => Ok(Answer::Served([].into(), [].into())),
             Call::Watch { selection, from, .. } => {
                 self.watches.insert(id, selection.clone());
                 for change in self.history.clone().iter().filter(|change| change.revision > *from) {

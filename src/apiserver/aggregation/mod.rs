@@ -17,9 +17,11 @@ use crate::api::{Connect, HttpRequest, Key, Object, ProxyOptions, Resource, Stat
 
 /// Who asks other servers.
 const OWN: &str = "system:apiserver";
+/// What clients say of an API that is not available.
+const UNAVAILABLE: &str = "the server is currently unable to handle the request";
 
-/// The request that hands another on, if it is for another server; an error is why whoever makes it
-/// may not.
+/// The request that hands another on, if it is for another server; an error is that its user may
+/// not make it, or that the server is not available.
 pub fn handed_on(
     cache: &WatchCache,
     request: &Request,
@@ -31,9 +33,11 @@ pub fn handed_on(
     else {
         return None;
     };
-    let call = forwarded(cache.get(Resource::APISERVICES, &name_of(group, version))?, http)?;
+    let api = cache.get(Resource::APISERVICES, &name_of(group, version))?;
+    let call = forwarded(api, http)?;
     Some(match authorization::refusal_of(cache, request, &access(http, group, rest)) {
         Some(status) => Err(status),
+        None if !served::is_available(api) => Err(Status::unavailable(UNAVAILABLE)),
         None => Ok(Request::new(Str::new_static(OWN), request.agent.clone(), call)),
     })
 }

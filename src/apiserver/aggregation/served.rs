@@ -1,7 +1,8 @@
 //! What other servers serve, as they have told when they became available.
 //!
-//! Models kube-aggregator's handler_discovery.go. Departure: an API that is not available is left
-//! out of discovery, where upstream lists it as stale.
+//! Models kube-aggregator's handler_discovery.go. Departures: a stale API is listed without the
+//! resources that it once had, and every resource has the verbs `get` and `list`, which are those
+//! that [`super::reading`] hands on.
 
 use std::sync::Arc;
 
@@ -17,14 +18,19 @@ const RESOURCES_MAX: usize = 64;
 /// How long their names may be.
 const NAME_MAX: usize = 63;
 
-/// The resources of other servers, each with the name of its APIService.
+/// The APIServices whose servers have answered, each with its resources.
 #[derive(Clone, Debug, Default)]
-pub struct Aggregated(Vec<(Key, Served)>);
+pub struct Aggregated(Vec<(Key, List<Served>)>);
 
 impl Aggregated {
     /// The APIService that has a resource.
     pub(super) fn api_of(&self, resource: Resource) -> Option<&Key> {
-        self.0.iter().find(|(_, served)| served.resource == resource).map(|(api, _)| api)
+        let has_it = |all: &List<Served>| all.iter().any(|served| served.resource == resource);
+        self.0.iter().find(|(_, all)| has_it(all)).map(|(api, _)| api)
+    }
+
+    fn has_answered(&self, api: &Key) -> bool {
+        self.0.iter().any(|(known, _)| known == api)
     }
 
     /// Takes note of what a server has answered to the question what it serves.
@@ -33,10 +39,10 @@ impl Aggregated {
         else {
             return;
         };
-        let document = manifest::parse_json(&page.body).unwrap_or_default();
+        let (200, Ok(document)) = (page.code, manifest::parse_json(&page.body)) else { return };
         let all = document.at("resources").items().iter().take(RESOURCES_MAX);
         self.0.retain(|(known, _)| known != api);
-        self.0.extend(all.filter_map(|it| Some((api.clone(), served((group, version), it)?))));
+        self.0.push((api.clone(), all.filter_map(|it| served((group, version), it)).collect()));
     }
 }
 
@@ -57,19 +63,35 @@ fn served(api: (&str, &str), line: &Value) -> Option<Served> {
     })
 }
 
+/// Whether an APIService names a Service.
+fn is_remote(api: &Object) -> bool {
+    !api.part("spec").at("service").is_null()
+}
+
 /// Whether an APIService names a Service behind which somebody answers.
-fn is_available(api: &Object) -> bool {
+pub(super) fn is_available(api: &Object) -> bool {
     let is_it =
         |it: &Value| it.at("type").text() == "Available" && it.at("status").text() == "True";
-    !api.part("spec").at("service").is_null()
-        && api.part("status").at("conditions").items().iter().any(is_it)
+    is_remote(api) && api.part("status").at("conditions").items().iter().any(is_it)
+}
+
+fn group_version(api: &Object) -> String {
+    let spec = api.part("spec");
+    format!("{}/{}", spec.at("group").text(), spec.at("version").text())
 }
 
 impl Apiserver {
     /// Everything that is served beside what every server serves.
     pub(in crate::apiserver) fn served(&self) -> List<Served> {
-        let of_others = self.aggregated.0.iter().map(|(_, served)| served);
+        let of_others = self.aggregated.0.iter().flat_map(|(_, all)| all.iter());
         custom::served(&self.cache).iter().chain(of_others).cloned().collect()
+    }
+
+    /// The group versions of other servers that have not said what they serve.
+    pub(in crate::apiserver) fn stale(&self) -> List<Str> {
+        let all = self.cache.collection(Resource::APISERVICES).into_iter().flat_map(|it| it.iter());
+        let is_stale = |api: &&Object| is_remote(api) && !self.aggregated.has_answered(&api.key());
+        all.filter(is_stale).map(|api| group_version(api).into()).collect()
     }
 
     /// Asks the servers that have become available what they serve, and forgets the others.
@@ -77,9 +99,8 @@ impl Apiserver {
         let all = self.cache.collection(Resource::APISERVICES).cloned().unwrap_or_default();
         self.aggregated.0.retain(|(api, _)| all.get(api).is_some_and(is_available));
         for api in all.iter().filter(|api| is_available(api)) {
-            let (key, spec) = (api.key(), api.part("spec"));
-            let path = format!("/apis/{}/{}", spec.at("group").text(), spec.at("version").text());
-            let is_known = self.aggregated.0.iter().any(|(known, _)| *known == key);
+            let (key, path) = (api.key(), format!("/apis/{}", group_version(api)));
+            let is_known = self.aggregated.has_answered(&key);
             if let Some(call) = forwarded(api, &HttpRequest::get(&path)).filter(|_| !is_known) {
                 let request = Request::new(Str::new_static(OWN), "kube-apiserver".into(), call);
                 let mut job = Job::new(None, Arc::new(request), out.now());
@@ -100,12 +121,15 @@ mod tests {
         let (mut known, api) = (Aggregated::default(), Key::new("", "v1.example.com"));
         let mut learn = |body: &str| {
             known.learn(&api, &Answer::Http(HttpResponse::new(200, "", body).into()));
-            known.0.iter().map(|(_, it)| it.resource.qualified()).collect::<Vec<_>>()
+            known.0[0].1.iter().map(|it| it.resource.qualified()).collect::<Vec<_>>()
         };
         let lines = r#"{"resources": [{"name": "tabs", "kind": "Tab"}, {"name": "a\"", "kind": "A"},
             {"name": "tabs/status", "kind": "Tab"}, {"name": "nameless"}, 7]}"#;
         assert_eq!(learn(lines), ["tabs.example.com"]);
         assert_eq!(learn(lines), ["tabs.example.com"]);
-        assert!(learn("<html>").is_empty());
+        assert!(learn("{}").is_empty());
+        let other = Key::new("", "v2.example.com");
+        known.learn(&other, &Answer::Http(HttpResponse::new(200, "", "<html>").into()));
+        assert!(known.has_answered(&api) && !known.has_answered(&other));
     }
 }

@@ -8,6 +8,9 @@ use crate::api::discovery::{self, Entry};
 use crate::api::{Served, Str, Value};
 use crate::sim::Fingerprint;
 
+/// A group and one of its versions.
+type Api<'a> = (&'a str, &'a str);
+
 /// A resource as it is listed, whoever defines it.
 struct Listed {
     group: &'static str,
@@ -22,36 +25,40 @@ struct Listed {
     parts: Vec<Str>,
 }
 
-/// The JSON document at a path such as `/apis/apps/v1`, with `custom` resources beside what every
-/// server serves; `None` where there is none.
+/// The JSON document at a path such as `/apis/apps/v1`; `None` where there is none. `custom`
+/// resources are served beside what every server serves, and `stale` group versions are listed
+/// although their servers do not answer.
 pub fn document(
     segments: &[&str],
     shape: Shape,
     address: &str,
-    custom: &[Served],
+    (custom, stale): (&[Served], &[Str]),
 ) -> Option<String> {
     let all: Vec<Listed> =
         discovery::all().iter().map(Listed::from).chain(custom.iter().map(Listed::from)).collect();
+    let apis: Vec<Api<'_>> = (all.iter().map(|entry| (entry.group, entry.version)))
+        .chain(stale.iter().filter_map(|it| it.split_once('/')))
+        .collect();
     let aggregated = shape == Shape::Discovery;
     match segments {
-        ["api"] if aggregated => Some(aggregate(&all, &[""])),
-        ["apis"] if aggregated => Some(aggregate(&all, &groups(&all))),
+        ["api"] if aggregated => Some(aggregate(&all, &apis, &[""])),
+        ["apis"] if aggregated => Some(aggregate(&all, &apis, &groups(&apis))),
         ["api"] => Some(format!(
             "{{\"kind\":\"APIVersions\",\"versions\":[\"v1\"],\"serverAddressByClientCIDRs\":\
              [{{\"clientCIDR\":\"0.0.0.0/0\",\"serverAddress\":\"{address}\"}}]}}"
         )),
         ["apis"] => {
             let groups: Vec<String> =
-                groups(&all).into_iter().map(|name| group(&all, name, "")).collect();
+                groups(&apis).into_iter().map(|name| group(&apis, name, "")).collect();
             let groups = groups.join(",");
             Some(format!(
                 "{{\"kind\":\"APIGroupList\",\"apiVersion\":\"v1\",\"groups\":[{groups}]}}"
             ))
         }
-        ["apis", name] => all
+        ["apis", name] => apis
             .iter()
-            .any(|entry| entry.group == *name)
-            .then(|| group(&all, name, "\"kind\":\"APIGroup\",\"apiVersion\":\"v1\",")),
+            .any(|(group, _)| group == name)
+            .then(|| group(&apis, name, "\"kind\":\"APIGroup\",\"apiVersion\":\"v1\",")),
         ["api", version] => resources(&all, version),
         ["apis", group, version] => resources(&all, &format!("{group}/{version}")),
         _ => None,
@@ -74,11 +81,11 @@ pub fn has_group(group: &str) -> bool {
 
 /// The groups beside the core, in the order of the server. Those of what is not stored stand where
 /// the server has installed them.
-fn groups(all: &[Listed]) -> Vec<&'static str> {
+fn groups<'a>(apis: &[Api<'a>]) -> Vec<&'a str> {
     const UNSTORED: [&str; 2] = ["authentication.k8s.io", "authorization.k8s.io"];
     let mut groups: Vec<&str> = Vec::new();
-    for entry in all.iter().filter(|entry| !entry.group.is_empty()) {
-        if entry.group == "autoscaling" {
+    for &(name, _) in apis.iter().filter(|(name, _)| !name.is_empty()) {
+        if name == "autoscaling" {
             groups.extend(
                 UNSTORED
                     .iter()
@@ -87,19 +94,19 @@ fn groups(all: &[Listed]) -> Vec<&'static str> {
                     .collect::<Vec<_>>(),
             );
         }
-        if !groups.contains(&entry.group) {
-            groups.push(entry.group);
+        if !groups.contains(&name) {
+            groups.push(name);
         }
     }
     groups
 }
 
 /// The versions of a group, the preferred one first.
-fn versions(all: &[Listed], name: &str) -> Vec<&'static str> {
+fn versions<'a>(apis: &[Api<'a>], name: &str) -> Vec<&'a str> {
     let mut versions: Vec<&str> = Vec::new();
-    for entry in all.iter().filter(|entry| entry.group == name) {
-        if !versions.contains(&entry.version) {
-            versions.push(entry.version);
+    for &(_, version) in apis.iter().filter(|(group, _)| *group == name) {
+        if !versions.contains(&version) {
+            versions.push(version);
         }
     }
     versions.sort_unstable_by_key(|version| std::cmp::Reverse(rank(version)));
@@ -118,11 +125,11 @@ fn rank(version: &str) -> (u8, u32, u32) {
     }
 }
 
-fn group(all: &[Listed], name: &str, head: &str) -> String {
+fn group(apis: &[Api<'_>], name: &str, head: &str) -> String {
     let one = |version: &&str| {
         format!("{{\"groupVersion\":\"{name}/{version}\",\"version\":\"{version}\"}}")
     };
-    let texts: Vec<String> = versions(all, name).iter().map(one).collect();
+    let texts: Vec<String> = versions(apis, name).iter().map(one).collect();
     let (all, preferred) = (texts.join(","), &texts[0]);
     format!("{{{head}\"name\":\"{name}\",\"versions\":[{all}],\"preferredVersion\":{preferred}}}")
 }
@@ -214,7 +221,7 @@ fn part_of(entry: &Listed, part: &str) -> (&'static str, &'static str, &'static 
 const PART: &[&str] = &["get", "patch", "update"];
 
 /// An APIGroupDiscoveryList of `groups`. Models endpoints/discovery/aggregated.
-fn aggregate(all: &[Listed], groups: &[&str]) -> String {
+fn aggregate(all: &[Listed], apis: &[Api<'_>], groups: &[&str]) -> String {
     let group = |name: &&str| {
         let version = |version: &&str| {
             let group_version = match *name {
@@ -222,13 +229,16 @@ fn aggregate(all: &[Listed], groups: &[&str]) -> String {
                 name => format!("{name}/{version}"),
             };
             let entries = entries(all, &group_version);
+            if entries.is_empty() {
+                return format!("{{\"version\":\"{version}\",\"freshness\":\"Stale\"}}");
+            }
             let resources: Vec<String> = entries.iter().map(|e| aggregated(e, version)).collect();
             format!(
                 "{{\"version\":\"{version}\",\"resources\":[{}],\"freshness\":\"Current\"}}",
                 resources.join(",")
             )
         };
-        let versions: Vec<String> = versions(all, name).iter().map(version).collect();
+        let versions: Vec<String> = versions(apis, name).iter().map(version).collect();
         let metadata = match *name {
             "" => "{\"creationTimestamp\":null}".to_owned(),
             name => format!("{{\"name\":\"{name}\",\"creationTimestamp\":null}}"),

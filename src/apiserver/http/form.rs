@@ -235,7 +235,7 @@ impl Form {
                 let asked = self.resource.unwrap_or(table.resource);
                 (200, objects::table(asked, &table, self.rows))
             }
-            (_, Answer::Done | Answer::Watching | Answer::Served(_) | Answer::Http(_)) => {
+            (_, Answer::Done | Answer::Watching | Answer::Served(..) | Answer::Http(_)) => {
                 (200, status::success(200, None))
             }
         })

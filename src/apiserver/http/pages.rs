@@ -36,8 +36,10 @@ impl Apiserver {
             return page;
         }
         let lists = matches!(segments.first(), Some(&("api" | "apis")));
-        let document = lists
-            .then(|| discovery::document(&segments, form.shape, &self.address(), &self.served()));
+        let document = lists.then(|| {
+            let (served, stale) = (self.served(), self.stale());
+            discovery::document(&segments, form.shape, &self.address(), (&served, &stale))
+        });
         if let Some(document) = document.flatten() {
             let written = form.written(200, document);
             // Clients learn by this whether they have got one document for all.

@@ -238,7 +238,7 @@ fn discovery_is_that_of_a_server() {
         let request = HttpRequest::get(path);
         let segments = request.segments();
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
-        discovery::document(&segments, media::Shape::Whole, "HOST:6443", &[])
+        discovery::document(&segments, media::Shape::Whole, "HOST:6443", (&[], &[]))
     };
     assert_eq!(
         documents("/apis/apps").unwrap(),

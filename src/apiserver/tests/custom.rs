@@ -80,7 +80,7 @@ fn a_definition_is_established_and_tells_its_names() {
     );
     let accepted = definition.at_path(&["status", "acceptedNames", "listKind"]);
     assert_eq!(accepted.text(), "CronTabList");
-    let Ok(Answer::Served(served)) = server.ask(Call::Discover) else { panic!("it tells") };
+    let Ok(Answer::Served(served, _)) = server.ask(Call::Discover) else { panic!("it tells") };
     let versions: Vec<&str> = served.iter().map(|s| s.resource.info().version).collect();
     assert_eq!(versions, ["v1", "v1beta1"]);
     assert!(served[0].is_called("ct") && served[0].resource == tabs);

@@ -15,7 +15,8 @@ impl Rediscover {
     /// Asks.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let answer = ctx.ask(Call::Discover, How::default())??;
-        if let Answer::Served(served) = answer {
+        // kubectl's cache on disk leaves stale group versions out without a word.
+        if let Answer::Served(served, _) = answer {
             ctx.discover(served);
         }
         Ok(Next::Again)
