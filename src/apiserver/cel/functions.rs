@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::eval::no_overload;
 use super::strings;
 use super::value::Val;
-use crate::api::{MicroTime, Quantity, parse_rfc3339};
+use crate::api::{MicroTime, Quantity, parse_bool, parse_rfc3339};
 
 type Outcome = Result<Val, String>;
 
@@ -136,11 +136,9 @@ fn function(name: &str, values: &[Val]) -> Outcome {
         ("dyn", value) => Ok(value.clone()),
         ("string", value) => text(value),
         ("bool", Val::Bool(_)) => Ok(value.clone()),
-        ("bool", Val::Text(text)) => match text.as_str() {
-            "true" | "True" | "TRUE" | "t" | "1" => Ok(Val::Bool(true)),
-            "false" | "False" | "FALSE" | "f" | "0" => Ok(Val::Bool(false)),
-            _ => Err(conversion("string", "bool")),
-        },
+        ("bool", Val::Text(text)) => {
+            parse_bool(text).map(Val::Bool).map_err(|_| conversion("string", "bool"))
+        }
         ("bytes", Val::Bytes(_)) => Ok(value.clone()),
         ("bytes", Val::Text(text)) => Ok(Val::Bytes(text.as_bytes().to_vec())),
         ("int", value) => int(value),

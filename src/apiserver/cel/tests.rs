@@ -32,6 +32,7 @@ fn comes_to_what_cel_says() {
     check("cel.bind(n, object.spec.replicas, n + n)", Val::Int(6));
     check("type(1)", Val::Type("int"));
     check("int('12') + int(2.9)", Val::Int(14));
+    check("bool('T') && !bool('F')", Val::Bool(true));
     check("string(1.5)", Val::text("1.5"));
     check("'hello'.substring(1, 3)", Val::text("el"));
     check("size('héllo')", Val::Int(5));
