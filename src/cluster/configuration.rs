@@ -209,8 +209,8 @@ impl Cluster {
         let (launch, files) = self.launch(host, name)?;
         let wrong = || self.tuned(host).filter(|_| name == "etcd")?.check().err();
         let failure = components::start(name, &launch.pod, files, self.now).err();
-        let failure =
-            failure.or_else(|| (name == "etcd" && files.is_full()).then(components::no_room));
+        let no_room = || components::no_room(&launch.flags());
+        let failure = failure.or_else(|| (name == "etcd" && files.is_full()).then(no_room));
         failure.or_else(|| wrong().map(|why| components::unverified(&why.to_string())))
     }
 

@@ -62,7 +62,9 @@ impl Cluster {
             }
             Some((member, None)) => {
                 let ran = self.container_since(member, "etcd").map(|since| self.now.since(since));
-                let failure = Failure { after: ran.unwrap_or_default(), ..components::no_room() };
+                let flags = self.launch(host, "etcd").map(|(launch, _)| launch.flags());
+                let failure = components::no_room(&flags.unwrap_or_default());
+                let failure = Failure { after: ran.unwrap_or_default(), ..failure };
                 self.fail_container(member, failure, record, sink);
             }
             None => {}

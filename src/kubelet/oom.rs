@@ -6,7 +6,7 @@
 
 use super::agent::Kubelet;
 use super::container::all;
-use super::cri::Note;
+use super::cri::{self, Note};
 use super::host::Out;
 use super::node::reference;
 use super::static_pods::KILLED;
@@ -64,7 +64,10 @@ impl Kubelet {
             let container = super::worker::nth(&worker.pod.spec, at);
             used.retain(|it| it.pod != worker.about.pod || container.name != it.container);
             let program = workload::words(container, &[]).into_iter().next().unwrap_or_default();
-            let message = format!("System OOM encountered, victim process: {program}, pid: 1");
+            let run = self.host.runtime.pod(worker.uid()).and_then(|it| it.latest(&container.name));
+            let pid = run.and_then(|run| Some(cri::pid(&run.id.to_string(), run.times()?.0)));
+            let pid = pid.unwrap_or_default();
+            let message = format!("System OOM encountered, victim process: {program}, pid: {pid}");
             self.host.warning(out, &reference(&self.host), "SystemOOM", message);
             let note = Note { reason: "OOMKilled", ..Note::default() };
             self.host.runtime.leave(worker.uid(), &container.name, note);

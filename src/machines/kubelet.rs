@@ -40,6 +40,29 @@ const NUMBERS: [&str; 9] = [
     "port",
     "readOnlyPort",
 ];
+/// Fields that are durations, each after the name of the Go type that has it.
+const DURATIONS: [&str; 20] = [
+    "CrashLoopBackOffConfig.crashLoopBackOff.maxContainerRestartPeriod",
+    "KubeletConfiguration.containerLogMonitorInterval",
+    "KubeletConfiguration.cpuCFSQuotaPeriod",
+    "KubeletConfiguration.cpuManagerReconcilePeriod",
+    "KubeletConfiguration.evictionPressureTransitionPeriod",
+    "KubeletConfiguration.fileCheckFrequency",
+    "KubeletConfiguration.httpCheckFrequency",
+    "KubeletConfiguration.imageMaximumGCAge",
+    "KubeletConfiguration.imageMinimumGCAge",
+    "KubeletConfiguration.nodeStatusReportFrequency",
+    "KubeletConfiguration.nodeStatusUpdateFrequency",
+    "KubeletConfiguration.runtimeRequestTimeout",
+    "KubeletConfiguration.shutdownGracePeriod",
+    "KubeletConfiguration.shutdownGracePeriodCriticalPods",
+    "KubeletConfiguration.streamingConnectionIdleTimeout",
+    "KubeletConfiguration.syncFrequency",
+    "KubeletConfiguration.volumeStatsAggPeriod",
+    "KubeletWebhookAuthentication.authentication.webhook.cacheTTL",
+    "KubeletWebhookAuthorization.authorization.webhook.cacheAuthorizedTTL",
+    "KubeletWebhookAuthorization.authorization.webhook.cacheUnauthorizedTTL",
+];
 
 /// The kubeconfig of a machine's kubelet.
 pub const KUBECONFIG: &str = "/etc/kubernetes/kubelet.conf";
@@ -169,20 +192,61 @@ fn configuration(path: &str, files: &dyn Files) -> Result<Value, String> {
         return Err(failed(&error.message));
     }
     let value = documents.into_iter().next().map(|document| document.value).unwrap_or_default();
+    check_types(&value).map_err(|why| failed(&why))?;
+    Ok(value)
+}
+
+/// An error is what Go's decoder says of a number or a duration that is none.
+fn check_types(config: &Value) -> Result<(), String> {
+    let mistyped = |found: &str, field: &str, wanted: &str| {
+        Err(format!("json: cannot unmarshal {found} into Go struct field {field} of type {wanted}"))
+    };
     for field in NUMBERS {
-        if let Value::Str(_) = value.at(field) {
-            return Err(failed(&format!(
-                "json: cannot unmarshal string into Go struct field KubeletConfiguration.{field} of type \
-                 int32"
-            )));
+        if let Value::Str(_) = config.at(field) {
+            return mistyped("string", &format!("KubeletConfiguration.{field}"), "int32");
         }
     }
-    Ok(value)
+    for field in DURATIONS {
+        match field.split('.').skip(1).fold(config, |value, name| value.at(name)) {
+            Value::Null => {}
+            Value::Str(text) => _ = parse_duration(text)?,
+            Value::Bool(_) => return mistyped("bool", field, "string"),
+            Value::List(_) => return mistyped("array", field, "string"),
+            Value::Map(_) => return mistyped("object", field, "string"),
+            _ => return mistyped("number", field, "string"),
+        }
+    }
+    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_duration_that_is_none_is_refused() {
+        let check = |text: &str| check_types(&crate::api::testkit::document(text));
+        assert_eq!(check("{syncFrequency: 0s, maxPods: 3}"), Ok(()));
+        for (text, expected) in [
+            (
+                "crashLoopBackOff: {maxContainerRestartPeriod: soon}",
+                "time: invalid duration \"soon\"",
+            ),
+            ("syncFrequency: '30'", "time: missing unit in duration \"30\""),
+            (
+                "syncFrequency: 30",
+                "json: cannot unmarshal number into Go struct field \
+                 KubeletConfiguration.syncFrequency of type string",
+            ),
+            (
+                "authorization: {webhook: {cacheAuthorizedTTL: true}}",
+                "json: cannot unmarshal bool into Go struct field \
+                 KubeletWebhookAuthorization.authorization.webhook.cacheAuthorizedTTL of type string",
+            ),
+        ] {
+            assert_eq!(check(text).unwrap_err(), expected);
+        }
+    }
 
     #[test]
     fn the_longest_wait_between_restarts_is_checked() {

@@ -89,6 +89,11 @@ fn toml(text: &str) -> Result<Vec<(&str, String)>, String> {
         }
         let (key, value) = line.split_once('=').ok_or_else(|| wrong("expected character ="))?;
         let mut value = value.trim().to_owned();
+        if let Some(quotes) = ["\"\"\"", "'''"].into_iter().find(|it| value.starts_with(it)) {
+            while !value[quotes.len()..].ends_with(quotes) {
+                value += lines.next().ok_or_else(|| wrong("multiline string not terminated"))?.0;
+            }
+        }
         while value.starts_with('[') && !value.ends_with(']') {
             value += lines.next().ok_or_else(|| wrong("array is incomplete"))?.0;
         }
@@ -125,9 +130,11 @@ mod tests {
         assert!(toml(CONTAINERD).is_ok() && toml(CRIO).is_ok());
         let read = toml("a = [ # list\n 'x#',\n]\n[t]\nb=-1").unwrap();
         assert_eq!(read, [("a", "['x#',]".to_owned()), ("b", "-1".to_owned())]);
+        assert_eq!(toml("a = \"\"\"\n[no table\n\"\"\"\nb = 1").map(|all| all.len()), Ok(2));
         for (text, expected) in [
             ("\n[plugins", "toml: line 2: expected character ]"),
             ("SystemdCgroup: true", "toml: line 1: expected character ="),
+            ("a = '''\nb = 1", "toml: line 1: multiline string not terminated"),
             ("a = [", "toml: line 1: array is incomplete"),
             ("a = True", "toml: line 1: expected a value but found True"),
             ("a = \"", "toml: line 1: expected a value but found \""),

@@ -17,7 +17,7 @@ mod runtime;
 
 pub use engine::Engine;
 pub use images::{ImageStore, Pull, StoredImage};
-pub use processes::{Failure, Processes};
+pub use processes::{Failure, Processes, pid};
 pub use reference::Reference;
 pub use registry::{Image, PullError, digest_text, resolve};
 pub use runtime::{

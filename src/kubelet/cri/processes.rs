@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::sim::Duration;
+use crate::sim::{Duration, Fingerprint, Time};
 
 /// How many logs are kept of processes that have failed.
 const LOGS_MAX: usize = 16;
@@ -121,4 +121,13 @@ impl Processes {
         self.all.clear();
         self.asked.clear();
     }
+}
+
+/// The number that its machine knows a process by. `name` is that of a service, or the identity of
+/// a container.
+pub fn pid(name: &str, since: Time) -> u32 {
+    let mut hash = Fingerprint::new();
+    hash.str(name);
+    hash.u64(since.as_micros());
+    400 + (hash.finish() % 30_000) as u32
 }

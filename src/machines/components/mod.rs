@@ -182,10 +182,13 @@ fn unfit_user(given: &[Flag], visible: &Visible<'_>) -> Option<Failure> {
     (!entry.allows(user, &[], 7)).then(|| told("fatal", DISCOVERY, &why, OPENED))
 }
 
-/// etcd ends because the disk is full.
-pub fn no_room() -> Failure {
-    let why = "cannot access data directory: write /var/lib/etcd/.touch: no space left on device";
-    told("fatal", DISCOVERY, why, OPENED)
+/// etcd, which has these flags, ends because the disk is full.
+pub fn no_room(flags: &[Flag]) -> Failure {
+    let given = flags.iter().find(|flag| flag.name == "data-dir");
+    let folder = given.map_or("/var/lib/etcd", |flag| &flag.value);
+    let why =
+        format!("cannot access data directory: write {folder}/.touch: no space left on device");
+    told("fatal", DISCOVERY, &why, OPENED)
 }
 
 /// Whether a text is a range of addresses, such as `10.96.0.0/12`.

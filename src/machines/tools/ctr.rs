@@ -5,7 +5,7 @@
 
 use super::foreign::{self, Listed};
 use super::{Deed, Look, Outcome, crictl};
-use crate::kubelet::cri::Engine;
+use crate::kubelet::cri::{self, Engine};
 use crate::sim::Duration;
 
 const RUNTIME: &str = "io.containerd.runc.v2";
@@ -96,7 +96,7 @@ pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
             let all = all.into_iter();
             let rows = all
                 .filter(|it| it.ended.is_none())
-                .map(|it| head([&it.id, &look.pid(&it.id, it.since).to_string(), "RUNNING"]));
+                .map(|it| head([&it.id, &cri::pid(&it.id, it.since).to_string(), "RUNNING"]));
             let rows: Vec<_> =
                 std::iter::once(head(["TASK", "PID", "STATUS"])).chain(rows).collect();
             let text = columns(&rows, 4);

@@ -7,6 +7,7 @@ use super::text::journal_date;
 use super::{Look, Outcome, Service, Trouble, Unit};
 use crate::api::{Str, klog, quote};
 use crate::kubelet::Seen;
+use crate::kubelet::cri;
 use crate::machines::kubelet::{KUBECONFIG, server};
 use crate::machines::manifest::{self, Unreadable};
 use crate::sim::{Duration, Time};
@@ -63,7 +64,7 @@ pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
     };
     let mut lines = vec![systemd(started, format!("Started {what}."))];
     if unit == Unit::Kubelet {
-        let pid = look.pid(name, started);
+        let pid = cri::pid(name, started);
         let mut said = kubelet(look, started);
         let end = stopped.unwrap_or(look.now);
         said.retain(|said| (started..=end).contains(&said.at));
@@ -72,7 +73,7 @@ pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
     }
     if let Some(trouble @ Trouble { why, at, count }) = trouble {
         let text = format!("\"command failed\" err={}", quote(why));
-        let pid = look.pid(name, *at);
+        let pid = cri::pid(name, *at);
         if *count > 0 {
             let text = format!("Scheduled restart job, restart counter is at {count}.");
             lines.push(systemd(*at, format!("{name}.service: {text}")));

@@ -29,7 +29,7 @@ use crate::machines::{About, runtime};
 use crate::programs::Stream;
 use crate::programs::files::{Entry, Files, whole};
 use crate::proxy;
-use crate::sim::{Duration, Fingerprint, Rng, Time};
+use crate::sim::{Duration, Rng, Time};
 
 pub use service::{Service, Trouble, Unit};
 
@@ -159,14 +159,6 @@ impl Look<'_> {
             true => Some(runtime::nobody_at(socket)),
             false => self.lacks_cri.then(|| runtime::no_cri_at(socket)),
         }
-    }
-
-    /// The number of a process that has run since then.
-    fn pid(&self, name: &str, since: Time) -> u32 {
-        let mut hash = Fingerprint::new();
-        hash.str(name);
-        hash.u64(since.as_micros());
-        400 + (hash.finish() % 30_000) as u32
     }
 
     /// The text of a file.

@@ -5,8 +5,8 @@
 
 use super::{Look, Outcome, Service, ctr, foreign};
 use crate::kubelet::Seen;
-use crate::kubelet::cri::Container;
 use crate::kubelet::cri::Engine;
+use crate::kubelet::cri::{self, Container};
 use crate::kubelet::workload;
 use crate::sim::{Duration, Time};
 
@@ -35,7 +35,7 @@ pub fn command(seen: &Seen<'_>, run: &Container) -> String {
 /// All processes of a machine.
 pub fn all(look: &Look<'_>) -> Vec<Process> {
     let one = |name: &str, parent, since, command: String| Process {
-        pid: look.pid(name, since),
+        pid: cri::pid(name, since),
         parent,
         since,
         command,

@@ -8,6 +8,7 @@ use super::processes::{self, Process};
 use super::text::{date, lasting};
 use super::{Deed, Look, Outcome, Service, Unit};
 use crate::api::Str;
+use crate::kubelet::cri;
 use crate::machines::systemd::Units;
 use crate::programs::Stream;
 
@@ -157,7 +158,7 @@ fn status(service: &Service, args: &[&str], look: &Look<'_>) -> String {
     if unit == Unit::Kubelet {
         out += "    Drop-In: /usr/lib/systemd/system/kubelet.service.d\n             └─10-kubeadm.conf\n";
     }
-    let pid = look.pid(name, started);
+    let pid = cri::pid(name, started);
     match (trouble, stopped) {
         (Some(trouble), _) => {
             let code = trouble.status();

@@ -20,6 +20,7 @@ mod upgrade;
 
 use super::{Deed, Look, Outcome, processes};
 use crate::api::{Key, Resource, Value, klog, quote};
+use crate::kubelet::cri;
 use crate::machines::packages;
 use crate::machines::{Certificate, VERSION, kubeadm as files};
 use crate::sim::Duration;
@@ -134,7 +135,7 @@ fn own_version(look: &Look<'_>) -> String {
 
 /// A warning in a line of its own.
 fn warning(from: &str, text: &str, look: &Look<'_>) -> String {
-    klog::line('W', look.now, look.pid("kubeadm", look.now), from, text)
+    klog::line('W', look.now, cri::pid("kubeadm", look.now), from, text)
 }
 
 /// What kubeadm says when it reads how the cluster was set up.
