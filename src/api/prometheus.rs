@@ -17,7 +17,7 @@ pub struct Family<'a> {
     head: String,
 }
 
-/// How many of some values were at most each of `N` bounds, which whoever counts knows.
+/// A Prometheus histogram with `N` buckets. Their bounds are not stored: each call passes them.
 #[derive(Clone, Debug)]
 pub struct Histogram<const N: usize> {
     /// Each value is counted at the first bound that it does not exceed.

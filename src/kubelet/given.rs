@@ -189,7 +189,7 @@ impl Objects {
 
     /// Asks again for what could not be had.
     pub fn retry(&mut self, client: &mut Client<Token>, out: &mut Out) {
-        // The others stay as checkpoints share them.
+        // Only those that wait are touched: changing another would copy what checkpoints share.
         let waiting = self.all.iter().filter(|(_, known)| known.informer.is_waiting());
         let numbers: Vec<u32> = waiting.map(|(number, _)| *number).collect();
         for number in numbers {

@@ -52,7 +52,7 @@ const CHECKPOINTS_MAX: usize = 160;
 /// Hosts up to which a cluster has as many checkpoints as there may be.
 const CROWD: usize = 100;
 /// And however large it is, at least so many: the first, and the latest for stepping back. One in
-/// between would share little with either, and weigh a fifteenth of the whole cluster.
+/// between would share little with either, and cost much memory.
 const CHECKPOINTS_MIN: usize = 4;
 
 impl Checkpoint {
@@ -144,7 +144,7 @@ impl Branch {
     /// Keeps the latest checkpoints, at least ten minutes of them in a teaching-size cluster, and
     /// ever fewer of the older: of those, always the one whose neighbours lie closest together
     /// goes. The first stays.
-    fn thin_out(&mut self, max: usize) {
+    pub(super) fn thin_out(&mut self, max: usize) {
         if self.checkpoints.len() <= max {
             return;
         }

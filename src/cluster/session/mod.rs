@@ -477,6 +477,21 @@ mod tests {
     use crate::sim::RecordId;
 
     #[test]
+    fn the_largest_clusters_keep_their_first_checkpoint_and_their_latest_three() {
+        assert_eq!([6, 1000, 5000].map(checkpoints_max), [160, 16, 4]);
+        let mut session = Session::new(Config::bare(7, 4));
+        session.play(session.cluster().now() + Duration::from_secs(1800), u64::MAX);
+        let branch = &mut session.branches[0];
+        let positions = |branch: &Branch| -> Vec<u64> {
+            branch.checkpoints.iter().map(|it| it.cluster.moment().position).collect()
+        };
+        let all = positions(branch);
+        assert!(all.len() > 5, "{all:?}");
+        all.iter().for_each(|_| branch.thin_out(checkpoints_max(5000)));
+        assert_eq!(positions(branch), [&all[..1], &all[all.len() - 3..]].concat());
+    }
+
+    #[test]
     fn a_branch_that_was_put_aside_is_made_again() {
         let mut session = Session::new(Config::bare(7, 4));
         let start = session.cluster().now();
