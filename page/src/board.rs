@@ -256,8 +256,8 @@ pub struct Board {
     pub lines: RwSignal<Vec<(u64, Line)>>,
     /// Whether a program runs in the terminal.
     pub busy: RwSignal<bool>,
-    /// Whether the next line of it is for a shell in a container.
-    pub in_container: RwSignal<bool>,
+    /// The prompt of the program in a container that reads its next line, if one does.
+    pub in_container: RwSignal<Option<String>>,
     /// The prompt of the machine to which the person is logged in, if they are.
     pub prompt: RwSignal<Option<String>>,
     /// What a line of the terminal can become, as was asked last.
@@ -307,7 +307,7 @@ impl Board {
             stream: RwSignal::new(StreamWindow::default()),
             lines: RwSignal::new(Vec::new()),
             busy: RwSignal::new(false),
-            in_container: RwSignal::new(false),
+            in_container: RwSignal::new(None),
             prompt: RwSignal::new(None),
             completion: RwSignal::new(Completion::default()),
             diagnostics: RwSignal::new(BTreeMap::new()),
@@ -422,7 +422,7 @@ impl Board {
         match change {
             ConsoleChange::Busy(busy) => self.busy.set(busy),
             ConsoleChange::LoggedIn(prompt) => self.prompt.set(prompt),
-            ConsoleChange::InContainer(is_there) => self.in_container.set(is_there),
+            ConsoleChange::InContainer(prompt) => self.in_container.set(prompt),
             ConsoleChange::Completion(completion) => self.completion.set(completion),
             ConsoleChange::Clear => self.lines.update(Vec::clear),
             ConsoleChange::Lines(new) => {

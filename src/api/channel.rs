@@ -6,7 +6,8 @@
 
 /// What is piped in.
 pub const STDIN: char = '\u{0}';
-/// What is printed.
+/// What is printed. On a terminal, an empty message says that the next one is a prompt, after
+/// which the program waits for a line; to real clients that is no text.
 pub const STDOUT: char = '\u{1}';
 /// What is complained about.
 pub const STDERR: char = '\u{2}';
@@ -14,6 +15,8 @@ pub const STDERR: char = '\u{2}';
 pub const ERROR: char = '\u{3}';
 /// What a shell with a terminal asks for a line with.
 pub const PROMPT: &str = "# ";
+/// What it asks with when the line before is not a whole command.
+pub const PROMPT_FOR_MORE: &str = "> ";
 /// What Ctrl+C is on a terminal.
 pub const INTERRUPT: char = '\u{3}';
 /// What Ctrl+D is there.

@@ -294,6 +294,14 @@ impl Machine {
         }
     }
 
+    /// A program that the world runs has printed a prompt, and waits for a line.
+    pub fn ask(&mut self, id: u32) {
+        self.pause = None;
+        if let Some(process) = self.find(id) {
+            process.job = Some(Job::Asks);
+        }
+    }
+
     /// A program that the world runs lets others do its work: its process runs these words next.
     pub fn go_on(&mut self, id: u32, words: &[String]) {
         self.finish(id, 0);

@@ -22,6 +22,7 @@ mod tools;
 
 pub use self::files::Files;
 pub use self::machine::{End, Input, Machine, Seat};
+use self::shell::Shell;
 pub use self::tools::file::bytes;
 pub use self::tools::{names, words_of};
 use crate::api::Str;
@@ -98,8 +99,10 @@ pub enum Start {
     },
     /// It asks for more memory than it may have.
     Starves,
-    /// It reads: it is to be started with all that is piped into it, and nothing that is typed.
+    /// It reads: it is to be started with all that is piped into it.
     Reads,
+    /// It has printed this, a prompt last, and [`World::answer`] is to hand it the next line.
+    Asks(Vec<(Stream, String)>),
     /// The world runs it and tells the [`Machine`] what it prints and how it ends.
     Outside,
 }
@@ -127,7 +130,18 @@ pub trait World: Files {
     }
 
     /// Starts a program that not every machine has, for the process `id`.
-    fn start(&mut self, id: u32, words: &[Str], input: Option<&str>) -> Start;
+    fn start(&mut self, id: u32, words: &[Str], input: Option<&str>, shell: &Shell) -> Start;
+
+    /// Starts a program that reads, where somebody types. Most read nothing that is typed: that is
+    /// left for the shell.
+    fn start_typed(&mut self, id: u32, words: &[Str], shell: &Shell) -> Start {
+        self.start(id, words, Some(""), shell)
+    }
+
+    /// Hands a line to a program that has asked for one; none at the end of its input.
+    fn answer(&mut self, _id: u32, _line: Option<&str>) -> Start {
+        Start::Missing
+    }
 
     /// The processes that are seen here: their numbers and commands.
     fn processes(&self) -> Vec<(u32, Str)>;

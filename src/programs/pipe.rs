@@ -85,9 +85,8 @@ impl Pipes {
 
     /// A program has read a pipe to its end.
     pub fn pass_end(&mut self, id: Option<u32>) {
-        if let Some(pipe) = id.and_then(|id| self.all.get_mut(&id)).filter(|pipe| pipe.reopens) {
-            pipe.reopens = false;
-            pipe.writers.push(OUTSIDE);
+        if let Some(id) = id.filter(|id| self.all.get(id).is_some_and(|pipe| pipe.reopens)) {
+            self.reopen(id);
         }
     }
 
@@ -96,12 +95,10 @@ impl Pipes {
         self.all.get(&id).is_some_and(|pipe| pipe.writers.contains(&OUTSIDE))
     }
 
-    /// A pipe is empty, and somebody writes to it from outside, as at first.
+    /// Somebody writes to a pipe from outside again, as at first.
     pub fn reopen(&mut self, id: u32) {
-        self.take(id);
-        if !self.is_typed(id) {
-            self.add_writer(id, OUTSIDE);
-        }
+        self.close(id, false);
+        self.add_writer(id, OUTSIDE);
     }
 
     /// Who reads what `old` does is `new` from now on as well.

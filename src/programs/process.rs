@@ -3,6 +3,8 @@
 //! Models a process of Linux as far as its streams, its waiting and its signals go. A program that
 //! is run alone is the only command of a shell that ends with it.
 
+mod reading;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -11,7 +13,6 @@ use super::pipe::Pipes;
 use super::shell::Behind;
 use super::shell::state::Shell;
 use super::shell::work::Work;
-use super::tools::{Call, find_tool};
 use super::{BYTES_MAX, Stream, World};
 use crate::api::Str;
 use crate::programs::files::{Fault, Kind};
@@ -94,6 +95,8 @@ pub enum Job {
     Reads(Arc<[Str]>),
     /// A shell waits for a line.
     Listens,
+    /// A program of the world waits for a line.
+    Asks,
     /// It wants more memory than there is.
     Starves(Time),
 }
@@ -166,7 +169,9 @@ impl Process {
                 ids.iter().all(|id| ended.contains_key(id))
             }
             Some(Job::Tool(..) | Job::Gathers(..) | Job::Args(..)) => has_read(self.io.input),
-            Some(Job::Reads(_) | Job::Listens) => self.io.input.is_none_or(|id| pipes.has_line(id)),
+            Some(Job::Reads(_) | Job::Listens | Job::Asks) => {
+                self.io.input.is_none_or(|id| pipes.has_line(id))
+            }
         }
     }
 
@@ -237,7 +242,8 @@ impl Process {
     pub fn reads(&self, pipe: u32) -> Option<bool> {
         let waits = match &self.job {
             Some(Job::Tool(_, input, _)) => input.is_some(),
-            Some(Job::Reads(_) | Job::Listens | Job::Gathers(..) | Job::Args(..)) => true,
+            Some(Job::Reads(_) | Job::Listens | Job::Asks) => true,
+            Some(Job::Gathers(..) | Job::Args(..)) => true,
             _ => false,
         };
         let is_shell = matches!(self.work.last(), Some(Work::Lines { .. }));
@@ -370,11 +376,14 @@ impl Process {
             Job::Reads(names) => return self.read(names, kernel),
             Job::Gathers(words, text) => return self.gather(words, text, false, kernel),
             Job::Args(words, text) => return self.gather(words, text, true, kernel),
-            Job::Listens if !self.io.input.is_none_or(|id| kernel.pipes.has_line(id)) => {
-                self.job = Some(Job::Listens);
+            Job::Listens | Job::Asks
+                if self.io.input.is_some_and(|id| !kernel.pipes.has_line(id)) =>
+            {
+                self.job = Some(job);
                 return Flow::Waits;
             }
             Job::Listens => {}
+            Job::Asks => self.answer(kernel),
             job @ (Job::Until(..) | Job::Starves(_) | Job::Forever(_) | Job::Outside) => {
                 self.job = Some(job);
                 return Flow::Waits;
@@ -390,91 +399,6 @@ impl Process {
         }
         self.print(kernel, Stream::Err, "Killed\n");
         self.finish(137);
-        Flow::Goes
-    }
-
-    /// Runs a program that takes no time, with what there is to read.
-    fn use_tool(
-        &mut self,
-        (words, mut input, mut told): (Arc<[Str]>, Option<String>, usize),
-        kernel: &mut Kernel<'_>,
-    ) -> Flow {
-        let name = words[0].rsplit('/').next().unwrap_or_default().to_owned();
-        let Some(tool) = find_tool(if name == "[[" { "[" } else { &name }) else {
-            self.finish(127);
-            return Flow::Goes;
-        };
-        loop {
-            if let Some(text) = &mut input {
-                text.push_str(&self.take_input(kernel));
-                if text.len() > BYTES_MAX {
-                    return self.starve(kernel);
-                }
-            }
-            let is_all = self.io.input.is_none_or(|id| kernel.pipes.is_closed(id));
-            // Lines that are not whole yet are not shown.
-            let whole = input.as_deref().map(|text| match is_all {
-                true => text,
-                false => &text[..text.rfind('\n').map_or(0, |at| at + 1)],
-            });
-            let mut call = Call {
-                name: &name,
-                args: &words[1..],
-                world: &mut *kernel.world,
-                shell: &self.shell,
-                input: whole.map(|text| (text, is_all)),
-                said: Vec::new(),
-                has_enough: false,
-            };
-            let outcome = tool(&mut call);
-            let Call { said, has_enough, .. } = call;
-            if outcome.is_err() && input.is_none() {
-                input = Some(String::new());
-                continue;
-            }
-            // Of what is said anew only the end is new.
-            if outcome.is_ok() {
-                let mut passed = 0;
-                for (stream, text) in said {
-                    let from = told.saturating_sub(passed).min(text.len());
-                    passed += text.len();
-                    self.print(kernel, stream, text.get(from..).unwrap_or_default());
-                }
-                told = told.max(passed);
-            }
-            if input.is_some() && !is_all && !has_enough {
-                self.job = Some(Job::Tool(words, input, told));
-                return Flow::Waits;
-            }
-            kernel.pipes.pass_end(self.io.input.filter(|_| input.is_some()));
-            self.finish(outcome.unwrap_or(1));
-            return Flow::Goes;
-        }
-    }
-
-    fn take_input(&self, kernel: &mut Kernel<'_>) -> String {
-        self.io.input.map(|id| kernel.pipes.take(id)).unwrap_or_default()
-    }
-
-    /// Reads all there is, and then runs a program with it, or for it.
-    fn gather(
-        &mut self,
-        words: Arc<[Str]>,
-        mut text: String,
-        is_for_each: bool,
-        kernel: &mut Kernel<'_>,
-    ) -> Flow {
-        text += &self.take_input(kernel);
-        if self.io.input.is_some_and(|id| !kernel.pipes.is_closed(id)) && text.len() < BYTES_MAX {
-            let job = if is_for_each { Job::Args } else { Job::Gathers };
-            self.job = Some(job(words, text));
-            return Flow::Waits;
-        }
-        kernel.pipes.pass_end(self.io.input);
-        match is_for_each {
-            true => self.use_args(&words, &text, kernel),
-            false => self.start(&words, Some(&text), kernel),
-        }
         Flow::Goes
     }
 

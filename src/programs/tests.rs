@@ -100,7 +100,7 @@ impl World for Small {
         program != "curl"
     }
 
-    fn start(&mut self, _: u32, words: &[Str], _: Option<&str>) -> Start {
+    fn start(&mut self, _: u32, words: &[Str], _: Option<&str>, _: &Shell) -> Start {
         match words[0].as_str() {
             "serve" => Start::Runs { end: None, on_term: Some((Duration::from_secs(1), 0)) },
             _ => Start::Missing,

@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use crate::api::channel::{END, INTERRUPT, PROMPT, STDIN, STDOUT};
+use crate::api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT};
 
 /// How many bytes a line may have. Models N_TTY_BUF_SIZE.
 const LINE_MAX: usize = 4095;
@@ -50,10 +50,15 @@ impl Keyboard {
         (on(STDOUT, echo), on(STDIN, input))
     }
 
-    /// Whether a message of the program is to be shown: it is not if it only repeats a line.
+    /// Whether a message of the program is to be shown: it is not if it is empty, or only repeats
+    /// a line.
     pub fn shows(&mut self, message: &str) -> bool {
         let Some(text) = message.strip_prefix(STDOUT) else { return true };
-        let had_asked = std::mem::replace(&mut self.has_asked, text == PROMPT || text == "> ");
+        if text.is_empty() {
+            return false;
+        }
+        let had_asked =
+            std::mem::replace(&mut self.has_asked, [PROMPT, PROMPT_FOR_MORE].contains(&text));
         let echoed = self.ahead.iter().position(|line| had_asked && line == text);
         echoed.map(|at| drop(self.ahead.drain(..=at))).is_none()
     }

@@ -38,7 +38,7 @@ pub use screen::{Command, LINES_MAX, Line, Screen, Stream};
 pub use text::{Link, Text};
 
 use crate::api::rpc::{ToClient, ToServer};
-use crate::api::{Key, Resource, Stored, Str, channel};
+use crate::api::{Key, Resource, Stored, Str};
 use crate::etcd::Backup;
 use crate::etcd::rpc as store;
 use crate::programs::files::whole;
@@ -189,9 +189,14 @@ impl Terminal {
         !rests && !self.makes_room() && self.machine.awaits(self.shell).is_none()
     }
 
-    /// Whether the line typed next is for a shell in a container, unless it is for this machine.
+    /// Whether the line typed next is for a program in a container, unless it is for this machine.
     pub fn is_in_container(&self) -> bool {
-        self.clients.all.iter().any(|client| client.program.shell() == Some(true))
+        self.prompt_inside().is_some()
+    }
+
+    /// The prompt of that program.
+    pub fn prompt_inside(&self) -> Option<&Str> {
+        self.clients.all.iter().find_map(|client| client.program.prompt())
     }
 
     /// The prompt of the machine to which the person is logged in, if they are.
@@ -370,7 +375,7 @@ impl Terminal {
         let Some(line) = self.typed.get(self.typed.start()).cloned() else { return false };
         let away = self.prompt_away();
         let is_ours = is_for_this_machine(&line) && (away.is_none() || self.names_file(&line));
-        let shell = |client: &Client| Some((client.id, client.program.shell()?));
+        let shell = |client: &Client| Some((client.id, client.program.waits()?));
         let inside = self.clients.all.iter().filter(|_| !is_ours).find_map(shell);
         let reader = self.machine.awaits(self.shell).filter(|_| !is_ours);
         let rests = self.machine.is_resting(self.shell);
@@ -383,16 +388,16 @@ impl Terminal {
                 if !is_in_front {
                     self.runs = self.machine.resume(self.shell, id);
                 }
-                self.begin(now, channel::PROMPT, &line);
+                self.begin(now, &self.prompt_inside().cloned().unwrap_or_default(), &line);
                 if let Some(client) = self.clients.get(id) {
-                    client.program.type_line(&line, out);
+                    client.program.type_line((line != END).then_some(&line), out);
                 }
             }
             (None, Some(is_shell)) => {
                 let prompt = away.as_deref().unwrap_or(PROMPT);
                 self.begin(now, if is_shell { prompt } else { "" }, &line);
                 match line.as_str() {
-                    END => self.machine.close(self.shell),
+                    END => self.machine.end_input(self.shell),
                     line => self.machine.write(self.shell, &format!("{line}\n")),
                 }
             }
@@ -437,7 +442,7 @@ impl Terminal {
     fn makes_room(&self) -> bool {
         let front = self.machine.front(self.shell);
         self.clients.all.iter().any(|client| {
-            let waits = client.program.serving().is_some() || client.program.shell() == Some(true);
+            let waits = client.program.serving().is_some() || client.program.waits() == Some(true);
             waits && front.contains(&client.id)
         })
     }
@@ -460,13 +465,14 @@ impl Terminal {
         self.typed.cut_front(self.typed.end());
         let rests = self.machine.is_resting(self.shell);
         let front = self.machine.front(self.shell);
+        let prompt = self.prompt_inside().cloned().unwrap_or_default();
         let inside = self.clients.all.iter_mut().find_map(|client| {
-            let waits = client.program.shell()?;
+            let waits = client.program.waits()?;
             let is_meant = rests || front.contains(&client.id);
             is_meant.then(|| (client.id, waits, client.program.interrupt(out)))
         });
         match inside {
-            Some((_, true, true)) => return self.begin(now, channel::PROMPT, "^C"),
+            Some((_, true, true)) => return self.begin(now, &prompt, "^C"),
             Some((_, false, true)) => return self.world.screen.interrupted(),
             Some((id, _, false)) if rests => return self.machine.interrupt(id, &mut self.world),
             _ if !rests => {

@@ -99,9 +99,14 @@ impl Program {
         self.kubectl()?.serving()
     }
 
-    /// Whether it is a shell in a container; with whether it waits for a line of the person's.
-    pub fn shell(&self) -> Option<bool> {
-        self.kubectl()?.shell()
+    /// Whether a program in a container waits for a line of the person's, if it reads any.
+    pub fn waits(&self) -> Option<bool> {
+        self.kubectl()?.waits()
+    }
+
+    /// The prompt of that program, while it waits.
+    pub fn prompt(&self) -> Option<&Str> {
+        self.kubectl()?.prompt()
     }
 
     /// What was piped into it.
@@ -119,8 +124,8 @@ impl Program {
         if let Self::Kubectl(process) = self { process.interrupt(out) } else { false }
     }
 
-    /// The person types a line into it.
-    pub fn type_line(&mut self, line: &str, out: &mut Out) {
+    /// The person types a line into it; none is Ctrl+D.
+    pub fn type_line(&mut self, line: Option<&str>, out: &mut Out) {
         if let Self::Kubectl(process) = self {
             process.type_line(line, out);
         }

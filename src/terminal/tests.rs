@@ -201,6 +201,11 @@ fn what_is_typed_can_be_read() {
         world.run(line);
     }
     assert_eq!(world.output("cat f"), "a\nb\n");
+    // Ctrl+D ends the input of one program, not that of the next.
+    for line in ["cat > g; cat > h", "c", "^D", "d", "^D"] {
+        world.run(line);
+    }
+    assert_eq!(world.output("cat h g"), "d\nc\n");
     for line in ["for i in 1 2", "do", "  echo $i"] {
         assert_eq!(world.output(line), "");
     }

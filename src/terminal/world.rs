@@ -17,7 +17,7 @@ use super::trust;
 use crate::api::Str;
 use crate::programs::files::{Entry, Fault, Kind};
 use crate::programs::net::{Heard, Want};
-use crate::programs::shell::Dialect;
+use crate::programs::shell::{Dialect, Shell};
 use crate::programs::{self, Flavour, Place, Seat, Start};
 use crate::sim::{HostId, Time};
 
@@ -299,7 +299,7 @@ impl programs::World for World {
         ("/dev/sda1".into(), host.files.room >> 10, host.files.used() >> 10, "/".into())
     }
 
-    fn start(&mut self, id: u32, words: &[Str], input: Option<&str>) -> Start {
+    fn start(&mut self, id: u32, words: &[Str], input: Option<&str>, _: &Shell) -> Start {
         let done = |said, code| Start::Done { said: vec![said], code };
         let name = words[0].rsplit('/').next().unwrap_or_default();
         let args = &words[1..];
@@ -343,15 +343,24 @@ impl programs::World for World {
             }
             _ => return Start::Missing,
         }
-        let input = input.filter(|text| !text.is_empty()).map(Str::from);
+        let input = input.filter(|text| name == "kubectl" || !text.is_empty()).map(Str::from);
         self.begun.push(Begun { id, place: self.at, words: words.to_vec(), input });
         Start::Outside
+    }
+
+    fn start_typed(&mut self, id: u32, words: &[Str], shell: &Shell) -> Start {
+        let start = self.start(id, words, Some(""), shell);
+        // To kubectl a keyboard is not an input that is empty: it passes on what is typed.
+        if let Some(begun) = self.begun.last_mut().filter(|begun| begun.id == id) {
+            begun.input = None;
+        }
+        start
     }
 }
 
 /// A shell as a person finds it.
-pub fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> programs::shell::Shell {
-    let mut shell = programs::shell::Shell {
+pub fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> Shell {
+    let mut shell = Shell {
         dialect: Dialect::Typed,
         name: "bash".into(),
         here: super::files::HOME.into(),

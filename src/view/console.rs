@@ -108,8 +108,8 @@ pub enum ConsoleChange {
     Lines(Vec<Line>),
     /// Whether a program runs; while one does, input waits.
     Busy(bool),
-    /// Whether the next line is for a shell in a container.
-    InContainer(bool),
+    /// The prompt of the program in a container that reads the next line, if one does.
+    InContainer(Option<String>),
     /// The prompt of the machine to which the person is logged in, if they are.
     LoggedIn(Option<String>),
     /// The screen was cleared.

@@ -83,6 +83,12 @@ test("a shell in a container is typed into, and left with Ctrl+D", () =>
     await page.locator(".terminal__prompt--busy").waitFor({ state: "detached" });
     await run(page, line, "echo still $NAME");
     await shown("still box");
+    // Another program reads what is typed, behind a prompt of its own.
+    await run(page, line, "printf 'name? '; read who; echo hello $who");
+    await sign.getByText("name?").waitFor();
+    await run(page, line, "Ada");
+    await shown("hello Ada");
+    await sign.getByText("#").waitFor();
     await line.press("Control+d");
     await shown('pod "box" deleted from default namespace');
     await sign.getByText("$").waitFor();

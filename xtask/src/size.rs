@@ -19,7 +19,7 @@ const CLUSTER_BYTES_MAX: u64 = 1_800_000;
 /// The lazy part, compressed: the cluster, which starts when it has come, the code editor and the
 /// sentences of the API reference.
 /// Hardly more than there is, so that nobody makes it larger without saying so here.
-const LAZY_BYTES_MAX: u64 = 3_590_000;
+const LAZY_BYTES_MAX: u64 = 3_610_000;
 /// The second part of the engine, uncompressed. The page compiles it on the spot when it is needed
 /// early, and Chromium refuses that for more than 8 MiB.
 const REST_BYTES_MAX: u64 = 8 << 20;

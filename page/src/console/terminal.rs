@@ -160,7 +160,6 @@ fn Prompt(
     // After Escape, Tab leaves the line as everywhere else.
     let leaves = StoredValue::new(false);
     let write = move |text: &str| write_to(node, text);
-    let in_container = page.board.in_container;
     let typed = move || node.get_untracked().map(|input| input.value()).unwrap_or_default();
     let on_key = move |event: KeyboardEvent| {
         // While a syllable is being composed, Enter belongs to the input method.
@@ -185,8 +184,7 @@ fn Prompt(
             }
             // What ends a shell in a container, and a text that is typed into a program.
             "d" if event.ctrl_key() && typed().is_empty() => {
-                let line = if in_container.get_untracked() { "exit" } else { "^D" };
-                page.send(Intent::Run(line.to_string()));
+                page.send(Intent::Run("^D".to_string()));
                 None
             }
             "l" if event.ctrl_key() => {
@@ -224,8 +222,7 @@ fn Prompt(
 
 /// What stands before the line.
 fn sign(page: Page) -> String {
-    match page.board.prompt.get() {
-        _ if page.board.in_container.get() => "#".to_owned(),
+    match page.board.in_container.get().or_else(|| page.board.prompt.get()) {
         Some(prompt) => prompt.trim_end().to_owned(),
         None => "$".to_owned(),
     }
@@ -234,11 +231,12 @@ fn sign(page: Page) -> String {
 /// What an empty line says.
 fn hint(page: Page) -> &'static str {
     let lang = page.lang.get();
-    match (page.board.busy.get(), page.board.in_container.get()) {
+    match (page.board.busy.get(), page.board.in_container.get().as_deref()) {
         (true, _) => lang.terminal_busy(),
-        (false, true) => lang.terminal_in_container(),
-        (false, false) if page.board.prompt.with(Option::is_some) => lang.terminal_logged_in(),
-        (false, false) => lang.terminal_hint(),
+        (false, Some("# ")) => lang.terminal_in_container(),
+        (false, Some(_)) => lang.terminal_reads(),
+        (false, None) if page.board.prompt.with(Option::is_some) => lang.terminal_logged_in(),
+        (false, None) => lang.terminal_hint(),
     }
 }
 

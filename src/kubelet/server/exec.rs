@@ -35,6 +35,10 @@ pub struct Running {
     is_interrupted: bool,
     /// Whether somebody has pressed Ctrl+D.
     is_ended: bool,
+    /// Whether its program waits for what is typed.
+    waits: bool,
+    /// Whether the client has been told so since it last typed something.
+    has_asked: bool,
     /// Up to where the log of a first program has been told.
     told: u64,
     /// The version of the files in the pod when they were looked at last.
@@ -50,7 +54,11 @@ impl Running {
         let (Some(inside), Some(channel @ 1..)) = (inside, self.channel) else { return true };
         let is_pressed = self.is_interrupted || self.is_ended;
         let is_quiet = self.input.is_empty() && !self.is_closed && !is_pressed;
-        !is_quiet || inside.has_news(channel) || inside.next_event().is_some_and(|at| at < wakes)
+        let asks = self.has_terminal && !self.has_asked && inside.awaits("", channel);
+        !is_quiet
+            || asks
+            || inside.has_news(channel)
+            || inside.next_event().is_some_and(|at| at < wakes)
     }
 
     /// A program that is about to be run, or to be listened to.
@@ -62,6 +70,8 @@ impl Running {
             has_terminal: options.tty,
             is_interrupted: false,
             is_ended: false,
+            waits: false,
+            has_asked: false,
             told: 0,
             version: 0,
         }
@@ -76,6 +86,7 @@ impl Running {
                 if !self.has_terminal {
                     return;
                 }
+                self.has_asked = false;
                 if let Some(at) = self.input.rfind(INTERRUPT) {
                     self.input.drain(..=at);
                     self.is_interrupted = true;
@@ -88,6 +99,25 @@ impl Running {
             Some(CLOSE) if chars.next() == Some(STDIN) => self.is_closed = true,
             _ => {}
         }
+    }
+
+    /// The messages that tell what was printed.
+    fn messages(&mut self, mut said: Vec<Said>) -> Vec<String> {
+        said.retain(|(_, text)| !text.is_empty());
+        if self.has_terminal && self.waits {
+            let (channel, last) = said.pop().unwrap_or((Channel::Out, Str::default()));
+            let (lines, prompt) = last.split_at(last.rfind('\n').map_or(0, |at| at + 1));
+            said.extend((!lines.is_empty()).then(|| (channel, lines.into())));
+            if !std::mem::replace(&mut self.has_asked, true) || !prompt.is_empty() {
+                said.extend([(channel, Str::default()), (channel, prompt.into())]);
+            }
+        }
+        let message = |(channel, text): Said| match (channel, self.has_terminal) {
+            (_, true) => format!("{STDOUT}{}", text.replace('\n', "\r\n")),
+            (Channel::Err, false) => format!("{STDERR}{text}"),
+            (Channel::Out, false) => format!("{STDOUT}{text}"),
+        };
+        said.into_iter().map(message).collect()
     }
 }
 
@@ -148,13 +178,8 @@ impl Kubelet {
         let version = running.version;
         let (said, ended, next) = self.listen(stream, &mut running, out);
         let has_written = running.version != version;
-        for (channel, text) in said {
-            let (channel, text) = match (channel, running.has_terminal) {
-                (_, true) => (STDOUT, text.replace('\n', "\r\n")),
-                (Channel::Err, false) => (STDERR, text.to_string()),
-                (Channel::Out, false) => (STDOUT, text.to_string()),
-            };
-            more(client, format!("{channel}{text}"), out);
+        for message in running.messages(said) {
+            more(client, message, out);
         }
         stream.work = Work::Exec(running);
         // Others may see what it has written, and its container may have ended.
@@ -227,6 +252,7 @@ impl Kubelet {
                 inside.close(name, channel, disks);
             }
             running.version = inside.files_version(disks);
+            running.waits = !was_over && inside.awaits(name, channel);
             if channel > 0 {
                 let told = inside.take_told(channel).into_iter();
                 let said: Vec<Said> = told.map(|told| (told.stream, told.text)).collect();

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
+use super::databases::Client;
 use super::load::Load;
 use super::pages;
 use super::view::View;
@@ -36,6 +37,8 @@ pub struct Calls {
     pub made: Vec<Call>,
     /// Those that ask again and again.
     pub loads: BTreeMap<u32, Load>,
+    /// The clients of databases that wait for an answer, or for a line.
+    pub clients: BTreeMap<u32, Client>,
 }
 
 impl View<'_> {
@@ -78,6 +81,7 @@ impl View<'_> {
             return Start::Done { said, code };
         }
         self.calls.loads.remove(&process);
+        self.calls.clients.remove(&process);
         self.ask(process, want, ip, from);
         Start::Outside
     }
@@ -93,6 +97,7 @@ impl View<'_> {
 
     /// A process begins to ask again and again.
     pub fn start_load(&mut self, process: u32, load: Load) -> Start {
+        self.calls.clients.remove(&process);
         self.calls.loads.insert(process, load);
         self.ask_more(process, 1);
         Start::Outside

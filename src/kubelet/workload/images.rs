@@ -56,9 +56,29 @@ impl Image {
 }
 
 /// Programs of busybox beside the common ones.
-const BUSYBOX: [&str; 14] = [
-    "ash", "busybox", "httpd", "killall", "nc", "nslookup", "ping", "sh", "sleep", "tar",
-    "timeout", "usleep", "vi", "wget",
+const BUSYBOX: [&str; 22] = [
+    "ash",
+    "busybox",
+    "httpd",
+    "ifconfig",
+    "ip",
+    "killall",
+    "nc",
+    "netstat",
+    "nslookup",
+    "pgrep",
+    "pidof",
+    "ping",
+    "route",
+    "sh",
+    "sleep",
+    "tar",
+    "timeout",
+    "top",
+    "traceroute",
+    "usleep",
+    "vi",
+    "wget",
 ];
 /// Programs of Debian beside the common ones.
 const DEBIAN: [&str; 13] = [
@@ -71,23 +91,8 @@ const NOT_IN_DEBIAN: [&str; 6] = ["free", "jq", "less", "more", "ps", "uptime"];
 const NOT_IN_BUSYBOX: [&str; 2] = ["arch", "jq"];
 
 const ANYTHING: &[&str] = &[
-    "bash",
-    "curl",
-    "dig",
-    "host",
-    "ip",
-    "iptables",
-    "jq",
-    "nc",
-    "netstat",
-    "nslookup",
-    "ping",
-    "ps",
-    "ss",
-    "telnet",
-    "tcpdump",
-    "traceroute",
-    "wget",
+    "bash", "curl", "dig", "host", "iptables", "jq", "nc", "nslookup", "ping", "ps", "ss",
+    "telnet", "tcpdump", "wget",
 ];
 const PYTHON: &[&str] = &["curl", "git", "pip", "ps", "python", "python3", "wget"];
 
@@ -125,7 +130,7 @@ static IMAGES: &[Image] = &[
     image("mongo", Kit::Debian, &["mongod", "mongosh"], &["mongod"]),
     image("mysql", Kit::Debian, &["mysql", "mysqladmin", "mysqld"], &["mysqld"]),
     image("nginx", Kit::Debian, &["curl", "nginx"], &["nginx", "-g", "daemon off;"]),
-    image("nicolaka/netshoot", Kit::Busybox, ANYTHING, &["zsh"]),
+    image("nicolaka/netshoot", Kit::Busybox, ANYTHING, &["bash"]),
     image("node", Kit::Debian, &["curl", "node", "npm", "ps", "wget"], &["node"]),
     image("pause", Kit::Nothing, &["pause"], &["pause"]),
     image("perl", Kit::Debian, &["curl", "perl", "ps", "wget"], &["perl", "-de0"]),
@@ -135,7 +140,7 @@ static IMAGES: &[Image] = &[
     image("redis", Kit::Debian, &["redis-cli", "redis-server"], &["redis-server"]),
     image("rockylinux", Kit::Debian, &["curl"], &["bash"]),
     image("ruby", Kit::Debian, &["curl", "ps", "ruby", "wget"], &["irb"]),
-    image("ubuntu", Kit::Debian, &["ps"], &["bash"]),
+    image("ubuntu", Kit::Debian, &["pgrep", "pidof", "ps", "top"], &["bash"]),
 ];
 
 impl Image {

@@ -34,7 +34,7 @@ const LOOKS: u32 = 100;
 const WAKES_MAX: u32 = 200_000;
 /// Beyond this, rounds of loops that are all alike are left out.
 const LONG: Duration = Duration::from_secs(3600);
-/// Beyond this, what happens is not worked out while a program waits for an answer.
+/// How far ahead the pod is simulated while one of its programs waits for an answer.
 const AFAR: Duration = Duration::from_secs(60);
 /// How long a container runs at least: as long as its runtime takes to see its end.
 const RUN_MIN: Duration = Duration::from_millis(100);
@@ -118,6 +118,7 @@ impl Inside {
             first: 0,
             attempt,
             listeners: Vec::new(),
+            arguments: Vec::new(),
             meter: Meter::default(),
             terminals: if scene.place.has_terminal { vec![0] } else { Vec::new() },
             said: Log::default(),
@@ -200,6 +201,7 @@ impl Inside {
         });
         let processes = places.collect();
         let Self { machine, rooms, told, now, version, calls, .. } = self;
+        calls.clients.retain(|id, _| machine.is_alive(*id));
         (View { rooms, disks, told, now: *now, seat, version, calls, processes }, machine)
     }
 

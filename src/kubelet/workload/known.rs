@@ -4,15 +4,17 @@
 
 use std::sync::Arc;
 
+use super::databases::Client;
 use super::load::Load;
 use super::names::Names;
 use super::nginx::{self, Site};
 use super::servers::Server;
 use super::view::View;
-use super::{clients, flannel, names, pages, proxies, redis, startup};
+use super::{flannel, interfaces, names, pages, processes, proxies, startup};
 use crate::api::Str;
 use crate::programs::files::{Files, whole};
 use crate::programs::net::Want;
+use crate::programs::shell::Shell;
 use crate::programs::{Start, Stream, World};
 use crate::sim::{Duration, Time};
 
@@ -52,12 +54,16 @@ pub(super) fn behind<'a>(args: &[&'a str], flag: &str) -> Option<&'a str> {
     args.iter().skip_while(|arg| **arg != flag).nth(1).copied()
 }
 
-fn done(code: i32, out: impl Into<String>) -> Start {
+pub(super) fn done(code: i32, out: impl Into<String>) -> Start {
     Start::Done { said: vec![(Stream::Out, out.into())], code }
 }
 
 pub(super) fn failed(code: i32, err: impl Into<String>) -> Start {
     Start::Done { said: vec![(Stream::Err, err.into())], code }
+}
+
+pub(super) fn not_simulated(what: &str) -> Start {
+    failed(1, format!("{what}: this is not part of the simulation\n"))
 }
 
 pub(super) fn runs(code: i32) -> Start {
@@ -99,11 +105,29 @@ impl View<'_> {
     }
 }
 
+/// The name of a program without its folder, and its arguments.
+fn called(words: &[Str]) -> (&str, Vec<&str>) {
+    let name = words[0].rsplit('/').next().unwrap_or_default();
+    (name, words[1..].iter().map(Str::as_str).collect())
+}
+
+/// Starts a program that reads, for somebody who types.
+pub fn start_typed(view: &mut View<'_>, id: u32, words: &[Str], shell: &Shell) -> Start {
+    let (name, args) = called(words);
+    let client = Client::of(view, name, &args, shell).filter(|_| view.place().has_terminal);
+    client.map_or(Start::Reads, |client| client.start_typed(view, id))
+}
+
 /// Starts a program as the process `id`.
 // long: one arm for each program.
-pub fn start(view: &mut View<'_>, id: u32, words: &[Str], input: Option<&str>) -> Start {
-    let name = words[0].rsplit('/').next().unwrap_or_default().to_owned();
-    let args: Vec<&str> = words[1..].iter().map(Str::as_str).collect();
+pub fn start(
+    view: &mut View<'_>,
+    id: u32,
+    words: &[Str],
+    input: Option<&str>,
+    shell: &Shell,
+) -> Start {
+    let (name, args) = called(words);
     let image = view.room().scene.image.clone();
     // What an image is told to run is there if nobody knows better.
     let is_first = view.seat.channel == 0;
@@ -113,7 +137,15 @@ pub fn start(view: &mut View<'_>, id: u32, words: &[Str], input: Option<&str>) -
     if let Some(want) = Want::read(words) {
         return want.map_or_else(|start| start, |want| view.call(id, want));
     }
-    match name.as_str() {
+    let is_by_hand = !is_first || view.place().has_terminal;
+    // What is asked for its version does not begin to serve.
+    if matches!(args[..], ["--version" | "-V" | "-v"]) && name != "nginx" && is_by_hand {
+        return not_simulated(&format!("{name} {}", args[0]));
+    }
+    if let Some(client) = Client::of(view, name, &args, shell) {
+        return client.start(view, id, input);
+    }
+    match name {
         "ab" => match Load::read(&args, view.now) {
             Ok(load) => view.start_load(id, load),
             Err(start) => start,
@@ -136,21 +168,13 @@ pub fn start(view: &mut View<'_>, id: u32, words: &[Str], input: Option<&str>) -
         }
         "httpd" => done(0, ""),
         "stress" => stress(view, &args),
-        "redis-cli" => redis::cli(view, &args, input),
-        "mysqladmin" | "mariadb-admin" => {
-            let up = view.listener(3306).is_some();
-            match up {
-                true => done(0, "mysqld is alive\n"),
-                false => failed(1, format!("{name}: connect to server at 'localhost' failed\n")),
-            }
-        }
-        "mysql" | "mariadb" => clients::mysql(view, &args, input),
-        "pg_isready" => match view.listener(5432).is_some() {
-            true => done(0, "/var/run/postgresql:5432 - accepting connections\n"),
-            false => done(2, "/var/run/postgresql:5432 - no response\n"),
-        },
-        "psql" => clients::psql(view, &args, input),
-        "mongosh" | "mongo" => clients::mongosh(view, &args, input),
+        "ip" => interfaces::ip(view, &args),
+        "ifconfig" => interfaces::ifconfig(view, &args),
+        "route" => interfaces::route(view, &args),
+        "netstat" => interfaces::netstat(view, &args),
+        "ss" => interfaces::ss(view, &args),
+        "top" => processes::top(view, &args),
+        "pidof" | "pgrep" => processes::find(view, name, &args),
         "killall" => failed(1, format!("{}: no process found\n", args.last().unwrap_or(&""))),
         "hello" => done(0, startup::greeting()),
         "http-echo" => {
@@ -177,15 +201,16 @@ pub fn start(view: &mut View<'_>, id: u32, words: &[Str], input: Option<&str>) -
         }
         "python" | "python3" | "perl" | "ruby" | "node" | "php" => interpret(view, words, &args),
         "apk" | "apt" | "apt-get" | "dpkg" | "pip" | "git" | "vi" | "kubectl" => {
-            failed(1, format!("{name}: this is not part of the simulation\n"))
+            not_simulated(name)
         }
-        _ => other(view, &name),
+        "iptables" | "npm" | "tcpdump" | "traceroute" if is_by_hand => not_simulated(name),
+        _ => other(view, name, &words[1..]),
     }
 }
 
 /// A server by the name of its program, or a program that nobody knows: it serves where its
 /// container says so.
-fn other(view: &mut View<'_>, name: &str) -> Start {
+fn other(view: &mut View<'_>, name: &str, args: &[Str]) -> Start {
     let Some(server) = Server::of(&view.room().scene.image, name) else {
         let ports = view.room().scene.ports.clone();
         for port in ports {
@@ -202,6 +227,7 @@ fn other(view: &mut View<'_>, name: &str) -> Start {
     if let Some(taken) = server.ports.iter().find(|port| view.listener(**port).is_some()) {
         return failed(1, format!("{name}: bind to port {taken}: Address already in use\n"));
     }
+    view.room_mut().arguments = args.to_vec();
     let ready = Duration::from_millis(server.ready_ms.into());
     for port in server.ports {
         let serves = match server.has_pages {
@@ -323,7 +349,7 @@ fn interpret(view: &mut View<'_>, words: &[Str], args: &[&str]) -> Start {
     if !args.iter().any(is_line) {
         return match args.is_empty() {
             true => done(0, ""),
-            false => other(view, &words[0]),
+            false => other(view, &words[0], &words[1..]),
         };
     }
     let text = startup::line_output(words);

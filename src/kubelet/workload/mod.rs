@@ -5,22 +5,22 @@
 //! costs nothing. Everything else runs [`Inside`], as do those as soon as somebody looks.
 
 mod call;
-mod clients;
+mod databases;
 mod disk;
 mod flannel;
 mod images;
 mod inside;
+mod interfaces;
 mod known;
 mod load;
 mod names;
 mod nginx;
 mod pages;
+mod processes;
 pub mod proxies;
-mod redis;
 mod room;
 mod scene;
 mod servers;
-mod sql;
 mod startup;
 pub mod usage;
 mod view;

@@ -4,6 +4,7 @@
 
 use std::fmt::Write;
 
+use super::databases;
 use super::images::Named;
 use super::known::Serves;
 use super::view::View;
@@ -105,7 +106,9 @@ pub fn visit(
     let (at, serves) = view.listener(port).map(|(at, listener)| (at, listener.serves.clone()))?;
     let seat = view.seat;
     view.seat.place = at as u16;
-    let answer = answered(view, &serves, request);
+    let reply =
+        matches!(serves, Serves::Other(_)).then(|| databases::serve(view, request, Some(client)));
+    let answer = reply.flatten().unwrap_or_else(|| answered(view, &serves, request));
     let is_logged = matches!(serves, Serves::Site(_) | Serves::Folder(_, "httpd" | "nginx"));
     if is_logged && !client.is_empty() {
         let line = log_line(request, &answer, client, matches!(serves, Serves::Site(_)), view.now);

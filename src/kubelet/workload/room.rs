@@ -50,6 +50,8 @@ pub struct Room {
     pub attempt: u32,
     /// Where its programs listen, and what they are.
     pub listeners: Vec<known::Listener>,
+    /// The arguments that its server was started with.
+    pub(super) arguments: Vec<Str>,
     /// How much processor time it has used.
     pub meter: Meter,
     /// Who speaks to it from a terminal.

@@ -1,5 +1,6 @@
 //! Containers at work: what they print, when and how they end, what they share.
 
+use super::databases::sql;
 use super::*;
 use crate::api::types::ContainerSettings;
 use crate::programs::Input;

@@ -10,6 +10,7 @@ use super::room::{Room, Told};
 use super::scene::Mount;
 use crate::api::Str;
 use crate::programs::files::{Entry, Fault, Files, Kind, folder_of, followed, whole};
+use crate::programs::shell::Shell;
 use crate::programs::{self, Place, Seat, Start, Stream, World};
 use crate::sim::Time;
 
@@ -385,8 +386,17 @@ impl World for View<'_> {
         self.room().scene.image.has(program, false)
     }
 
-    fn start(&mut self, id: u32, words: &[Str], input: Option<&str>) -> Start {
-        known::start(self, id, words, input)
+    fn start(&mut self, id: u32, words: &[Str], input: Option<&str>, shell: &Shell) -> Start {
+        known::start(self, id, words, input, shell)
+    }
+
+    fn start_typed(&mut self, id: u32, words: &[Str], shell: &Shell) -> Start {
+        known::start_typed(self, id, words, shell)
+    }
+
+    fn answer(&mut self, id: u32, line: Option<&str>) -> Start {
+        let client = self.calls.clients.remove(&id);
+        client.map_or(Start::Missing, |client| client.read_line(self, id, line))
     }
 
     fn processes(&self) -> Vec<(u32, Str)> {

@@ -273,8 +273,12 @@ impl Process {
 
     /// Has the world start a program.
     pub fn start(&mut self, words: &[Str], input: Option<&str>, kernel: &mut Kernel<'_>) {
-        let now = kernel.world.now();
-        match kernel.world.start(self.id, words, input) {
+        let mut start = kernel.world.start(self.id, words, input, &self.shell);
+        if start == Start::Reads && self.io.input.is_some_and(|id| kernel.pipes.is_typed(id)) {
+            start = kernel.world.start_typed(self.id, words, &self.shell);
+        }
+        match start {
+            Start::Reads => self.job = Some(Job::Gathers(words.into(), String::new())),
             Start::Missing => {
                 let text = match self.shell.dialect {
                     Dialect::Typed | Dialect::Bash if words[0].contains('/') => {
@@ -285,6 +289,29 @@ impl Process {
                 };
                 self.complain(kernel, &text);
                 self.shell.code = 127;
+            }
+            start => self.follow_up(start, kernel),
+        }
+    }
+
+    /// Hands the next line to a program of the world that has asked for one.
+    pub fn answer(&mut self, kernel: &mut Kernel<'_>) {
+        let line = self.io.input.and_then(|id| kernel.pipes.take_line(id));
+        kernel.pipes.pass_end(self.io.input.filter(|_| line.is_none()));
+        let start = kernel.world.answer(self.id, line.as_deref());
+        self.follow_up(start, kernel);
+    }
+
+    /// Goes on as the world says of a program that runs.
+    fn follow_up(&mut self, start: Start, kernel: &mut Kernel<'_>) {
+        let now = kernel.world.now();
+        match start {
+            Start::Missing | Start::Reads => self.shell.code = 1,
+            Start::Asks(said) => {
+                for (stream, text) in said {
+                    self.print(kernel, stream, &text);
+                }
+                self.job = Some(Job::Asks);
             }
             Start::Done { said, code } => {
                 for (stream, text) in said {
@@ -298,11 +325,6 @@ impl Process {
             Start::Runs { end: None, on_term } => self.job = Some(Job::Forever(on_term)),
             Start::Starves => self.job = Some(Job::Starves(now + Duration::from_millis(100))),
             Start::Outside => self.job = Some(Job::Outside),
-            // What somebody types is for who asks for lines.
-            Start::Reads if self.io.input.is_some_and(|id| kernel.pipes.is_typed(id)) => {
-                self.start(words, Some(""), kernel);
-            }
-            Start::Reads => self.job = Some(Job::Gathers(words.into(), String::new())),
         }
     }
 

@@ -261,6 +261,7 @@ impl Process {
     fn rest(&mut self, kernel: &mut Kernel<'_>) {
         self.tell_of_jobs(false, kernel);
         if let Some(id) = self.first_input {
+            kernel.pipes.take(id);
             kernel.pipes.reopen(id);
         }
         self.work.push(Work::Rest);
@@ -434,11 +435,13 @@ impl Process {
         let Some(id) = self.io.input else { return };
         let has_terminal = kernel.world.place().has_terminal;
         if has_terminal && !has_asked {
-            let prompt = if text.is_empty() { channel::PROMPT } else { "> " };
+            let prompt = if text.is_empty() { channel::PROMPT } else { channel::PROMPT_FOR_MORE };
             self.print(kernel, Stream::Out, prompt);
         }
         let Some(line) = kernel.pipes.take_line(id) else {
-            if !kernel.pipes.is_closed(id) {
+            if kernel.pipes.is_closed(id) {
+                kernel.pipes.pass_end(Some(id));
+            } else {
                 self.work.push(Work::Lines { text, has_asked: true });
                 self.job = Some(Job::Listens);
             }

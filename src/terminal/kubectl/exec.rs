@@ -86,7 +86,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(ExecTask { resource, key, container, words, stdin, tty, runs: false }))
 }
 
-/// Whether these words begin a program that waits to be typed into.
+/// Whether these words begin a shell that waits to be typed into.
 fn is_shell(words: &[String]) -> bool {
     const SHELLS: [&str; 2] = ["sh", "bash"];
     matches!(words, [word] if SHELLS.iter().any(|shell| word.ends_with(shell)))
@@ -112,8 +112,8 @@ impl ExecTask {
             ctx.complain(NO_TERMINAL);
         }
         let has_terminal = self.tty && input.is_none();
-        // A shell reads what is typed next; other programs end without anything to read.
-        let is_typed = self.stdin && input.is_none() && is_shell(&self.words);
+        // Without a terminal only a shell reads what is typed; others end with nothing to read.
+        let is_typed = self.stdin && input.is_none() && (self.tty || is_shell(&self.words));
         let options = ExecOptions {
             container: name.as_str().into(),
             command: self.words.iter().map(|word| Str::from(word.as_str())).collect(),

@@ -158,13 +158,18 @@ impl Process {
         self.client.abandon(out, |_| true);
     }
 
-    /// Whether it is a shell in a container; with whether that waits for a line of the person's.
-    pub fn shell(&self) -> Option<bool> {
-        self.typing.as_ref()?.shell()
+    /// Whether a program in a container waits for a line of the person's, if it reads any.
+    pub fn waits(&self) -> Option<bool> {
+        self.typing.as_ref()?.waits()
     }
 
-    /// The person types a line into that shell.
-    pub fn type_line(&mut self, line: &str, out: &mut Out) {
+    /// The prompt of that program, while it waits.
+    pub fn prompt(&self) -> Option<&Str> {
+        self.typing.as_ref()?.prompt()
+    }
+
+    /// The person types a line into that program; none is Ctrl+D.
+    pub fn type_line(&mut self, line: Option<&str>, out: &mut Out) {
         if let Some(typing) = &mut self.typing {
             let said = typing.line(line);
             self.client.say(out, |token| matches!(token, Token::Stream(_)), &said);

@@ -1,42 +1,50 @@
-//! A shell in a container that a person types into, line by line.
+//! A program in a container that a person types into, line by line.
 //!
 //! Models the terminal of `kubectl exec -it`, which shows what the other end sends back. Here a
-//! line is on the screen as soon as it is typed, so its echo and the prompt after it are not shown
-//! again.
+//! line is on the screen as soon as it is typed, behind its prompt, so neither the prompt nor a
+//! shell's echo of the line is shown again.
 
 use crate::api::Str;
-use crate::api::channel::{INTERRUPT, PROMPT, STDIN, STDOUT};
+use crate::api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT};
 
-/// How far such a shell is.
+/// How far such a program is.
 #[derive(Clone, Debug, Default)]
 pub struct Typing {
-    /// Whether it has asked for a line: other programs do not read any.
-    is_shell: bool,
+    /// What it last asked for a line with; many programs never ask.
+    prompt: Option<Str>,
+    /// Whether the next message is a prompt.
+    is_announced: bool,
     /// Whether it waits for a line.
     waits: bool,
-    /// Whether it has been interrupted and has not said anything since.
+    /// Whether it has been interrupted and has not asked for a line since.
     is_interrupted: bool,
     /// What is still to be sent back of the last one.
     echo: Option<String>,
 }
 
 impl Typing {
-    /// Whether it waits for a line, if it is a shell.
-    pub fn shell(&self) -> Option<bool> {
-        self.is_shell.then_some(self.waits)
+    /// Whether it waits for a line, if it has ever asked for one.
+    pub fn waits(&self) -> Option<bool> {
+        self.prompt.as_ref().map(|_| self.waits)
     }
 
-    /// A line is typed. Returns what is said to the container.
-    pub fn line(&mut self, line: &str) -> String {
+    /// Its prompt, while it waits for a line.
+    pub fn prompt(&self) -> Option<&Str> {
+        self.prompt.as_ref().filter(|_| self.waits)
+    }
+
+    /// A line is typed; none is Ctrl+D. Returns what is said to the container.
+    pub fn line(&mut self, line: Option<&str>) -> String {
+        let is_shell = self.prompt().is_some_and(|it| [PROMPT, PROMPT_FOR_MORE].contains(&&**it));
         self.waits = false;
-        self.echo = Some(format!("{}\r\n", line.trim_end()));
-        format!("{STDIN}{line}\n")
+        self.echo = line.filter(|_| is_shell).map(|line| format!("{}\r\n", line.trim_end()));
+        line.map_or(format!("{STDIN}{END}"), |line| format!("{STDIN}{line}\n"))
     }
 
-    /// Ctrl+C is pressed, which is for the shell. Returns what is said to the container; nothing
-    /// if there is no shell, or none that has answered the last one.
+    /// Ctrl+C is pressed. Returns what is said to the container; nothing if the program has never
+    /// asked for a line, or has not answered the last Ctrl+C.
     pub fn interrupt(&mut self) -> Option<String> {
-        if !self.is_shell || self.is_interrupted {
+        if self.prompt.is_none() || self.is_interrupted {
             return None;
         }
         (self.waits, self.is_interrupted) = (false, true);
@@ -48,17 +56,14 @@ impl Typing {
     /// nothing.
     pub fn hear(&mut self, text: Str) -> Str {
         let Some(said) = text.strip_prefix(STDOUT) else { return text };
-        let is_echo = self.echo.as_deref() == Some(said);
-        if is_echo {
-            self.echo = None;
+        if std::mem::take(&mut self.is_announced) {
+            (self.prompt, self.waits, self.is_interrupted) = (Some(said.into()), true, false);
+        } else if said.is_empty() {
+            self.is_announced = true;
+        } else if self.echo.take_if(|echo| echo == said).is_none() {
+            return text.replace("\r\n", "\n").into();
         }
-        if said == PROMPT {
-            (self.is_shell, self.waits, self.is_interrupted) = (true, true, false);
-        }
-        if is_echo || said == PROMPT {
-            return STDOUT.to_string().into();
-        }
-        text.replace("\r\n", "\n").into()
+        STDOUT.to_string().into()
     }
 }
 
@@ -66,20 +71,38 @@ impl Typing {
 mod tests {
     use super::*;
 
+    fn said(text: &str) -> Str {
+        format!("{STDOUT}{text}").into()
+    }
+
+    fn ask(typing: &mut Typing, prompt: &str) {
+        assert_eq!([typing.hear(said("")), typing.hear(said(prompt))], [said(""), said("")]);
+        assert_eq!(typing.prompt().map(Str::as_str), Some(prompt));
+    }
+
     #[test]
     fn an_interrupt_is_for_a_shell_that_answers() {
-        let said = |text: &str| Str::from(format!("{STDOUT}{text}"));
         let mut typing = Typing::default();
         assert_eq!(typing.interrupt(), None, "it has not asked for a line");
-        assert_eq!(typing.hear(said(PROMPT)), said(""));
-        assert_eq!(typing.line("sleep 9"), "\0sleep 9\n");
+        ask(&mut typing, PROMPT);
+        assert_eq!(typing.line(Some("sleep 9")), "\0sleep 9\n");
         assert_eq!(typing.hear(said("sleep 9\r\n")), said(""));
-        assert_eq!(typing.shell(), Some(false));
+        assert_eq!(typing.waits(), Some(false));
         assert_eq!(typing.interrupt().as_deref(), Some("\0\u{3}"));
         assert_eq!(typing.interrupt(), None, "it does not answer");
         assert_eq!(typing.hear(said("^C\r\n")), said(""));
-        assert_eq!(typing.hear(said(PROMPT)), said(""));
-        assert!(typing.shell() == Some(true) && typing.interrupt().is_some());
+        ask(&mut typing, PROMPT);
+        assert!(typing.waits() == Some(true) && typing.interrupt().is_some());
         assert_eq!(typing.hear(said("a\r\n")), said("a\n"));
+    }
+
+    #[test]
+    fn what_another_program_repeats_is_no_echo() {
+        let mut typing = Typing::default();
+        ask(&mut typing, "");
+        typing.line(Some("a"));
+        assert_eq!(typing.hear(said("a\r\n")), said("a\n"));
+        ask(&mut typing, "");
+        assert_eq!(typing.line(None), "\0\u{4}");
     }
 }

@@ -28,7 +28,7 @@ pub struct Console {
     /// Those that are still to be told.
     waiting: VecDeque<Line>,
     busy: bool,
-    in_container: bool,
+    in_container: Option<String>,
     prompt: Option<String>,
     /// The file that is being edited for a program that waits.
     editing: Option<SmolStr>,
@@ -90,9 +90,9 @@ impl Console {
             self.busy = busy;
             out.push(ConsoleChange::Busy(busy));
         }
-        let in_container = cluster.terminal().is_in_container();
+        let in_container = cluster.terminal().prompt_inside().map(ToString::to_string);
         if in_container != self.in_container {
-            self.in_container = in_container;
+            self.in_container.clone_from(&in_container);
             out.push(ConsoleChange::InContainer(in_container));
         }
         // While a program runs, the prompt stays as it was.

@@ -98,8 +98,8 @@ impl Page {
                 Change::Console(ConsoleChange::Lines(lines)) => {
                     self.said.extend(lines.iter().map(crate::view::console::Line::text));
                 }
-                Change::Console(ConsoleChange::InContainer(is_there)) => {
-                    self.in_container = is_there;
+                Change::Console(ConsoleChange::InContainer(prompt)) => {
+                    self.in_container = prompt.is_some();
                 }
                 _ => {}
             }

@@ -1,22 +1,38 @@
 //! Redis as `redis-cli` asks it.
 //!
 //! Models the commands of tutorials and how their answers are shown. What is stored lies in the
-//! file in which the server keeps it, so that it lives as long as the volume there.
+//! file in which the server keeps it, so that it lives as long as the volume there. Departure:
+//! keys never expire.
 
-use super::clients::at_server;
-use super::view::View;
+use super::wire::{Query, Reply, SEEN};
+use super::{Client, Database, Failure, View};
 use crate::api::{Str, Value};
+use crate::kubelet::workload::known::behind;
 use crate::manifest;
+use crate::programs::Stream;
 use crate::programs::files::{Files, Kind, whole};
-use crate::programs::{Start, Stream, World};
+use crate::programs::shell::Shell;
 
+pub const DATABASE: Database = Database {
+    programs: &["redis-cli"],
+    port: 6379,
+    read,
+    serve,
+    fail,
+    prompt: |client| format!("{}> ", address(client)),
+    is_whole: |_| true,
+};
+
+/// What stands before each word of a command that was given as arguments.
+const WORD: char = '\u{1f}';
 /// Where a server keeps what it is told.
 const FILE: &str = "/data/dump.rdb";
+const WRONG_PASSWORD: &str = "WRONGPASS invalid username-password pair or user is disabled.";
 /// What it says when a key holds something else.
 const WRONG: &str = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
 /// An answer of the server.
-enum Reply {
+enum Answer {
     Status(&'static str),
     Number(i64),
     Text(Option<String>),
@@ -47,73 +63,102 @@ fn save(view: &mut View<'_>, store: &Store) {
     _ = view.write(FILE, Kind::Text(text.into()));
 }
 
-/// `redis-cli [-h HOST] COMMAND …`, or commands that are piped in, one a line.
-pub fn cli(view: &mut View<'_>, args: &[&str], input: Option<&str>) -> Start {
-    let (mut host, mut port, mut rest) = ("127.0.0.1", "6379", args);
+/// `redis-cli [-h HOST] [COMMAND …]`.
+fn read(client: &mut Client, args: &[&str], shell: &Shell) {
+    client.query.password = shell.get("REDISCLI_AUTH");
+    let mut rest = args;
     while let [flag, behind @ ..] = rest
         && flag.starts_with('-')
     {
         let takes_next = matches!(*flag, "-h" | "-p" | "-a" | "-n" | "-u" | "--user" | "--pass");
-        match (*flag, behind.first()) {
-            ("-h", Some(value)) => host = value,
-            ("-p", Some(value)) => port = value,
+        match (*flag, behind.first().copied()) {
+            ("-h", host) => client.set([host, None, None, None, None]),
+            ("-p", port) => client.set([None, port, None, None, None]),
+            ("-a" | "--pass", password) => client.set([None, None, None, password, None]),
+            ("-u", Some(url)) => client.aim(url),
             _ => {}
         }
         rest = if takes_next { behind.get(1..).unwrap_or_default() } else { behind };
     }
-    let lines: Vec<Vec<&str>> = match (rest, input) {
-        ([], None) => return Start::Reads,
-        ([], Some(text)) => text.lines().map(|line| line.split_whitespace().collect()).collect(),
-        (words, _) => vec![words.to_vec()],
-    };
-    let failed = |text: String| Start::Done { said: vec![(Stream::Err, text)], code: 1 };
-    if !view.is_own(host) {
-        let why = "Name or service not known";
-        return failed(format!("Could not connect to Redis at {host}:{port}: {why}\n"));
-    }
-    let has_terminal = view.place().has_terminal;
-    let out = at_server(view, port.parse().unwrap_or(0), |view| {
-        let mut out = String::new();
-        for words in lines.iter().filter(|words| !words.is_empty()) {
-            let reply = answer(view, words);
-            out += &shown(&reply, has_terminal);
-        }
-        out
-    });
-    match out {
-        Some(out) => Start::Done { said: vec![(Stream::Out, out)], code: 0 },
-        None => {
-            failed(format!("Could not connect to Redis at {host}:{port}: Connection refused\n"))
-        }
+    if !rest.is_empty() {
+        client.tell(&rest.iter().map(|word| format!("{WORD}{word}")).collect::<String>());
     }
 }
 
+fn address(client: &Client) -> String {
+    format!("{}:{}", if client.host.is_empty() { "127.0.0.1" } else { &client.host }, client.port)
+}
+
+fn fail(client: &Client, failure: &Failure) -> (Stream, String, i32) {
+    let why = match failure {
+        Failure::Unknown => "Name or service not known",
+        Failure::Silent(_) => "Connection timed out",
+        Failure::Refused(_) | Failure::Denied(..) => "Connection refused",
+    };
+    (Stream::Err, format!("Could not connect to Redis at {}: {why}", address(client)), 1)
+}
+
+fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
+    let commands: Vec<Vec<&str>> = match query.text.strip_prefix(WORD) {
+        Some(words) => vec![words.split(WORD).collect()],
+        None => query.text.lines().map(words).filter(|words| !words.is_empty()).collect(),
+    };
+    // A client remembers the password of an AUTH as others do their database.
+    let wanted = setting(view, "requirepass");
+    let mut is_in = wanted.is_empty() || [&query.password, &query.database].contains(&&wanted);
+    let mut out = String::new();
+    for words in commands {
+        let is_auth = words[0].eq_ignore_ascii_case("auth");
+        let is_right = is_auth && words.last() == Some(&wanted.as_str());
+        is_in |= is_right;
+        let answer = match (is_auth && !is_right && !wanted.is_empty(), is_in) {
+            (true, _) => Answer::Error(WRONG_PASSWORD.to_owned()),
+            (false, false) => Answer::Error("NOAUTH Authentication required.".to_owned()),
+            (false, true) => answer(view, &words),
+        };
+        out += &shown(&answer, query.look.contains(SEEN));
+    }
+    Reply { database: Some(if is_in { wanted } else { String::new() }), out, ..Reply::default() }
+}
+
+/// The words of a line; what stands between quotes is one.
+fn words(line: &str) -> Vec<&str> {
+    let (mut all, mut rest) = (Vec::new(), line.trim_start());
+    while let Some(first) = rest.chars().next() {
+        let (from, end) = if matches!(first, '"' | '\'') { (1, first) } else { (0, ' ') };
+        let (word, behind) = rest[from..].split_once(end).unwrap_or((&rest[from..], ""));
+        all.push(word);
+        rest = behind.trim_start();
+    }
+    all
+}
+
 /// An answer as it is shown: with what it is where somebody looks at it, bare where it is piped.
-fn shown(reply: &Reply, has_terminal: bool) -> String {
+fn shown(reply: &Answer, has_terminal: bool) -> String {
     let text = |text: &str| if has_terminal { format!("\"{text}\"") } else { text.to_owned() };
     match reply {
-        Reply::Status(status) => format!("{status}\n"),
-        Reply::Number(number) if has_terminal => format!("(integer) {number}\n"),
-        Reply::Number(number) => format!("{number}\n"),
-        Reply::Text(None) => if has_terminal { "(nil)\n" } else { "\n" }.to_owned(),
-        Reply::Text(Some(found)) => text(found) + "\n",
-        Reply::List(all) if all.is_empty() => {
+        Answer::Status(status) => format!("{status}\n"),
+        Answer::Number(number) if has_terminal => format!("(integer) {number}\n"),
+        Answer::Number(number) => format!("{number}\n"),
+        Answer::Text(None) => if has_terminal { "(nil)\n" } else { "\n" }.to_owned(),
+        Answer::Text(Some(found)) => text(found) + "\n",
+        Answer::List(all) if all.is_empty() => {
             if has_terminal { "(empty array)\n" } else { "\n" }.to_owned()
         }
-        Reply::List(all) => {
+        Answer::List(all) => {
             let lines = all.iter().enumerate().map(|(at, it)| match has_terminal {
                 true => format!("{}) {}\n", at + 1, text(it)),
                 false => format!("{it}\n"),
             });
             lines.collect()
         }
-        Reply::Error(why) if has_terminal => format!("(error) {why}\n"),
-        Reply::Error(why) => format!("{why}\n\n"),
+        Answer::Error(why) if has_terminal => format!("(error) {why}\n"),
+        Answer::Error(why) => format!("{why}\n\n"),
     }
 }
 
 // long: one arm for each command.
-fn answer(view: &mut View<'_>, words: &[&str]) -> Reply {
+fn answer(view: &mut View<'_>, words: &[&str]) -> Answer {
     let command = words[0].to_lowercase();
     let args = &words[1..];
     let own = |text: &&str| (*text).to_owned();
@@ -130,33 +175,33 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Reply {
     };
     let list = |kind: &str| if kind.is_empty() || kind == "list" { Ok(()) } else { Err(()) };
     let reply = match (command.as_str(), args) {
-        ("ping", []) => return Reply::Status("PONG"),
-        ("ping" | "echo", [text, ..]) => return Reply::Text(Some(own(text))),
-        ("auth" | "select" | "save" | "quit", _) => return Reply::Status("OK"),
-        ("bgsave", _) => return Reply::Status("Background saving started"),
-        ("dbsize", _) => return Reply::Number(store.len() as i64),
+        ("ping", []) => return Answer::Status("PONG"),
+        ("ping" | "echo", [text, ..]) => return Answer::Text(Some(own(text))),
+        ("auth" | "select" | "save" | "quit", _) => return Answer::Status("OK"),
+        ("bgsave", _) => return Answer::Status("Background saving started"),
+        ("dbsize", _) => return Answer::Number(store.len() as i64),
         ("info", _) => {
             let version = view.room().scene.image.tag.clone();
             let keys = store.len();
-            return Reply::Text(Some(format!(
+            return Answer::Text(Some(format!(
                 "# Server\r\nredis_version:{version}\r\nredis_mode:standalone\r\ntcp_port:6379\r\n\r\n\
                  # Replication\r\nrole:master\r\nconnected_slaves:0\r\n\r\n\
                  # Keyspace\r\ndb0:keys={keys},expires=0,avg_ttl=0\r"
             )));
         }
         ("config", [get, name, ..]) if get.eq_ignore_ascii_case("get") => {
-            return Reply::List(vec![own(name), setting(view, name)]);
+            return Answer::List(vec![own(name), setting(view, name)]);
         }
         ("keys", [pattern, ..]) => {
             let keys = store.iter().map(|(key, ..)| key.clone());
             let fits = |key: &String| crate::programs::glob::matches(pattern, key);
-            return Reply::List(keys.filter(fits).collect());
+            return Answer::List(keys.filter(fits).collect());
         }
-        ("exists", _) => return Reply::Number(i64::from(at.is_some())),
-        ("type", _) if at.is_none() => return Reply::Text(Some("none".to_owned())),
-        ("type", _) => return Reply::Text(Some(kind)),
+        ("exists", _) => return Answer::Number(i64::from(at.is_some())),
+        ("type", _) if at.is_none() => return Answer::Text(Some("none".to_owned())),
+        ("type", _) => return Answer::Text(Some(kind)),
         ("get", [_, ..]) if matches!(kind.as_str(), "" | "string") => {
-            return Reply::Text(parts.first().cloned());
+            return Answer::Text(parts.first().cloned());
         }
         ("lrange", [_, from, to, ..]) if list(&kind).is_ok() => {
             let len = parts.len() as i64;
@@ -166,42 +211,42 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Reply {
                 at => at.min(len),
             };
             let (from, end) = (index(from).max(0) as usize, (index(to) + 1).min(len) as usize);
-            return Reply::List(parts.get(from..end).unwrap_or_default().to_vec());
+            return Answer::List(parts.get(from..end).unwrap_or_default().to_vec());
         }
-        ("llen" | "scard", _) => return Reply::Number(parts.len() as i64),
-        ("smembers" | "hgetall", _) => return Reply::List(parts),
+        ("llen" | "scard", _) => return Answer::Number(parts.len() as i64),
+        ("smembers" | "hgetall", _) => return Answer::List(parts),
         ("hget", [_, field, ..]) => {
             let found = parts.chunks_exact(2).find(|pair| pair[0] == *field);
-            return Reply::Text(found.map(|pair| pair[1].clone()));
+            return Answer::Text(found.map(|pair| pair[1].clone()));
         }
         ("set", [_, value, ..]) => {
             put(&mut store, "string", vec![own(value)]);
-            Reply::Status("OK")
+            Answer::Status("OK")
         }
         ("incr" | "decr" | "incrby" | "decrby", [_, by @ ..]) => {
             let by = by.first().map_or(Ok(1), |by| by.parse::<i64>());
             let known = parts.first().map_or(Ok(0), |text| text.parse::<i64>());
             let (Ok(by), Ok(known)) = (by, known) else {
-                return Reply::Error("ERR value is not an integer or out of range".to_owned());
+                return Answer::Error("ERR value is not an integer or out of range".to_owned());
             };
             let sum = match command.starts_with("decr") {
                 true => known.checked_sub(by),
                 false => known.checked_add(by),
             };
             let Some(number) = sum else {
-                return Reply::Error("ERR increment or decrement would overflow".to_owned());
+                return Answer::Error("ERR increment or decrement would overflow".to_owned());
             };
             put(&mut store, "string", vec![number.to_string()]);
-            Reply::Number(number)
+            Answer::Number(number)
         }
         ("del", [_, ..]) => {
             let before = store.len();
             store.retain(|(known, ..)| !args.contains(&known.as_str()));
-            Reply::Number((before - store.len()) as i64)
+            Answer::Number((before - store.len()) as i64)
         }
         ("flushall" | "flushdb", _) => {
             store.clear();
-            Reply::Status("OK")
+            Answer::Status("OK")
         }
         ("lpush" | "rpush", [_, values @ ..]) if list(&kind).is_ok() && !values.is_empty() => {
             let (mut all, new) = (parts, values.iter().map(own));
@@ -211,7 +256,7 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Reply {
             }
             let count = all.len() as i64;
             put(&mut store, "list", all);
-            Reply::Number(count)
+            Answer::Number(count)
         }
         ("lpop" | "rpop", [_, ..]) if list(&kind).is_ok() => {
             let mut all = parts;
@@ -220,7 +265,7 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Reply {
                 false => all.pop(),
             };
             put(&mut store, "list", all);
-            Reply::Text(taken)
+            Answer::Text(taken)
         }
         ("sadd", [_, values @ ..]) if !values.is_empty() => {
             let mut all = parts;
@@ -229,7 +274,7 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Reply {
             all.extend(new);
             let added = (all.len() - before) as i64;
             put(&mut store, "set", all);
-            Reply::Number(added)
+            Answer::Number(added)
         }
         ("hset", [_, pairs @ ..]) if pairs.len() >= 2 && pairs.len() % 2 == 0 => {
             let (mut all, mut added) = (parts, 0);
@@ -243,27 +288,28 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Reply {
                 }
             }
             put(&mut store, "hash", all);
-            Reply::Number(added)
+            Answer::Number(added)
         }
         ("get" | "lpush" | "rpush" | "lpop" | "rpop" | "lrange", [_, ..]) if !kind.is_empty() => {
-            return Reply::Error(WRONG.to_owned());
+            return Answer::Error(WRONG.to_owned());
         }
         ("get" | "set" | "incr" | "del" | "lpush" | "rpush" | "hset" | "sadd" | "keys", _) => {
             let why = format!("ERR wrong number of arguments for '{command}' command");
-            return Reply::Error(why);
+            return Answer::Error(why);
         }
         _ => {
             let shown = args.iter().map(|arg| format!("'{arg}' ")).collect::<String>();
             let name = words[0];
             let why = format!("ERR unknown command '{name}', with args beginning with: {shown}");
-            return Reply::Error(why);
+            return Answer::Error(why);
         }
     };
     save(view, &store);
     reply
 }
 
-/// What a server was told by the file that is mounted for it, or what it does without.
+/// A setting of the server: from its arguments, from the file that is mounted for it, or the
+/// default.
 fn setting(view: &View<'_>, name: &str) -> String {
     let mounts = view.room().scene.mounts.iter().map(|mount| mount.at.clone());
     let files = mounts.flat_map(|folder| {
@@ -278,8 +324,9 @@ fn setting(view: &View<'_>, name: &str) -> String {
     let texts: Vec<Str> = files.map(text).collect();
     let lines = texts.iter().flat_map(|text| text.lines());
     let mut value = lines.filter_map(|line| line.trim().split_once(char::is_whitespace));
-    let value = value.rfind(|(known, _)| known.eq_ignore_ascii_case(name));
-    let Some((_, value)) = value else {
+    let value = value.rfind(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value);
+    let arguments: Vec<&str> = view.room().arguments.iter().map(Str::as_str).collect();
+    let Some(value) = behind(&arguments, &format!("--{name}")).or(value) else {
         return match name.to_lowercase().as_str() {
             "maxmemory" => "0",
             "maxmemory-policy" => "noeviction",
@@ -290,10 +337,11 @@ fn setting(view: &View<'_>, name: &str) -> String {
         }
         .to_owned();
     };
-    let value = value.trim().trim_matches('"').to_lowercase();
+    let given = value.trim().trim_matches('"');
+    let value = given.to_lowercase();
     let size = |unit: &str, bytes: u64| {
         Some(value.strip_suffix(unit)?.parse::<u64>().ok()?.saturating_mul(bytes).to_string())
     };
     let sized = size("kb", 1 << 10).or_else(|| size("mb", 1 << 20)).or_else(|| size("gb", 1 << 30));
-    sized.unwrap_or(value)
+    sized.unwrap_or(given.to_owned())
 }

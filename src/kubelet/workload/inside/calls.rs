@@ -3,6 +3,7 @@
 use super::Inside;
 use crate::kubelet::workload::load::Next;
 use crate::kubelet::workload::{Call, Disks};
+use crate::programs::Start;
 use crate::programs::net::Heard;
 
 impl Inside {
@@ -32,26 +33,36 @@ impl Inside {
         let load = self.calls.loads.get_mut(&call.process);
         let next = load.map(|load| load.hear(call.number, heard, now));
         let (mut view, machine) = self.view(call.seat, disks);
-        let (said, code) = match next {
-            Some(Next::Asks(said, times)) => {
+        let client = view.calls.clients.remove(&call.process);
+        let (said, code) = match (next, client) {
+            (Some(Next::Asks(said, times)), _) => {
                 for (stream, text) in said {
                     machine.tell(call.process, stream, &text, &mut view);
                 }
                 return view.ask_more(call.process, times);
             }
-            Some(Next::Ends(said, code)) => {
+            (Some(Next::Ends(said, code)), _) => {
                 view.calls.loads.remove(&call.process);
-                (said, code)
+                (said, Some(code))
             }
-            None => {
+            (None, Some(client)) => match client.hear(&mut view, call.process, heard) {
+                Start::Asks(said) => (said, None),
+                Start::Done { said, code } => (said, Some(code)),
+                _ => return,
+            },
+            (None, None) => {
                 let here = view.room().scene.directory.clone();
-                call.want.outcome(heard, (&here, &mut view))
+                let (said, code) = call.want.outcome(heard, (&here, &mut view));
+                (said, Some(code))
             }
         };
         for (stream, text) in said {
             machine.tell(call.process, stream, &text, &mut view);
         }
-        machine.finish(call.process, code);
+        match code {
+            Some(code) => machine.finish(call.process, code),
+            None => machine.ask(call.process),
+        }
         self.run(disks);
     }
 }

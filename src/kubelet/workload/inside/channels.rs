@@ -127,6 +127,11 @@ impl Inside {
         }
     }
 
+    /// Whether the program of a channel, or one that it has started, waits for what is typed.
+    pub fn awaits(&self, name: &str, channel: u32) -> bool {
+        self.process_of(name, channel).is_some_and(|id| self.machine.awaits(id).is_some())
+    }
+
     /// Writes to what a program reads; the first of a container is on channel 0.
     pub fn write(&mut self, name: &str, channel: u32, text: &str, disks: &mut Disks) {
         if let Some(id) = self.process_of(name, channel) {

@@ -99,6 +99,7 @@ fn en(beat: &Beat) -> Line {
             line.text("The packet reaches ").mono(pod).text(&format!(" at port {port}"))
         }
         Beat::Chooses(how) => line.text("The rules for hosts and paths: ").text(&how[0]),
+        Beat::Replies(who, 0) => line.mono(who).text(" answers"),
         Beat::Replies(who, code) => line.mono(who).text(&format!(" answers with {code}")),
         Beat::Fails(why) => line.text("No answer: ").text(&why[0]),
         Beat::Report(1) => line.text("The kubelet reports that the Pod runs"),
@@ -140,6 +141,7 @@ fn plural(kind: &str) -> String {
     }
 }
 
+// long: one arm for each beat.
 fn ko(beat: &Beat) -> Line {
     let line = Line::default();
     let apiserver = |host: &str| Line::default().node(host).text("의 apiserver가 ");
@@ -202,7 +204,8 @@ fn ko(beat: &Beat) -> Line {
         }
         Beat::Chooses(how) => line.text("호스트와 경로 규칙: ").text(&how[1]),
         Beat::Replies(who, code) => {
-            line.mono(who).josa(Josa::Subject).text(&format!(" 코드 {code}번으로 응답했다"))
+            let code = if *code == 0 { String::new() } else { format!(" 코드 {code}번으로") };
+            line.mono(who).josa(Josa::Subject).text(&code).text(" 응답했다")
         }
         Beat::Fails(why) => line.text("응답 없음: ").text(&why[1]),
         Beat::Report(pods) => {

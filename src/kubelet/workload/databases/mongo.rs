@@ -1,0 +1,100 @@
+//! MongoDB, as `mongosh` asks it.
+//!
+//! Models `ping`, `use`, `insertOne`, `find`, `countDocuments` and `show dbs`. Departure: everybody
+//! is let in.
+
+use super::flags::Flags;
+use super::wire::{Query, Reply};
+use super::{Client, Database, Failure, View, make_folders};
+use crate::api::Str;
+use crate::programs::files::{Files, Kind};
+use crate::programs::shell::Shell;
+use crate::programs::{Stream, World};
+use crate::sim::Fingerprint;
+
+pub const DATABASE: Database = Database {
+    programs: &["mongo", "mongosh"],
+    port: 27017,
+    read,
+    serve,
+    fail,
+    prompt: |client| format!("{}> ", client.query.database),
+    is_whole: |_| true,
+};
+
+/// Where the server keeps its collections.
+const ROOT: &str = "/data/db";
+
+fn read(client: &mut Client, args: &[&str], _: &Shell) {
+    let flags = Flags::read(args, "uph", "");
+    client.query.database = "test".to_owned();
+    match flags.words.first().copied() {
+        Some(url) if url.contains([':', '/', '.']) => client.aim(url),
+        database => client.set([None, None, None, None, database]),
+    }
+    client.aim(flags.flag(&["h", "host"]).unwrap_or_default());
+    client.set([None, flags.flag(&["port"]), None, None, None]);
+    if let Some(text) = flags.flag(&["eval"]) {
+        client.tell(text);
+    }
+}
+
+fn fail(client: &Client, failure: &Failure) -> (Stream, String, i32) {
+    let why = match failure {
+        Failure::Unknown => format!("getaddrinfo ENOTFOUND {}", client.host),
+        Failure::Silent(ip) => format!("connect ETIMEDOUT {ip}:{}", client.port),
+        Failure::Refused(ip) | Failure::Denied(ip, _) => {
+            format!("connect ECONNREFUSED {ip}:{}", client.port)
+        }
+    };
+    (Stream::Err, format!("MongoNetworkError: {why}"), 1)
+}
+
+fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
+    let (version, now) = (view.room().scene.image.tag.clone(), view.now());
+    let (mut name, text) = (query.database.as_str(), &query.text);
+    make_folders(view, ROOT);
+    let mut out = String::new();
+    for statement in text.split([';', '\n']).map(str::trim).filter(|it| !it.is_empty()) {
+        let inner = statement
+            .split_once('(')
+            .map_or("", |(_, rest)| rest.rsplit_once(')').map_or(rest, |(inner, _)| inner));
+        let mut names = statement.split('(').next().unwrap_or_default().split('.').skip(1);
+        let (first, verb) = (names.next().unwrap_or_default(), names.next().unwrap_or_default());
+        let path = format!("{ROOT}/{name}.{first}.json");
+        let stored = match view.entry(&path).map(|entry| entry.kind) {
+            Ok(Kind::Text(text)) => text,
+            _ => Str::default(),
+        };
+        let is_ping = statement.contains("ping") || statement.starts_with("rs.");
+        out += &match (first, verb) {
+            _ if statement.starts_with("use ") => {
+                name = statement["use ".len()..].trim();
+                format!("switched to db {name}\n")
+            }
+            _ if is_ping && statement.ends_with(".ok") => "1\n".to_owned(),
+            _ if is_ping => "{ ok: 1 }\n".to_owned(),
+            ("version", _) => format!("{version}\n"),
+            (_, "insertOne") => {
+                let mut id = Fingerprint::of_str(&stored);
+                id ^= now.as_micros();
+                let id = format!("ObjectId('{id:016x}{:08x}')", stored.len());
+                let fields = inner.trim().trim_start_matches('{').trim_end_matches('}').trim();
+                let text = format!("{stored}{{ _id: {id}, {fields} }}\n");
+                _ = view.write(&path, Kind::Text(text.into()));
+                format!("{{\n  acknowledged: true,\n  insertedId: {id}\n}}\n")
+            }
+            (_, "find") if stored.is_empty() => "\n".to_owned(),
+            (_, "find") => {
+                let all: Vec<String> = stored.lines().map(|it| format!("  {it}")).collect();
+                format!("[\n{}\n]\n", all.join(",\n"))
+            }
+            (_, "countDocuments" | "count") => format!("{}\n", stored.lines().count()),
+            _ if statement.starts_with("show dbs") => {
+                "admin   40.00 KiB\nconfig  12.00 KiB\nlocal   40.00 KiB\n".to_owned()
+            }
+            _ => String::new(),
+        };
+    }
+    Reply { database: Some(name.to_owned()), out, ..Reply::default() }
+}

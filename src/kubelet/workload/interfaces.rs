@@ -1,0 +1,166 @@
+//! A pod's network from within: `ip`, `ifconfig`, `route`, `netstat` and `ss`.
+//!
+//! Models those of busybox, and the `ss` of iproute2, on an interface that flannel has made.
+//! Departures: no IPv6, no counters, and no connections but those that listen.
+
+use std::net::Ipv4Addr;
+
+use super::known::{done, failed, not_simulated};
+use super::view::View;
+use crate::programs::{Start, World};
+
+const LOOPBACK: &str = "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue qlen 1000\n    \
+                        link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00\n";
+const FOR_EVER: &str = "       valid_lft forever preferred_lft forever\n";
+
+/// The interface `eth0`.
+struct Interface {
+    ip: Ipv4Addr,
+    /// The first three numbers of the address.
+    net: String,
+    mac: String,
+    mtu: u16,
+    /// The addresses of all pods, unless the pod has the network of its machine.
+    pods: Option<String>,
+}
+
+impl Interface {
+    fn of(view: &View<'_>) -> Self {
+        let ip = view.place().address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+        let [a, b, c, d] = ip.octets();
+        let pods = (view.room().scene.pods == [a, b, c]).then(|| format!("{a}.{b}.0.0"));
+        // VXLAN takes 50 bytes of each packet.
+        let mtu = if pods.is_some() { 1450 } else { 1500 };
+        let mac = format!("0a:58:{a:02x}:{b:02x}:{c:02x}:{d:02x}");
+        Self { ip, net: format!("{a}.{b}.{c}"), mac, mtu, pods }
+    }
+}
+
+/// Whether one of the short flags is this letter.
+fn has(args: &[&str], letter: char) -> bool {
+    args.iter().any(|arg| arg.starts_with('-') && arg.contains(letter))
+}
+
+/// `ip (address|link|route) [show] [DEVICE]`.
+pub fn ip(view: &View<'_>, args: &[&str]) -> Start {
+    let Interface { ip, net, mac, mtu, pods } = Interface::of(view);
+    let words: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
+    let Some((object, rest)) = words.split_first() else {
+        return failed(1, "Usage: ip [OPTIONS] address|route|link [ARGS]\n");
+    };
+    let is_shown = |word: &&str| ["s", "sh", "show", "list", "dev", "eth0", "lo"].contains(word);
+    if !rest.iter().all(is_shown) {
+        return failed(2, "ip: RTNETLINK answers: Operation not permitted\n");
+    }
+    let mut lo = LOOPBACK.to_owned();
+    let mut eth0 = format!(
+        "2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu {mtu} qdisc noqueue qlen 1000\n    \
+         link/ether {mac} brd ff:ff:ff:ff:ff:ff\n"
+    );
+    if "address".starts_with(object) {
+        lo += &format!("    inet 127.0.0.1/8 scope host lo\n{FOR_EVER}");
+        eth0 += &format!("    inet {ip}/24 brd {net}.255 scope global eth0\n{FOR_EVER}");
+    } else if "route".starts_with(object) {
+        let pods = pods.map(|all| format!("{all}/16 via {net}.1 dev eth0 \n")).unwrap_or_default();
+        let own = format!("{net}.0/24 dev eth0 scope link  src {ip} \n");
+        return done(0, format!("default via {net}.1 dev eth0 \n{pods}{own}"));
+    } else if !"link".starts_with(object) {
+        return not_simulated(&format!("ip {object}"));
+    }
+    done(0, chosen(rest, [("lo", lo), ("eth0", eth0)]))
+}
+
+/// The text of the device that is named, or those of both.
+fn chosen(args: &[&str], both: [(&str, String); 2]) -> String {
+    let is_named = both.iter().any(|(name, _)| args.contains(name));
+    let shown = both.into_iter().filter(|(name, _)| !is_named || args.contains(name));
+    shown.map(|(_, text)| text).collect()
+}
+
+/// `ifconfig [DEVICE]`.
+pub fn ifconfig(view: &View<'_>, args: &[&str]) -> Start {
+    let Interface { ip, net, mac, mtu, .. } = Interface::of(view);
+    let eth0 = format!(
+        "eth0      Link encap:Ethernet  HWaddr {}  \n          inet addr:{ip}  Bcast:{net}.255  \
+         Mask:255.255.255.0\n          UP BROADCAST RUNNING MULTICAST  MTU:{mtu}  Metric:1\n\n",
+        mac.to_ascii_uppercase()
+    );
+    let lo = "lo        Link encap:Local Loopback  \n          inet addr:127.0.0.1  \
+              Mask:255.0.0.0\n          UP LOOPBACK RUNNING  MTU:65536  Metric:1\n\n";
+    done(0, chosen(args, [("eth0", eth0), ("lo", lo.to_owned())]))
+}
+
+/// `route [-n]`.
+pub fn route(view: &View<'_>, args: &[&str]) -> Start {
+    let Interface { net, pods, .. } = Interface::of(view);
+    let (all, none) = if has(args, 'n') { ("0.0.0.0", "0.0.0.0") } else { ("default", "*") };
+    let (gateway, own) = (format!("{net}.1"), format!("{net}.0"));
+    let mut out = "Kernel IP routing table\nDestination     Gateway         Genmask         Flags \
+                   Metric Ref    Use Iface\n"
+        .to_owned();
+    let pods = pods.as_deref().map(|pods| [pods, &gateway, "255.255.0.0", "UG"]);
+    let own = [own.as_str(), none, "255.255.255.0", "U"];
+    for [to, over, mask, flags] in
+        [Some([all, &gateway, "0.0.0.0", "UG"]), pods, Some(own)].into_iter().flatten()
+    {
+        out += &format!("{to:<16}{over:<16}{mask:<16}{flags:<6}0      0        0 eth0\n");
+    }
+    done(0, out)
+}
+
+/// The ports at which the pod listens, if the flags ask for them; each with the first program of
+/// its container where that is this one.
+fn listening(view: &View<'_>, args: &[&str]) -> Vec<(String, Option<String>)> {
+    let first =
+        view.processes().into_iter().next().map(|(_, command)| program_of(&command).to_owned());
+    let is_wanted = (has(args, 'l') || has(args, 'a')) && (has(args, 't') || !has(args, 'u'));
+    let all = view.rooms.iter().flatten().flat_map(|room| room.listeners.iter());
+    let found = all.filter(|_| is_wanted).filter_map(|it| view.listener(it.port));
+    let is_here = |at: usize| at == usize::from(view.seat.place);
+    found
+        .map(|(at, it)| (format!("0.0.0.0:{}", it.port), first.clone().filter(|_| is_here(at))))
+        .collect()
+}
+
+/// The name of the program in a command.
+pub fn program_of(command: &str) -> &str {
+    let path = command.split(' ').next().unwrap_or_default();
+    path.rsplit('/').next().unwrap_or_default()
+}
+
+/// `netstat [-r] [-altunp]`.
+pub fn netstat(view: &View<'_>, args: &[&str]) -> Start {
+    if has(args, 'r') {
+        return route(view, args);
+    }
+    let which = match (has(args, 'a'), has(args, 'l')) {
+        (true, _) => "servers and established",
+        (false, true) => "only servers",
+        (false, false) => "w/o servers",
+    };
+    let last = |text: &str| if has(args, 'p') { format!("{text}\n") } else { "\n".to_owned() };
+    let mut out = format!(
+        "Active Internet connections ({which})\nProto Recv-Q Send-Q Local Address           \
+         Foreign Address         State       {}",
+        last("PID/Program name")
+    );
+    for (address, program) in listening(view, args) {
+        let program = last(&program.map_or("-".to_owned(), |name| format!("1/{name}")));
+        out +=
+            &format!("tcp        0      0 {address:<24}{:<24}LISTEN      {program}", "0.0.0.0:*");
+    }
+    done(0, out)
+}
+
+/// `ss [-altunp]`.
+pub fn ss(view: &View<'_>, args: &[&str]) -> Start {
+    let mut out = "State  Recv-Q Send-Q Local Address:Port  Peer Address:PortProcess\n".to_owned();
+    for (address, program) in listening(view, args) {
+        let program = program.filter(|_| has(args, 'p'));
+        let user = program.map(|name| format!("    users:((\"{name}\",pid=1,fd=3))"));
+        let (ip, port) = address.split_once(':').unwrap_or_default();
+        let user = user.unwrap_or_default();
+        out += &format!("LISTEN 0      4096   {ip:>13}:{port:<5}      0.0.0.0:*{user}\n");
+    }
+    done(0, out)
+}

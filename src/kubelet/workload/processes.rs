@@ -1,0 +1,42 @@
+//! The processes of a container: `top`, `pidof` and `pgrep`.
+//!
+//! Models those of busybox. Departure: `top` shows its list once, without what processes use.
+
+use super::interfaces::program_of;
+use super::known::done;
+use super::view::View;
+use crate::programs::{Start, Stream, World};
+use crate::sim::Duration;
+
+/// `top [-b] [-n COUNT]`; without a count it runs until it is stopped.
+pub fn top(view: &mut View<'_>, args: &[&str]) -> Start {
+    let user = match view.place().user {
+        0 => "root".to_owned(),
+        number => number.to_string(),
+    };
+    let mut out = "  PID USER     COMMAND\n".to_owned();
+    for (pid, command) in view.processes() {
+        out += &format!("{pid:>5} {user:<8} {command}\n");
+    }
+    if args.iter().any(|arg| arg.starts_with('-') && arg.contains('n')) {
+        return done(0, out);
+    }
+    view.print(Stream::Out, &out);
+    Start::Runs { end: None, on_term: Some((Duration::ZERO, 143)) }
+}
+
+/// `pidof NAME` and `pgrep [-f] WORD`.
+pub fn find(view: &View<'_>, program: &str, args: &[&str]) -> Start {
+    let Some(wanted) = args.iter().find(|arg| !arg.starts_with('-')) else { return done(1, "") };
+    let is_meant = |command: &str| match program {
+        "pidof" => program_of(command) == *wanted,
+        _ if args.contains(&"-f") => command.contains(wanted) && !command.contains("pgrep"),
+        _ => program_of(command).contains(wanted),
+    };
+    let found = view.processes().into_iter().filter(|(_, command)| is_meant(command));
+    let found: Vec<String> = found.map(|(pid, _)| pid.to_string()).collect();
+    match found.is_empty() {
+        true => done(1, ""),
+        false => done(0, found.join(if program == "pidof" { " " } else { "\n" }) + "\n"),
+    }
+}
