@@ -224,17 +224,21 @@ fn other(view: &mut View<'_>, name: &str, args: &[Str]) -> Start {
     if !is_given {
         return failed(1, "");
     }
-    if let Some(taken) = server.ports.iter().find(|port| view.listener(**port).is_some()) {
+    let mut ports = server.ports.to_vec();
+    if let Some(port) = server.other_port(args, view.variable("PGPORT").map(Str::as_str)) {
+        ports[0] = port;
+    }
+    if let Some(taken) = ports.iter().find(|port| view.listener(**port).is_some()) {
         return failed(1, format!("{name}: bind to port {taken}: Address already in use\n"));
     }
     view.room_mut().arguments = args.to_vec();
     let ready = Duration::from_millis(server.ready_ms.into());
-    for port in server.ports {
+    for port in ports {
         let serves = match server.has_pages {
             true => Serves::Folder(pages::root(server.name()).into(), server.name()),
             false => Serves::Other(server.name()),
         };
-        view.listen(*port, ready, serves);
+        view.listen(port, ready, serves);
     }
     let term = Duration::from_millis(server.term_ms.into());
     Start::Runs { end: None, on_term: Some((term, server.term_code)) }

@@ -132,6 +132,10 @@ impl Program {
         let given = container.other("env").map_or(&[][..], Value::items);
         let has = |name: &&str| given.iter().any(|entry| entry.at("name").text() == *name);
         let is_given = server.needs.is_empty() || server.needs.iter().any(has);
+        let port = given.iter().find(|entry| entry.at("name").text() == "PGPORT");
+        if server.other_port(&words, port.map(|entry| entry.at("value").text())).is_some() {
+            return None;
+        }
         (is_alone && is_given && (is_usual || !server.has_pages)).then(|| Self::server(server))
     }
 

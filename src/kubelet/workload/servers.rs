@@ -4,6 +4,7 @@
 //! (EXPOSE, STOPSIGNAL) tell; how long they take to answer are typical figures.
 
 use super::{Reference, short_name};
+use crate::api::Str;
 
 /// An image that serves.
 pub struct Server {
@@ -72,6 +73,20 @@ impl Server {
         let own = reference.as_ref().and_then(Self::find);
         let own = own.filter(|server| server.is_program(program));
         own.or_else(|| SERVERS.iter().find(|server| server.is_program(program)))
+    }
+
+    /// The port that a database is told to listen at in place of its first, by `--port` or by
+    /// the value of `PGPORT`.
+    pub fn other_port(&self, words: &[Str], variable: Option<&str>) -> Option<u16> {
+        let mut rest = words.iter().skip_while(|word| word.split('=').next() != Some("--port"));
+        let flag = rest
+            .next()
+            .and_then(|flag| flag.strip_prefix("--port=").or(rest.next().map(Str::as_str)));
+        match self.name {
+            "mariadb" | "mongo" | "mysql" | "redis" => flag?.parse().ok(),
+            "postgres" => flag.or(variable)?.parse().ok(),
+            _ => None,
+        }
     }
 
     /// The name of its image.

@@ -206,6 +206,7 @@ fn what_is_known_costs_nothing() {
     };
     check("nginx", &[], true);
     check("redis:8", &[], true);
+    check("redis:8", &["redis-server", "--port", "6380"], false);
     check("team/app", &[], true);
     check("team/app", &["/app/run"], true);
     check("busybox", &["sleep", "3600"], true);
