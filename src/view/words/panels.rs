@@ -21,7 +21,7 @@ words! {
     terminal_hint = "Try kubectl get pods -o wide", "예: kubectl get pods -o wide";
     terminal_logged_in = "exit logs out", "로그아웃하려면 exit";
     terminal_in_container = "a shell in the container; exit leaves it", "컨테이너 셸, 종료하려면 exit";
-    terminal_reads = "the program reads this line; Ctrl+D ends its input", "프로그램이 입력을 기다리는 중, 끝내려면 Ctrl+D";
+    terminal_reads = "Ctrl+D ends the input", "입력을 끝내려면 Ctrl+D";
     terminal_busy = "running; Ctrl+C stops it", "실행 중, 중단하려면 Ctrl+C";
     record = "Record", "기록";
     record_search = "Search the record", "기록 검색";
