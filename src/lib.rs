@@ -20,11 +20,14 @@
 //! session.play(session.cluster().now() + Duration::from_secs(60), u64::MAX);
 //!
 //! // Why is each pod where it is? The record knows what the scheduler decided, and why.
+//! let mut decisions = 0;
 //! for (_, record) in session.timeline().from(RecordId::NONE) {
 //!     if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
 //!         println!("{} {:?}", decision.pod, decision.verdicts);
+//!         decisions += usize::from(decision.pod.name.starts_with("web-"));
 //!     }
 //! }
+//! assert_eq!(decisions, 3);
 //! ```
 //!
 //! # Where to begin
@@ -43,46 +46,53 @@
 //!
 //! Who wants the simulation alone sets `default-features = false` and compiles a third of the
 //! crates.
+//!
+//! Each component is a crate of its own, `orrery-NAME`; this crate re-exports them.
 
-#[doc(hidden)]
-pub mod addons;
 pub mod api;
-pub mod apiserver;
-#[doc(hidden)]
-pub mod bench;
-#[doc(hidden)]
-pub mod client;
-#[doc(hidden)]
-pub mod cloud;
 pub mod cluster;
-pub mod cni;
-pub mod controllers;
-pub mod dns;
-pub mod etcd;
-pub mod kubelet;
-#[doc(hidden)]
-pub mod machines;
-pub mod manifest;
-#[doc(hidden)]
-pub mod network;
-#[doc(hidden)]
-pub mod programs;
-pub mod proxy;
-pub mod scenario;
-pub mod scheduler;
 #[cfg(feature = "serve")]
 pub mod serve;
-pub mod sim;
-#[doc(hidden)]
-pub mod terminal;
-pub mod timeline;
 #[doc(hidden)]
 pub mod view;
 
-// The tests of the engine as a whole use it as any other program does, yet are compiled with it and
-// not beside it: the engine is most of the work, and this way it is done once.
-#[cfg(all(test, not(target_arch = "wasm32")))]
-extern crate self as orrery;
-#[cfg(all(test, not(target_arch = "wasm32")))]
-#[path = "../tests/engine/main.rs"]
-mod engine;
+#[doc(hidden)]
+pub use orrery_addons as addons;
+#[doc(inline)]
+pub use orrery_apiserver as apiserver;
+#[doc(hidden)]
+pub use orrery_bench as bench;
+#[doc(hidden)]
+pub use orrery_client as client;
+#[doc(hidden)]
+pub use orrery_cloud as cloud;
+#[doc(inline)]
+pub use orrery_cni as cni;
+#[doc(inline)]
+pub use orrery_controllers as controllers;
+#[doc(inline)]
+pub use orrery_dns as dns;
+#[doc(inline)]
+pub use orrery_etcd as etcd;
+#[doc(inline)]
+pub use orrery_kubelet as kubelet;
+#[doc(hidden)]
+pub use orrery_machines as machines;
+#[doc(inline)]
+pub use orrery_manifest as manifest;
+#[doc(hidden)]
+pub use orrery_network as network;
+#[doc(hidden)]
+pub use orrery_programs as programs;
+#[doc(inline)]
+pub use orrery_proxy as proxy;
+#[doc(inline)]
+pub use orrery_scenario as scenario;
+#[doc(inline)]
+pub use orrery_scheduler as scheduler;
+#[doc(inline)]
+pub use orrery_sim as sim;
+#[doc(hidden)]
+pub use orrery_terminal as terminal;
+#[doc(inline)]
+pub use orrery_timeline as timeline;

@@ -11,9 +11,9 @@ use std::time::Duration as WallTime;
 
 use tokio::sync::mpsc::Sender;
 
-use crate::api::{self, HttpRequest, HttpResponse, Str};
-use crate::cluster::{Cluster, Command, Word};
-use crate::sim::{Duration, Time};
+use orrery_api::{self as api, HttpRequest, HttpResponse, Str};
+use orrery_cluster::{Cluster, Command, Word};
+use orrery_sim::{Duration, Time};
 
 /// What connections want.
 #[derive(Debug)]

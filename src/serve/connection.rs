@@ -26,8 +26,8 @@ use super::protobuf::{self, swagger};
 use super::reply::{self, Reply};
 use super::spdy;
 use super::websocket;
-use crate::api::{HttpRequest, HttpResponse, Reason, Status, Str};
-use crate::manifest::BYTES_MAX;
+use orrery_api::{HttpRequest, HttpResponse, Reason, Status, Str};
+use orrery_manifest::BYTES_MAX;
 
 /// How long a client may take for its headers, and do nothing between two requests.
 const HEADERS_MAX: Duration = Duration::from_secs(90);

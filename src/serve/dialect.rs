@@ -9,9 +9,9 @@ use hyper::StatusCode;
 use tokio_tungstenite::tungstenite::Message;
 
 use super::spdy;
-use crate::api::base64;
-use crate::api::channel::{ERROR, STDERR, STDOUT};
-use crate::manifest;
+use orrery_api::base64;
+use orrery_api::channel::{ERROR, STDERR, STDOUT};
+use orrery_manifest as manifest;
 
 /// The protocol that can also tell that a channel is closed: it is taken wherever it is offered.
 const NEWEST: &str = "v5.channel.k8s.io";

@@ -6,7 +6,7 @@ use std::sync::mpsc::SyncSender;
 
 use super::Options;
 use super::carrier::Ask;
-use crate::scenario::{Action, Script};
+use orrery_scenario::{Action, Script};
 
 /// Where a person's lines go.
 #[derive(Clone)]

@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use crate::api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT};
+use orrery_api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT};
 
 /// How many bytes a line may have. Models N_TTY_BUF_SIZE.
 const LINE_MAX: usize = 4095;

@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::path::Path;
 
 use super::certificates::{ADMIN, Papers};
-use crate::api::base64;
+use orrery_api::base64;
 
 /// Writes it to `path`, which nobody else may read.
 pub fn write(path: &Path, server: SocketAddr, papers: &Papers) -> Result<(), String> {

@@ -13,7 +13,7 @@ use tokio_rustls::TlsAcceptor;
 use super::carrier::Ask;
 use super::certificates::{ADMIN, ANONYMOUS, Papers};
 use super::connection::{self, Caller};
-use crate::cluster::LINES_MAX;
+use orrery_cluster::LINES_MAX;
 
 /// How long a client may take to shake hands.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(10);

@@ -28,10 +28,10 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc;
 
-use crate::cluster::{Cluster, Command, Config, Machine, Style};
-use crate::sim::{Duration, Time};
 use carrier::Carrier;
 pub use hands::Hands;
+use orrery_cluster::{Cluster, Command, Config, Machine, Style};
+use orrery_sim::{Duration, Time};
 
 /// What to serve, and where.
 #[derive(Clone, Debug)]

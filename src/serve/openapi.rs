@@ -3,8 +3,8 @@
 //! Models kube-openapi. In the simulation nobody reads these sentences, and a page may not have
 //! loaded them; here they are added on the way out.
 
-use crate::api::Value;
-use crate::manifest::{descriptions, parse_json};
+use orrery_api::Value;
+use orrery_manifest::{descriptions, parse_json};
 
 /// Whether there is an OpenAPI document at a path.
 pub fn is_at(path: &str) -> bool {

@@ -10,7 +10,7 @@ use hyper::{Response, StatusCode};
 use tokio::sync::mpsc::Receiver;
 
 use super::carrier::Piece;
-use crate::api::HttpResponse;
+use orrery_api::HttpResponse;
 
 /// A body.
 pub enum Reply {

@@ -30,7 +30,7 @@ use super::dialect::{Dialect, Purpose, is_on};
 use super::keyboard::Keyboard;
 use super::reply::Reply;
 use super::spdy;
-use crate::api::{HttpRequest, HttpResponse, base64};
+use orrery_api::{HttpRequest, HttpResponse, base64};
 
 /// How long a message from a client may be.
 const MESSAGE_MAX: usize = 1 << 20;

@@ -9,7 +9,7 @@ use orrery::api::Resource;
 use orrery::cluster::{Config, Session};
 use serde_json::Value;
 
-use crate::api::testkit::recordings;
+use orrery_testkit::recordings;
 
 /// What differs: where, how the field begins, and why.
 const KNOWN: [(&str, &str, &str); 8] = [

@@ -5,7 +5,7 @@ use orrery::cluster::{Resource, Session};
 
 use super::player::{pass, played, run};
 use super::seeds::seeds;
-use crate::sim::Rng;
+use orrery::sim::Rng;
 
 const DEEDS: [&str; 12] = [
     "cloud stop NODE",

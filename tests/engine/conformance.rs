@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use orrery::scenario::{self, Script};
 
 use super::player::{played, run};
-use crate::api::testkit::recordings;
+use orrery_testkit::recordings;
 
 /// The commands that are known to differ: of each case, their numbers with the reasons.
 fn known_failures() -> BTreeMap<String, BTreeMap<usize, String>> {
@@ -95,7 +95,7 @@ fn kubeadm_writes_and_says_what_it_did() {
         let said = run(&mut three, &format!("sleep 20; ssh {master} {join}"));
         assert!(said.contains("a new control plane instance was created"), "{said}");
     }
-    for name in crate::machines::launch::PROGRAMS {
+    for name in orrery::machines::launch::PROGRAMS {
         let cat = |host| format!("ssh {host} cat /etc/kubernetes/manifests/{name}.yaml");
         assert_eq!(run(&mut one, &cat("master-1")), recorded(&format!("one/{name}.yaml")));
         assert_eq!(run(&mut three, &cat("master-3")), recorded(&format!("third/{name}.yaml")));

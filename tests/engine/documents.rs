@@ -1,16 +1,13 @@
-//! Sessions and their documents, natively; `tests/web/documents.rs` is the other half.
+//! Sessions and their documents.
 
 use orrery::cluster::{Command, Config, Machine, Style};
 use orrery::scenario::{self, Desk, Place};
 
-#[path = "../shared/documents.rs"]
-mod shared;
-
-use shared::{Deed, check, live, open};
+use crate::sessions::{Deed, check, check_any, live, open};
 
 #[test]
 fn whatever_was_done_its_document_opens_to_the_same_record() {
-    shared::check_any(24);
+    check_any(24);
 }
 
 #[test]

@@ -4,10 +4,10 @@ use orrery::cluster::{Command, DrillDeed, Session};
 
 use super::player::{pass, played, run};
 use super::seeds::seeds;
-use crate::machines::diagnosis::Ailment;
-use crate::machines::drills::DRILLS;
-use crate::programs::files::Kind;
-use crate::sim::{HostId, Rng};
+use orrery::machines::diagnosis::Ailment;
+use orrery::machines::drills::DRILLS;
+use orrery::programs::files::Kind;
+use orrery::sim::{HostId, Rng};
 
 /// Whether all machines become well, and new pods run.
 fn recovers(session: &mut Session) -> bool {

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use orrery::cluster::rooms::etcd::raft::Role;
 use orrery::cluster::{
     Cluster, Command, Config, MemberDeed, MessageDeed, Said, Session, Style, Summary,
 };
+use orrery::etcd::raft::Role;
 
 fn session() -> Session {
     let mut session = Session::new(Config::new(7, 3, Style::Bare));

@@ -11,7 +11,7 @@ use orrery::api::types::Service;
 use orrery::cluster::{Command, Config, Record, Session};
 use orrery::sim::Rng;
 
-use crate::engine::seeds::seeds;
+use crate::seeds::seeds;
 
 /// How many clusters live, unless `ORRERY_INSTALLED_RUNS` says otherwise.
 const RUNS: u64 = 2;

@@ -1,4 +1,4 @@
-//! The engine as a whole, natively, as programs use it. `src/lib.rs` says where it is compiled.
+//! The engine as a whole, natively, as programs use it.
 
 mod bootstrap;
 mod cloud_simulation;
@@ -25,5 +25,7 @@ mod scheduler_conform;
 mod seeds;
 #[cfg(feature = "serve")]
 mod serve;
+mod sessions;
 mod tidy;
 mod traffic;
+mod wasm_cases;

@@ -10,7 +10,7 @@ use orrery::api::Fields;
 use orrery::manifest::parse_json;
 use orrery::scenario::{ManifestVerdict, Manifests};
 
-use crate::api::testkit::outside;
+use orrery_testkit::outside;
 
 #[test]
 fn recorded_manifests_are_judged_and_defaulted_as_they_were() {

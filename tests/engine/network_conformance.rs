@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use orrery::scenario::network::{Difference, lookups, rules};
 
-use crate::api::testkit::recordings;
+use orrery_testkit::recordings;
 
 fn shown(differences: &[Difference]) -> String {
     differences.iter().map(|difference| format!("{difference}\n")).collect()

@@ -13,7 +13,7 @@ use orrery::api::{Key, Resource};
 use orrery::cluster::{Cluster, Command, Config, Hop, Record, Session};
 use orrery::sim::Rng;
 
-use crate::engine::seeds::seeds;
+use crate::seeds::seeds;
 
 /// How many clusters live, unless `ORRERY_NETWORK_RUNS` says otherwise.
 const RUNS: u64 = 3;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use orrery::etcd::raft::conform::{self, FileResult, Suite};
 
-use crate::api::testkit::outside;
+use orrery_testkit::outside;
 
 fn replay(folder: &Path, suite: Suite) -> Vec<FileResult> {
     let files = fs::read_dir(folder.join(suite.folder())).expect("each suite has a folder");

@@ -5,7 +5,7 @@ use std::fs;
 use orrery::api::{Fields, Value};
 use orrery::scheduler::conform::{Report, run};
 
-use crate::api::testkit::recordings;
+use orrery_testkit::recordings;
 
 #[test]
 fn scores_and_refuses_as_the_real_one() {

@@ -1,6 +1,6 @@
 //! House style as a test: it reads the tree as text and tokens and says where a rule is broken.
 //!
-//! `tokens` holds the rules of Rust code (who may import whom, lengths, forbidden names), `text`
+//! `tokens` holds the rules of Rust code (lengths, forbidden names), `text`
 //! those of plain text (headers, widths, colours). Rules speak in sentences that say what to do.
 //! Invariant: a rule depends on one file's path and text alone, so that each is tested below on a
 //! few lines.
@@ -31,8 +31,14 @@ impl fmt::Display for Finding {
 /// Folders that hold nothing of ours.
 const FOREIGN: [&str; 4] = ["target", "dist", "node_modules", ".git"];
 
+/// The programs that name what earlier releases offered. They are generated and never edited.
+const FROZEN: &str = "tests/released/0";
+
 /// Every finding in one file.
 fn check(path: &str, text: &str) -> Vec<Finding> {
+    if path.starts_with(FROZEN) {
+        return Vec::new();
+    }
     let mut findings = text::check(path, text);
     if path.ends_with(".rs") {
         findings.extend(tokens::check(path, text));

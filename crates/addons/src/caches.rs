@@ -4,11 +4,11 @@ use std::net::Ipv4Addr;
 
 use super::machine::Out;
 use super::runner::Token;
-use crate::api::rpc::Selection;
-use crate::api::types::{EndpointSlice, ServicePort};
-use crate::api::{Collection, Key, Kind, Object, Reason, Resource, Status, Typed};
-use crate::client::{Client, Delta, Inbound, IndexBy, Informer, Progress};
-use crate::sim::{Duration, Rng};
+use orrery_api::rpc::Selection;
+use orrery_api::types::{EndpointSlice, ServicePort};
+use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Typed};
+use orrery_client::{Client, Delta, Inbound, IndexBy, Informer, Progress};
+use orrery_sim::{Duration, Rng};
 
 /// How often a program lists what it may not watch. Models the longest pause of reflector.go.
 const RELIST: Duration = Duration::from_secs(30);

@@ -4,10 +4,10 @@
 //! into the webhook's configuration. Nobody looks at certificates here, so that is left out.
 
 use super::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, Payload, Selection};
-use crate::api::{Key, Resource, Str, Value, base64};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng};
+use orrery_api::rpc::{Call, Payload, Selection};
+use orrery_api::{Key, Resource, Str, Value, base64};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng};
 
 /// How long a key takes to be made.
 const WORK: Duration = Duration::from_millis(400);

@@ -4,11 +4,11 @@
 //! Service that `host=` names has no ready pod. Parsers and filters are left out.
 
 use super::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::Selection;
-use crate::api::types::Pod;
-use crate::api::{Key, Resource, Str};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng};
+use orrery_api::rpc::Selection;
+use orrery_api::types::Pod;
+use orrery_api::{Key, Resource, Str};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng};
 
 /// How often it sends what is new.
 const FLUSH: Duration = Duration::from_secs(5);

@@ -3,8 +3,8 @@
 //! Models the choice of a server in nginx: the name itself, then the longest one with a star, then
 //! the one for everybody else, which is written as no name.
 
-use crate::api::{Key, Str};
-use crate::sim::{Map, Set};
+use orrery_api::{Key, Str};
+use orrery_sim::{Map, Set};
 
 /// Objects by the hosts that they have rules for.
 #[derive(Clone, Default, Debug)]

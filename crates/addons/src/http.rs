@@ -1,8 +1,8 @@
 //! The pages that nginx answers with when it has no other.
 
 use super::{Reply, Verdict};
-use crate::api::HttpResponse;
-use crate::programs::net::phrase;
+use orrery_api::HttpResponse;
+use orrery_programs::net::phrase;
 
 /// The page of a status code.
 pub fn page(code: u16) -> HttpResponse {

@@ -2,7 +2,7 @@
 
 use super::program::{Place, Program};
 use super::{certgen, cloud, collector, csi, gateway, metallb, metrics, nginx};
-use crate::sim::Rng;
+use orrery_sim::Rng;
 
 /// Lists the programs by the repositories of their images, as these end.
 macro_rules! installed {

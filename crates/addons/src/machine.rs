@@ -11,13 +11,13 @@ use super::installed::Installed;
 use super::program::{Place, Reply, Subject};
 use super::record::Record;
 use super::runner::Runner;
-use crate::api::rpc::{FromNode, Message, ToClient, ToNode};
-use crate::api::types::Uid;
-use crate::api::{Connect, HttpRequest, HttpResponse, Key, Str, volumes};
-use crate::client::Client;
-use crate::cloud::{Delivery, Order};
-use crate::programs::net::Heard;
-use crate::sim::{Address, Outbox, RecordId, Rng};
+use orrery_api::rpc::{FromNode, Message, ToClient, ToNode};
+use orrery_api::types::Uid;
+use orrery_api::{Connect, HttpRequest, HttpResponse, Key, Str, volumes};
+use orrery_client::Client;
+use orrery_cloud::{Delivery, Order};
+use orrery_programs::net::Heard;
+use orrery_sim::{Address, Outbox, RecordId, Rng};
 
 /// Where the component puts what it wants done.
 pub type Out = Outbox<Message, Timer, Record>;

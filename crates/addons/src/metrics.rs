@@ -8,14 +8,14 @@ use std::sync::Arc;
 
 use super::http::error_page;
 use super::{Caches, Place, Program, Reply, Subject, Tasks, Verdict, Work};
-use crate::api::labels::Selector;
-use crate::api::rpc::{Answer, Call, Selection};
-use crate::api::{
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Answer, Call, Selection};
+use orrery_api::{
     Connect, HttpRequest, HttpResponse, Key, Object, ProxyOptions, Quantity, Reason, Resource,
     Status, Str, Timestamp, Value,
 };
-use crate::client::Delta;
-use crate::sim::{Duration, Rng, Time};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng, Time};
 
 /// How often kubelets are asked unless a flag says otherwise.
 const RESOLUTION: Duration = Duration::from_secs(60);
@@ -210,7 +210,7 @@ fn described(kind: &str, object: &Object, at: f64, window: f64) -> Value {
         object.meta().labels.iter().map(|(key, value)| (key.clone(), value.clone().into()));
     let mut meta = Value::map([
         ("creationTimestamp", time.clone().into()),
-        ("labels", labels.collect::<crate::api::Fields>().into()),
+        ("labels", labels.collect::<orrery_api::Fields>().into()),
         ("name", object.name().into()),
     ]);
     if !object.namespace().is_empty() {

@@ -10,12 +10,12 @@ use std::net::Ipv4Addr;
 
 use super::http::error_page;
 use super::{Caches, Verdict};
-use crate::api::rpc::{Answer, Call, Selection};
-use crate::api::types::{Container, Pod, Uid};
-use crate::api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, volumes};
-use crate::client::{Delta, Told, WorkQueue};
-use crate::cloud::{Delivery, Order};
-use crate::sim::{Duration, RecordId, Time};
+use orrery_api::rpc::{Answer, Call, Selection};
+use orrery_api::types::{Container, Pod, Uid};
+use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, volumes};
+use orrery_client::{Delta, Told, WorkQueue};
+use orrery_cloud::{Delivery, Order};
+use orrery_sim::{Duration, RecordId, Time};
 
 /// An object that has to be looked after.
 pub type Subject = (Resource, Key);

@@ -3,10 +3,10 @@
 use std::fmt;
 
 use super::{Subject, Verdict};
-use crate::api::types::ObjectReference;
-use crate::api::{Key, MicroTime, Resource, Str, Value};
-use crate::client::Told;
-use crate::sim::{Fingerprint, Time};
+use orrery_api::types::ObjectReference;
+use orrery_api::{Key, MicroTime, Resource, Str, Value};
+use orrery_client::Told;
+use orrery_sim::{Fingerprint, Time};
 
 /// One thing worth telling of a program.
 #[derive(Clone, PartialEq, Debug)]

@@ -14,11 +14,11 @@ use super::machine::{Ask, Out, Timer, Wake};
 use super::program::{Place, Reply, Subject, Tasks, Work};
 use super::record::{Record, What};
 use super::verdict::Verdict;
-use crate::api::rpc::{Response, ToClient};
-use crate::api::{HttpRequest, Status, Str, volumes};
-use crate::client::{Client, DELAYS, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
-use crate::cloud::{Delivery, Order};
-use crate::sim::{Address, Causes, Duration, RecordId, Rng};
+use orrery_api::rpc::{Response, ToClient};
+use orrery_api::{HttpRequest, Status, Str, volumes};
+use orrery_client::{Client, DELAYS, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
+use orrery_cloud::{Delivery, Order};
+use orrery_sim::{Address, Causes, Duration, RecordId, Rng};
 
 /// How many objects are looked after at a time.
 const WORKERS: usize = 5;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::api::{Key, Str};
+use orrery_api::{Key, Str};
 
 /// What a program decides about a request. Rules are named by their object: `Ingress
 /// default/shop`.

@@ -4,7 +4,7 @@
 //! two units, and the second only while it still matters.
 
 use super::{MicroTime, Str, Timestamp};
-use crate::sim::Time;
+use orrery_sim::Time;
 
 /// What stands for a moment that was never written down.
 const UNKNOWN: &str = "<unknown>";

@@ -4,7 +4,7 @@
 //! it, the apiserver knows by it who asks, and controllers sign with it and delete it in time.
 
 use super::{Timestamp, Value, base64, parse_rfc3339};
-use crate::sim::{Rng, Time};
+use orrery_sim::{Rng, Time};
 
 /// The type of the Secrets of tokens.
 pub const TYPE: &str = "bootstrap.kubernetes.io/token";

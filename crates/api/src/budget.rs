@@ -5,7 +5,7 @@
 use super::labels::Selector;
 use super::types::LabelSelector;
 use super::{Codec, Timestamp, Value};
-use crate::sim::Time;
+use orrery_sim::Time;
 
 /// Selects the pods that a budget is about; without a selector it is about none.
 pub fn selector(budget: &Value) -> Selector {

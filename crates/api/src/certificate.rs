@@ -7,7 +7,7 @@
 
 use super::signing_request::{SigningRequest, elements};
 use super::{base64, parse_rfc3339};
-use crate::sim::{Fingerprint, Time};
+use orrery_sim::{Fingerprint, Time};
 
 /// How many bytes a signature has.
 const SIGNATURE: u64 = 256;
@@ -119,7 +119,7 @@ impl Certificate {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::Duration;
+    use orrery_sim::Duration;
 
     #[test]
     fn servers_are_believed_as_long_as_their_certificates_say() {

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::schema::{Ty, Type};
 use super::{MicroTime, Object, Str, Timestamp, Value, parse_rfc3339, schema};
-use crate::sim::{Duration, Time};
+use orrery_sim::{Duration, Time};
 
 /// How a client's clock runs beside the cluster's.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -167,8 +167,8 @@ fn each(ty: &Ty, value: &mut Value, beside: &Value, change: &impl Fn(i64, &Value
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Resource;
-    use crate::api::testkit::document;
+    use crate::Resource;
+    use crate::testkit::document;
 
     const START: i64 = 1_767_603_600;
 

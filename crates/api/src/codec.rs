@@ -7,7 +7,7 @@ use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
 use super::{Str, Value};
-use crate::sim::Fingerprint;
+use orrery_sim::Fingerprint;
 
 pub use super::str_map::StrMap;
 
@@ -80,13 +80,13 @@ macro_rules! object {
 
         object!(@others $name $($common)?);
 
-        impl $crate::api::codec::Codec for $name {
-            fn load(value: &$crate::api::Value) -> Self {
+        impl $crate::codec::Codec for $name {
+            fn load(value: &$crate::Value) -> Self {
                 let mut loaded = Self::default();
-                let mut rest = $crate::api::Fields::new();
+                let mut rest = $crate::Fields::new();
                 for (key, value) in value.as_map().into_iter().flat_map(|fields| fields.iter()) {
                     match key.as_str() {
-                        $($json => loaded.$field = $crate::api::codec::Codec::load(value),)*
+                        $($json => loaded.$field = $crate::codec::Codec::load(value),)*
                         _ => _ = rest.insert(key.clone(), value.clone()),
                     }
                 }
@@ -94,26 +94,26 @@ macro_rules! object {
                 loaded
             }
 
-            fn dump(&self) -> $crate::api::Value {
+            fn dump(&self) -> $crate::Value {
                 let mut fields = self.rest.fields();
                 $(
                     let always = object!(@always $json $(! $($always)?)?);
-                    if always || !$crate::api::codec::Codec::is_empty(&self.$field) {
-                        let value = $crate::api::codec::Codec::dump(&self.$field);
-                        fields.insert(const { $crate::api::Str::new_static($json) }, value);
+                    if always || !$crate::codec::Codec::is_empty(&self.$field) {
+                        let value = $crate::codec::Codec::dump(&self.$field);
+                        fields.insert(const { $crate::Str::new_static($json) }, value);
                     }
                 )*
                 fields.into()
             }
 
-            fn measure(&self, measure: &mut $crate::api::codec::Measure) {
-                $($crate::api::codec::Codec::measure(&self.$field, measure);)*
+            fn measure(&self, measure: &mut $crate::codec::Measure) {
+                $($crate::codec::Codec::measure(&self.$field, measure);)*
                 self.rest.measure(measure);
             }
 
             fn share_with(&mut self, other: &Self) -> bool {
                 let mut equal = self.rest.share_with(&other.rest);
-                $(equal &= $crate::api::codec::Codec::share_with(&mut self.$field, &other.$field);)*
+                $(equal &= $crate::codec::Codec::share_with(&mut self.$field, &other.$field);)*
                 equal
             }
         }
@@ -130,7 +130,7 @@ macro_rules! object {
         impl $name {
             /// A field that has no name in Rust.
             #[allow(dead_code)]
-            pub fn other(&self, key: &str) -> Option<&$crate::api::Value> {
+            pub fn other(&self, key: &str) -> Option<&$crate::Value> {
                 self.rest.get(key)
             }
         }
@@ -150,8 +150,8 @@ macro_rules! object {
             }
         }
     };
-    (@rest) => { $crate::api::codec::Rest };
-    (@rest $common:ident) => { $crate::api::codec::Common<$common> };
+    (@rest) => { $crate::codec::Rest };
+    (@rest $common:ident) => { $crate::codec::Common<$common> };
     (@always $json:literal) => { false };
     (@always $json:literal !) => { true };
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{Key, Object};
-use crate::sim::{Fingerprint, Map, Memo};
+use orrery_sim::{Fingerprint, Map, Memo};
 
 /// Objects by key. Clones share, and caches that hold the same objects share them for good: see
 /// [`Collection::follow`].
@@ -165,7 +165,7 @@ impl PartialEq for Collection {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{ConfigMap, ObjectMeta};
+    use crate::types::{ConfigMap, ObjectMeta};
 
     fn object(namespace: &str, name: &str, revision: u64) -> Object {
         let (namespace, name) = (namespace.into(), name.into());

@@ -76,7 +76,7 @@ fn rename<const N: usize>(object: &mut Value, names: [(&str, &'static str); N]) 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use crate::testkit::document;
 
     #[track_caller]
     fn check(resource: Resource, text: &str, path: &[&str]) {

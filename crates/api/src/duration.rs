@@ -1,7 +1,7 @@
 //! Durations in the notation of Go.
 
 use super::quote;
-use crate::sim::Duration;
+use orrery_sim::Duration;
 
 /// A duration as Go reads one, such as `1h2m3.5s`; negative ones are zero.
 /// Models time.ParseDuration.

@@ -329,6 +329,31 @@ fn is_framed(text: &str, outer: impl Fn(u8) -> bool, inner: impl Fn(u8) -> bool)
     }
 }
 
+/// The reserved words of CEL, which no identifier may use.
+pub const RESERVED_IN_CEL: [&str; 21] = [
+    "as",
+    "break",
+    "const",
+    "continue",
+    "else",
+    "false",
+    "for",
+    "function",
+    "if",
+    "import",
+    "in",
+    "let",
+    "loop",
+    "namespace",
+    "null",
+    "package",
+    "return",
+    "true",
+    "var",
+    "void",
+    "while",
+];
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -32,7 +32,6 @@ fn all() -> impl Iterator<Item = Gate> {
 }
 
 /// Whether a gate is on when nothing is said of it.
-#[cfg(test)]
 pub fn default_of(name: &str) -> Option<bool> {
     all().find(|gate| gate.name == name).map(|gate| gate.default)
 }

@@ -149,7 +149,7 @@ pub(crate) fn float(number: f64) -> String {
 
 /// Says what is wrong with a text that should be a JSON object, in the words of Go's
 /// `encoding/json`. Numbers are taken as they come.
-pub(super) fn check(text: &[u8]) -> Result<(), String> {
+pub fn check(text: &[u8]) -> Result<(), String> {
     let mut scanner = Scanner { text, at: 0 };
     let first = scanner.value("looking for beginning of value", NESTED_MAX)?;
     if let Some(extra) = scanner.peek() {

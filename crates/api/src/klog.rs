@@ -1,7 +1,7 @@
 //! Log lines, which every component of Kubernetes writes alike. Models k8s.io/klog.
 
 use super::MicroTime;
-use crate::sim::Time;
+use orrery_sim::Time;
 
 /// A line of the process `pid`, with its end: `I1223 16:47:04.123456       1 serving.go:411] text`.
 /// `from` is the place in the source that writes it.

@@ -19,13 +19,15 @@ mod connect;
 pub mod convert;
 pub mod cron;
 pub mod decode;
-pub mod defaults;
+mod deprecated;
+pub mod diff;
 pub mod discovery;
 mod duration;
+pub mod formats;
 pub mod gates;
 mod http;
 mod intstr;
-mod json;
+pub mod json;
 mod key;
 pub mod klog;
 pub mod labels;
@@ -54,16 +56,12 @@ mod status;
 mod stored;
 mod str_map;
 mod table;
-#[cfg(test)]
-pub(crate) mod testkit;
 mod time;
 pub mod token;
 mod typed;
 pub mod types;
-pub mod validation;
 mod value;
 pub mod volumes;
-pub mod warnings;
 
 pub use boolean::parse_bool;
 pub use clock::Clock;
@@ -87,3 +85,11 @@ pub use time::{MicroTime, Timestamp, parse_rfc3339};
 pub use typed::Typed;
 pub use types::Uid;
 pub use value::{Fields, Str, Value};
+
+// `orrery-testkit` depends on this crate, so the tests here compile its source as a module.
+#[cfg(test)]
+extern crate self as orrery_api;
+#[cfg(test)]
+#[allow(dead_code)]
+#[path = "../../testkit/src/fixtures.rs"]
+mod testkit;

@@ -3,7 +3,7 @@
 use super::codec::Codec;
 use super::types::PodTemplateSpec;
 use super::{Str, Value};
-use crate::sim::Rng;
+use orrery_sim::Rng;
 
 /// Letters and digits that form no words. Models apimachinery/pkg/util/rand alphanums.
 const ALPHABET: &[u8; 27] = b"bcdfghjklmnpqrstvwxz2456789";
@@ -59,7 +59,7 @@ fn fnv1a(hash: u32, bytes: &[u8]) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::ObjectMeta;
+    use crate::types::ObjectMeta;
 
     #[test]
     fn generated_names_are_labels() {
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn revisions_are_hashed_as_upstream_does() {
-        let data = crate::api::testkit::json(
+        let data = crate::testkit::json(
             r#"{"spec": {"template": {"$patch": "replace", "metadata": {"labels": {"app": "par"}},
             "spec": {"containers": [{"image": "nginx:1.25", "imagePullPolicy": "IfNotPresent",
             "name": "c", "resources": {}, "terminationMessagePath": "/dev/termination-log",

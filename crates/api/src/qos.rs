@@ -97,7 +97,7 @@ mod tests {
         let amounts = |cpu: &str, memory: &str| {
             let named = [("cpu", cpu), ("memory", memory)];
             let given = named.into_iter().filter(|(_, amount)| !amount.is_empty());
-            given.map(|(n, a)| (n.into(), a.into())).collect::<crate::api::Fields>()
+            given.map(|(n, a)| (n.into(), a.into())).collect::<crate::Fields>()
         };
         let containers = containers.iter().map(|[request_cpu, request_memory, cpu, memory]| {
             let requests = amounts(request_cpu, request_memory).into();

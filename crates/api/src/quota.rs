@@ -7,7 +7,10 @@ use super::qos::QosClass;
 use super::resources::{pod_limits, pod_requests};
 use super::types::{Pod, PodAffinityTerm, PodSpec, ResourceQuotaSpec};
 use super::{Format, Object, Quantity, Resource, Value, volumes};
-use crate::sim::{Duration, Time};
+use orrery_sim::{Duration, Time};
+
+#[allow(deprecated)]
+pub use crate::deprecated::{amount, resource_of};
 
 const ONE: Quantity = Quantity::new(1, Format::DecimalSi);
 /// Between a StorageClass and what is limited of it.
@@ -247,8 +250,8 @@ fn reaches_out(pod: &PodSpec) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Codec;
-    use crate::api::testkit::json;
+    use crate::Codec;
+    use crate::testkit::json;
 
     fn object(resource: Resource, rest: &str) -> Object {
         Object::load(resource, &json(&format!(r#"{{"metadata":{{"name":"x"}},{rest}}}"#)))

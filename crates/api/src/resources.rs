@@ -94,7 +94,7 @@ fn slot<'a>(sum: &'a mut Sum, name: &Str) -> &'a mut Quantity {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{ContainerSettings, PodSettings, ResourceRequirements};
+    use crate::types::{ContainerSettings, PodSettings, ResourceRequirements};
 
     fn container(cpu: &str, policy: Option<&str>) -> Container {
         let amounts = || [("cpu".into(), Quantity::parse(cpu).unwrap())].into_iter().collect();

@@ -45,7 +45,7 @@ pub fn could_restart_all(spec: &PodSpec) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{ContainerRestartRuleOnExitCodes, PodSettings};
+    use crate::types::{ContainerRestartRuleOnExitCodes, PodSettings};
 
     #[test]
     fn rules_about_codes_come_before_policies() {

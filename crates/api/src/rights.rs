@@ -173,7 +173,7 @@ pub fn plan(expected: &Value, existing: Option<&Value>, part: &'static str, remo
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use crate::testkit::document;
 
     #[test]
     fn rights_are_added_and_taken_away_only_when_asked() {

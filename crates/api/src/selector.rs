@@ -3,8 +3,8 @@
 //! Models the lexer and parser of apimachinery/pkg/labels/selector.go, with their errors.
 
 use super::labels::{Operator, Requirement, Selector};
-use super::validation::{label_value, qualified_name};
 use super::{Str, quote};
+use crate::formats::{label_value, qualified_name};
 
 const BINARY_OPERATORS: &str = "in, notin, =, ==, !=, gt, lt";
 

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::codec::{Codec, Measure};
 use super::{Str, Value};
-use crate::sim::Time;
+use orrery_sim::Time;
 
 /// A moment in whole seconds since the Unix epoch: `metav1.Time`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]

@@ -3,7 +3,7 @@
 //! They prove who somebody is within the simulation, and nothing anywhere else.
 
 use super::{Timestamp, Uid, Value, base64};
-use crate::sim::{Fingerprint, Time};
+use orrery_sim::{Fingerprint, Time};
 
 /// Who issues them.
 pub const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";

@@ -318,7 +318,7 @@ impl From<Str> for Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Codec;
+    use crate::Codec;
 
     #[test]
     fn what_is_equal_can_be_shared() {

@@ -263,8 +263,8 @@ pub fn mode(value: &Value) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Resource;
-    use crate::api::testkit::json;
+    use crate::Resource;
+    use crate::testkit::json;
 
     fn volume(name: &str, size: &str, modes: &str, more: &str) -> Object {
         let text = format!(

@@ -9,11 +9,11 @@ use std::collections::BTreeSet;
 use super::Range;
 use super::plan::{Ctx, Extra, Refusal};
 use super::storage::{PREFIX, Stored, key_of, put};
-use crate::api::types::{ObjectMeta, Service, Uid};
-use crate::api::{
+use orrery_api::types::{ObjectMeta, Service, Uid};
+use orrery_api::{
     Body, Cause, Fields, Key, Object, Resource, Status, Str, StrMap, Timestamp, Value, quote,
 };
-use crate::etcd::mvcc::{self, KeyRange, Op};
+use orrery_etcd::mvcc::{self, KeyRange, Op};
 
 /// The first port that is shown when nothing is really taken.
 const DRY_RUN_PORT: i64 = 32_769;

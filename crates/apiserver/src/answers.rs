@@ -10,9 +10,9 @@ use super::http::Form;
 use super::jobs::Job;
 use super::read::part_of;
 use super::{Answered, Apiserver, Out, Record, What};
-use crate::api::rpc::{Answer, Call, Patch, Payload, Request, Response};
-use crate::api::{Clock, Key, Object, Reason, Resource, Status, Str, Value, convert};
-use crate::etcd::rpc as etcd;
+use orrery_api::rpc::{Answer, Call, Patch, Payload, Request, Response};
+use orrery_api::{Clock, Key, Object, Reason, Resource, Status, Str, Value, convert};
+use orrery_etcd::rpc as etcd;
 
 impl Apiserver {
     /// Answers a request, and everyone who waits hears of it.
@@ -32,7 +32,7 @@ impl Apiserver {
         };
         let what = What::of(&job.request.call);
         let user = job.request.user.clone();
-        let cause = crate::sim::Causes::one(out.current());
+        let cause = orrery_sim::Causes::one(out.current());
         let refusal = match &result {
             Err(status) => Some(status.message.clone()),
             Ok(Answer::Http(page)) if page.code == 429 => Some(page.body.trim_end().into()),

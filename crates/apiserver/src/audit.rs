@@ -4,9 +4,9 @@
 //! written, and the log holds the latest [`LINES_MAX`] lines of the process that runs.
 
 use super::{Apiserver, authorization};
-use crate::api::rpc::{Access, Answer, Call, Patch, Payload, Request, Subject};
-use crate::api::{MicroTime, Str, Value};
-use crate::sim::{Log, Time};
+use orrery_api::rpc::{Access, Answer, Call, Patch, Payload, Request, Subject};
+use orrery_api::{MicroTime, Str, Value};
+use orrery_sim::{Log, Time};
 
 const LINES_MAX: u64 = 2000;
 

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use super::authorization;
 use super::cache::WatchCache;
-use crate::api::rpc::{BEARER, Call, Request, Review, Subject};
-use crate::api::{HttpRequest, List, Reason, Status, Str, quote};
+use orrery_api::rpc::{BEARER, Call, Request, Review, Subject};
+use orrery_api::{HttpRequest, List, Reason, Status, Str, quote};
 
 /// `request` with what its headers show in place of what its connection has proved, if they show
 /// anything: a token.

@@ -10,10 +10,10 @@ use std::sync::Arc;
 use super::admission::node_restriction;
 use super::cache::WatchCache;
 use super::{node_authorizer, rbac, tokens};
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Access, Call, Request, Review, Subject};
-use crate::api::{Change, Connect, Key, Reason, Resource, Status, Str, Value, quote};
-use crate::sim::{Set, Time};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Access, Call, Request, Review, Subject};
+use orrery_api::{Change, Connect, Key, Reason, Resource, Status, Str, Value, quote};
+use orrery_sim::{Set, Time};
 
 /// Those who may do everything, whatever the roles say.
 const MASTERS: &str = "system:masters";

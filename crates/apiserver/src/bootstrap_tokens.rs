@@ -3,10 +3,10 @@
 //! Models plugin/pkg/auth/authenticator/token/bootstrap. A token is a Secret of kube-system.
 
 use super::cache::WatchCache;
-use crate::api::bootstrap::{self, Terms, Token};
-use crate::api::rpc::Subject;
-use crate::api::{Key, Resource, Str};
-use crate::sim::Time;
+use orrery_api::bootstrap::{self, Terms, Token};
+use orrery_api::rpc::Subject;
+use orrery_api::{Key, Resource, Str};
+use orrery_sim::Time;
 
 /// Who shows a token such as `abcdef.0123456789abcdef`; `None` if there is none, or no longer.
 pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
@@ -25,7 +25,7 @@ pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::{Object, Value, base64};
+    use orrery_api::{Object, Value, base64};
 
     #[test]
     fn a_token_is_good_until_it_ends() {

@@ -8,10 +8,10 @@ use std::sync::{Arc, OnceLock};
 
 use super::rbac::Bindings;
 use super::storage::{Stored, change_of, object_at};
-use crate::api::types::Pod;
-use crate::api::{Change, Collection, Key, Object, Resource, Str};
-use crate::etcd::mvcc::{Event, KeyValue};
-use crate::sim::{Log, Set};
+use orrery_api::types::Pod;
+use orrery_api::{Change, Collection, Key, Object, Resource, Str};
+use orrery_etcd::mvcc::{Event, KeyValue};
+use orrery_sim::{Log, Set};
 
 /// Changes remembered for watches that begin in the past, all resources together.
 /// Upstream keeps up to 100 Ki of each resource, and at least 75 s' worth.

@@ -5,9 +5,9 @@
 
 use super::storage::Stored;
 use super::{Apiserver, COMPACT, Out, Timer};
-use crate::etcd::mvcc::{Compare, CompareOp, CompareTarget, KeyRange, Op, OpResult, Txn};
-use crate::etcd::rpc as etcd;
-use crate::sim::Duration;
+use orrery_etcd::mvcc::{Compare, CompareOp, CompareTarget, KeyRange, Op, OpResult, Txn};
+use orrery_etcd::rpc as etcd;
+use orrery_sim::Duration;
 
 /// The key that says how often, and up to where, history has been compacted.
 const KEY: &str = "compact_rev_key";

@@ -6,10 +6,10 @@
 use super::http::not_allowed;
 use super::jobs::{Job, read_one};
 use super::{Apiserver, HEALTH, Message, Out};
-use crate::api::rpc::{Call, ListMeta, Part};
-use crate::api::{Collection, Object, Reason, Resource, Status, Str, Value, quote};
-use crate::etcd::mvcc::KeyRange;
-use crate::sim::{Address, Duration};
+use orrery_api::rpc::{Call, ListMeta, Part};
+use orrery_api::{Collection, Object, Reason, Resource, Status, Str, Value, quote};
+use orrery_etcd::mvcc::KeyRange;
+use orrery_sim::{Address, Duration};
 
 /// What the store is called here.
 const STORE: &str = "etcd-0";

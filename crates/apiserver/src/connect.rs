@@ -14,14 +14,14 @@ use std::sync::Arc;
 
 use super::jobs::Job;
 use super::{Apiserver, Message, Out};
-use crate::api::channel::ERROR;
-use crate::api::rpc::{Answer, Call, FromNode, NodeRequest, ToClient, ToNode};
-use crate::api::types::{Node, Pod};
-use crate::api::{
+use orrery_api::channel::ERROR;
+use orrery_api::rpc::{Answer, Call, FromNode, NodeRequest, ToClient, ToNode};
+use orrery_api::types::{Node, Pod};
+use orrery_api::{
     Connect, HttpResponse, Key, List, Object, ProxyOptions, Reason, Resource, Status, Str, Value,
     quote,
 };
-use crate::sim::{Address, Duration, Time};
+use orrery_sim::{Address, Duration, Time};
 
 /// A refusal comes at once; nothing at all for this long is silence.
 pub(super) const SILENCE: Duration = Duration::from_secs(10);

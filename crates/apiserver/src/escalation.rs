@@ -8,9 +8,9 @@ use std::collections::btree_map::Entry;
 use super::authorization::{full, is_allowed, is_almighty};
 use super::plan::{Ctx, Refusal};
 use super::rbac;
-use crate::api::rights::uncovered;
-use crate::api::rpc::{Access, Request, Subject};
-use crate::api::{Key, Resource, Status, Str, Value, quote};
+use orrery_api::rights::uncovered;
+use orrery_api::rpc::{Access, Request, Subject};
+use orrery_api::{Key, Resource, Status, Str, Value, quote};
 
 /// Refuses a role or binding that gives more than who makes the request may give; `old` is what it
 /// replaces.

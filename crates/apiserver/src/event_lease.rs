@@ -6,10 +6,10 @@ use super::answers::store_error;
 use super::jobs::{Job, Stage};
 use super::storage::Stored;
 use super::{Apiserver, LEASE, Out};
-use crate::api::Resource;
-use crate::api::rpc::Call;
-use crate::etcd::rpc as etcd;
-use crate::sim::Duration;
+use orrery_api::Resource;
+use orrery_api::rpc::Call;
+use orrery_etcd::rpc as etcd;
+use orrery_sim::Duration;
 
 /// Events hang on one lease for this long before the next is made.
 const EVENT_LEASE_REUSE: Duration = Duration::from_secs(60);

@@ -14,11 +14,11 @@ use super::stages::{Stage as Reached, Stages};
 use super::storage::{Stored, guarded, key_of, object_at, put};
 use super::write::plan;
 use super::{Apiserver, Out, Timer, authorization, storage, tokens};
-use crate::api::rpc::{Answer, Call, ListMeta, Request};
-use crate::api::{Clock, Collection, Key, Object, Reason, Resource, Status, Str};
-use crate::etcd::mvcc::{KeyRange, Op, OpResult};
-use crate::etcd::rpc as etcd;
-use crate::sim::{Address, Duration, Time};
+use orrery_api::rpc::{Answer, Call, ListMeta, Request};
+use orrery_api::{Clock, Collection, Key, Object, Reason, Resource, Status, Str};
+use orrery_etcd::mvcc::{KeyRange, Op, OpResult};
+use orrery_etcd::rpc as etcd;
+use orrery_sim::{Address, Duration, Time};
 
 /// A request under way.
 #[derive(Clone, Debug)]

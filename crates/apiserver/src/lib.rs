@@ -17,7 +17,6 @@ mod authorization;
 mod bootstrap;
 mod bootstrap_tokens;
 mod cache;
-mod cel;
 mod compaction;
 mod components;
 mod connect;
@@ -49,12 +48,6 @@ mod write;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::api::rpc::{
-    BEARER, Call, FromNode, Request, Response, Subject, ToClient, ToNode, ToServer,
-};
-use crate::api::{Collection, List, Object, Reason, Resource, Status, Str, Value};
-use crate::etcd::rpc as etcd;
-use crate::sim::{Address, Duration, Outbox, Rng, Time};
 use admission::webhook_calls::Pending;
 use authorization::Known;
 use bootstrap::Identity;
@@ -65,6 +58,12 @@ use connect::Reach;
 use fairness::Fairness;
 use http::{Counts, Form, Meant};
 use jobs::Job;
+use orrery_api::rpc::{
+    BEARER, Call, FromNode, Request, Response, Subject, ToClient, ToNode, ToServer,
+};
+use orrery_api::{Collection, List, Object, Reason, Resource, Status, Str, Value};
+use orrery_etcd::rpc as etcd;
+use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 use watchers::{WatchId, Watchers};
 
 pub use options::{Options, Range};
@@ -244,7 +243,7 @@ pub struct Apiserver {
     /// What has been answered how often.
     counts: Counts,
     /// The latest lines of the audit log.
-    audited: crate::sim::Log<Str>,
+    audited: orrery_sim::Log<Str>,
     /// Whether it has seen to what is made once a start.
     has_begun: bool,
     identity: Identity,
@@ -283,7 +282,7 @@ impl Apiserver {
             rng,
             phase: Phase::Loading,
             cache: WatchCache::default(),
-            audited: crate::sim::Log::default(),
+            audited: orrery_sim::Log::default(),
             watchers: Watchers::default(),
             fairness: Fairness::default(),
             jobs: BTreeMap::new(),

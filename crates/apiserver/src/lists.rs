@@ -7,12 +7,12 @@
 use super::jobs::{Job, Stage, read_one};
 use super::storage::{Stored, key_of, object_at, range_of};
 use super::{Apiserver, Out, Timer};
-use crate::api::rpc::{Answer, Call, ListMeta, Selection, Table, Version};
-use crate::api::{Cause, Collection, Key, Object, Resource, Status, Str, Value, base64};
-use crate::etcd::mvcc::{KeyRange, RangeError};
-use crate::etcd::rpc as etcd;
-use crate::manifest;
-use crate::sim::{Duration, Time};
+use orrery_api::rpc::{Answer, Call, ListMeta, Selection, Table, Version};
+use orrery_api::{Cause, Collection, Key, Object, Resource, Status, Str, Value, base64};
+use orrery_etcd::mvcc::{KeyRange, RangeError};
+use orrery_etcd::rpc as etcd;
+use orrery_manifest as manifest;
+use orrery_sim::{Duration, Time};
 
 /// How long a list waits for a revision that is still to come. Models cacher/watch_cache.go
 /// blockTimeout.
@@ -319,7 +319,7 @@ impl std::fmt::Display for Token {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::labels::Selector;
+    use orrery_api::labels::Selector;
 
     fn map(namespace: &str, name: &str) -> Object {
         let metadata = [("namespace", Value::from(namespace)), ("name", name.into())];

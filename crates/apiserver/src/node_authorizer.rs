@@ -8,10 +8,10 @@
 use super::bootstrap::of_nodes;
 use super::cache::WatchCache;
 use super::rbac;
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Access, Subject};
-use crate::api::volumes::claim_of;
-use crate::api::{Key, Object, Resource, Str, Value};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Access, Subject};
+use orrery_api::volumes::claim_of;
+use orrery_api::{Key, Object, Resource, Str, Value};
 
 /// What the names of kubelets begin with.
 pub const USERS: &str = "system:node:";
@@ -314,7 +314,7 @@ fn mentions(value: &Value, fields: &Mentions, name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     /// A cache with a pod on node `a` and one on node `b`, a claim and a volume.
     fn cache() -> WatchCache {

@@ -4,8 +4,8 @@
 
 use std::net::Ipv4Addr;
 
-use crate::api::gates::Gates;
-use crate::api::{Str, Value};
+use orrery_api::gates::Gates;
+use orrery_api::{Str, Value};
 
 /// The plugins of admission that run only where they are enabled.
 const OPTIONAL: [&str; 4] =

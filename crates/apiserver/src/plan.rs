@@ -4,9 +4,9 @@
 use super::cache::WatchCache;
 use super::stages::Stages;
 use super::storage::Stored;
-use crate::api::{Key, Object, Resource, Status, Str};
-use crate::etcd::mvcc::{self, Op};
-use crate::sim::{Duration, Rng, Time};
+use orrery_api::{Key, Object, Resource, Status, Str};
+use orrery_etcd::mvcc::{self, Op};
+use orrery_sim::{Duration, Rng, Time};
 
 /// What is to be done to an object, with what else the same transaction does.
 #[derive(Clone, Debug)]

@@ -4,9 +4,9 @@
 //! it takes to answer grows with the bindings of who asks, not with those of the cluster.
 
 use super::cache::WatchCache;
-use crate::api::rpc::{Access, Subject};
-use crate::api::{Change, Key, Object, Resource, Str, Value, quote};
-use crate::sim::Set;
+use orrery_api::rpc::{Access, Subject};
+use orrery_api::{Change, Key, Object, Resource, Str, Value, quote};
+use orrery_sim::Set;
 
 /// Bindings by whom they name: a subject, and the namespace and name of a binding.
 #[derive(Clone, Debug, Default)]
@@ -225,7 +225,7 @@ fn names_object(rule: &Value, access: &Access) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::json;
+    use orrery_testkit::json;
 
     #[test]
     fn rules_allow_what_they_name() {

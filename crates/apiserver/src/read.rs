@@ -4,11 +4,11 @@ use super::cache::WatchCache;
 use super::custom::{Definition, ScalePaths};
 use super::jobs::Job;
 use super::{Apiserver, printers};
-use crate::api::labels::Selector;
-use crate::api::rpc::{Answer, Part, Selection, Table};
-use crate::api::types::LabelSelector;
-use crate::api::{Clock, Codec, Object, Reason, Resource, Status, Str, StrMap, Timestamp, Value};
-use crate::sim::Time;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Answer, Part, Selection, Table};
+use orrery_api::types::LabelSelector;
+use orrery_api::{Clock, Codec, Object, Reason, Resource, Status, Str, StrMap, Timestamp, Value};
+use orrery_sim::Time;
 
 impl Apiserver {
     /// The resources of which it has objects, or has had.

@@ -4,9 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::stages::Stages;
-use crate::api::rpc::{Call, Part};
-use crate::api::{Key, Resource, Str};
-use crate::sim::Fingerprint;
+use orrery_api::rpc::{Call, Part};
+use orrery_api::{Key, Resource, Str};
+use orrery_sim::Fingerprint;
 
 /// One entry of what happened in an apiserver.
 #[derive(Clone, PartialEq, Debug)]

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::api::List;
+use orrery_api::List;
 
 /// A stage.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]

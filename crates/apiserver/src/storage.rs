@@ -5,11 +5,10 @@
 
 use std::sync::Arc;
 
-pub use crate::api::Stored;
-use crate::api::{Change, Key, Object, Resource};
-use crate::etcd::mvcc::{self, Compare, CompareOp, CompareTarget, KeyRange, KeyValue, Op, Txn};
-use crate::etcd::mvcc::{Event, StoredValue};
-use crate::sim::Fingerprint;
+pub use orrery_api::Stored;
+use orrery_api::{Change, Key, Object, Resource};
+use orrery_etcd::mvcc::Event;
+use orrery_etcd::mvcc::{self, Compare, CompareOp, CompareTarget, KeyRange, KeyValue, Op, Txn};
 
 /// The prefix of everything Kubernetes stores.
 pub const PREFIX: &str = "/registry/";
@@ -17,36 +16,6 @@ pub const PREFIX: &str = "/registry/";
 /// How many apiservers are expected to follow the store. A wrong guess costs memory or time, never
 /// correctness.
 const APISERVERS: u32 = 3;
-
-impl StoredValue for Stored {
-    /// The change as the caches of all apiservers hold it, made by the first that needs it.
-    type Derived = Option<Arc<Change>>;
-
-    fn encoded_len(&self) -> usize {
-        match self {
-            Self::Object(object) => object.encoded_len(),
-            Self::Text(text) => text.len(),
-        }
-    }
-
-    fn hash(&self) -> u64 {
-        match self {
-            Self::Object(object) => object.hash(),
-            Self::Text(text) => Fingerprint::of_str(text),
-        }
-    }
-
-    fn text(&self) -> String {
-        match self {
-            Self::Object(object) => object.to_value().to_json(),
-            Self::Text(text) => text.to_string(),
-        }
-    }
-
-    fn from_text(text: &str) -> Self {
-        Self::Text(text.into())
-    }
-}
 
 /// The key of an object in the store, such as `/registry/pods/default/web`.
 pub fn key_of(resource: Resource, key: &Key) -> mvcc::Key {

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Apiserver, Input, Message, Out, Settings, Stored, Timer};
-use crate::api::rpc::*;
-use crate::api::{HttpRequest, Key, Object, Resource, Status, Str};
-use crate::etcd::mvcc::{EventList, Store};
-use crate::etcd::rpc as etcd;
-use crate::sim::{Address, Duration, Effect, HostId, RecordId, Rng, Time};
+use orrery_api::rpc::*;
+use orrery_api::{HttpRequest, Key, Object, Resource, Status, Str};
+use orrery_etcd::mvcc::{EventList, Store};
+use orrery_etcd::rpc as etcd;
+use orrery_sim::{Address, Duration, Effect, HostId, RecordId, Rng, Time};
 
 const ETCD: Address = Address::new(HostId(0), 2379);
 const CLIENT: Address = Address::new(HostId(1), 4000);
@@ -138,7 +138,7 @@ impl Server {
 
     /// The request that creates what a YAML text describes.
     pub fn creation(&self, text: &str) -> Request {
-        let value = crate::api::testkit::document(text);
+        let value = orrery_testkit::document(text);
         let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
         let known = Resource::of_kind(version, kind);
         let resource = known.or_else(|| self.served(version, kind)).expect("the kind is served");

@@ -3,14 +3,14 @@
 //! Models pkg/serviceaccount and pkg/registry/core/serviceaccount/storage/token.go.
 
 use super::cache::WatchCache;
-use crate::api::rpc::Subject;
-use crate::api::token::{self, ISSUER};
-use crate::api::types::Uid;
-use crate::api::{
+use orrery_api::rpc::Subject;
+use orrery_api::token::{self, ISSUER};
+use orrery_api::types::Uid;
+use orrery_api::{
     Cause, Key, List, Object, Reason, Resource, Status, Str, Timestamp, Value, quote,
 };
-use crate::manifest;
-use crate::sim::{Duration, Rng, Time};
+use orrery_manifest as manifest;
+use orrery_sim::{Duration, Rng, Time};
 
 const LIVES_SECS: i64 = 3600;
 const LIVES_SECS_MIN: i64 = 600;
@@ -179,7 +179,7 @@ pub fn review(cache: &WatchCache, token: &str, now: Time) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::ObjectMeta;
+    use orrery_api::types::ObjectMeta;
 
     fn account() -> Object {
         let value = Value::map([(
@@ -200,7 +200,7 @@ mod tests {
         let token = answer.at_path(&["status", "token"]).text();
         assert_eq!(token.split('.').count(), 3);
         let expires = answer.at_path(&["status", "expirationTimestamp"]).text();
-        let secs = crate::api::parse_rfc3339(expires).unwrap() / 1_000_000;
+        let secs = orrery_api::parse_rfc3339(expires).unwrap() / 1_000_000;
         assert_eq!(secs, Timestamp::at(now).0 + 600);
         let who = |token: &str, secs| subject(&cache, token, Time::from_secs(secs)).map(|s| s.user);
         assert_eq!(who(token, 1_001).as_deref(), Some("system:serviceaccount:default:bot"));

@@ -9,11 +9,11 @@ use super::jobs::{Job, Stage};
 use super::storage::{PREFIX, Stored};
 use super::watchers::{Watch, WatchId};
 use super::{Apiserver, FOLLOW, LOAD, Message, Out, Phase, RECONNECT, Record, Timer, WatchCache};
-use crate::api::rpc::{Answer, Call, Response, ToClient, WatchEvent};
-use crate::api::{Change, List, Object, Resource, Status, Value};
-use crate::etcd::mvcc::KeyRange;
-use crate::etcd::rpc as etcd;
-use crate::sim::{Causes, Duration};
+use orrery_api::rpc::{Answer, Call, Response, ToClient, WatchEvent};
+use orrery_api::{Change, List, Object, Resource, Status, Value};
+use orrery_etcd::mvcc::KeyRange;
+use orrery_etcd::rpc as etcd;
+use orrery_sim::{Causes, Duration};
 
 /// How often watchers that want them get bookmarks. Models cacher.go bookmarkFrequency.
 pub const BOOKMARK_INTERVAL: Duration = Duration::from_secs(60);

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use super::http::Form;
-use crate::api::rpc::{Selection, WatchEvent};
-use crate::api::types::Pod;
-use crate::api::{Change, Object, Resource, Str};
-use crate::sim::{Address, Map, Set};
+use orrery_api::rpc::{Selection, WatchEvent};
+use orrery_api::types::Pod;
+use orrery_api::{Change, Object, Resource, Str};
+use orrery_sim::{Address, Map, Set};
 
 /// A watch: the client and the number it gave its request.
 pub type WatchId = (Address, u32);
@@ -140,9 +140,9 @@ impl Narrow {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::labels::FieldSelector;
-    use crate::api::types::{ObjectMeta, PodSpec};
-    use crate::sim::HostId;
+    use orrery_api::labels::FieldSelector;
+    use orrery_api::types::{ObjectMeta, PodSpec};
+    use orrery_sim::HostId;
 
     fn pod(node: &str) -> Option<Object> {
         let spec = PodSpec { node_name: node.into(), ..PodSpec::default() };

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::Meter;
-use crate::cluster::{Cluster, Command, Config, Machine, Resource, Session, Style};
+use orrery_cluster::{Cluster, Command, Config, Machine, Resource, Session, Style};
 
 const WORKERS: usize = 100;
 const REPLICAS: usize = 1000;

@@ -1,7 +1,7 @@
 //! A keystroke in a manifest of 5,000 lines, until it is known what is wrong with the text.
 
 use super::{Meter, percentile};
-use crate::manifest::Diagnoser;
+use orrery_manifest::Diagnoser;
 
 const LINES: usize = 5000;
 /// How many lines each application of the manifest has.
@@ -85,7 +85,7 @@ spec:
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest::diagnose;
+    use orrery_manifest::diagnose;
 
     #[test]
     fn the_manifest_is_long_enough_and_without_fault() {

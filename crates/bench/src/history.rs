@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::deploy::{apply, deployment, play};
 use super::{Meter, percentile};
-use crate::cluster::{Command, Component, Config, Session, Time};
+use orrery_cluster::{Command, Component, Config, Session, Time};
 
 const SPAN: Duration = Duration::from_secs(600);
 const SEEKS: u64 = 100;

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use super::Meter;
-use crate::cluster::{Cluster, Command, Config, HttpRequest, Style, Word};
-use crate::sim::Duration;
+use orrery_cluster::{Cluster, Command, Config, HttpRequest, Style, Word};
+use orrery_sim::Duration;
 
 /// A cluster with 10,000 objects.
 #[derive(Clone, Debug)]

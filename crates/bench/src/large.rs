@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::deploy::{apply, busy, deployment, play, play_until, runs};
 use super::{Meter, percentile};
-use crate::cluster::{Cluster, Session};
+use orrery_cluster::{Cluster, Session};
 
 const WORKERS: usize = 5000;
 const DEPLOYMENTS: usize = 50;

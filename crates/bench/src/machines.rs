@@ -1,8 +1,8 @@
 //! From three empty machines to a cluster that runs pods, and a search in a million lines of logs.
 
 use super::Meter;
-use crate::cluster::{LogStore, Search, Time};
-use crate::scenario::{self, Script};
+use orrery_cluster::{LogStore, Search, Time};
+use orrery_scenario::{self as scenario, Script};
 
 const SCRIPT: &str = "cluster empty
 $ ssh master 'kubeadm init; mkdir .kube; cp /etc/kubernetes/admin.conf .kube/config'

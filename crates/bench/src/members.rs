@@ -5,15 +5,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Meter;
-use crate::cluster::Time;
-use crate::cluster::rooms::apiserver::Stored;
-use crate::cluster::rooms::etcd::mvcc::{Op, Txn};
-use crate::cluster::rooms::etcd::raft::Role;
-use crate::cluster::rooms::etcd::rpc::Request;
-use crate::cluster::rooms::etcd::{
+use orrery_apiserver::Stored;
+use orrery_cluster::Time;
+use orrery_etcd::mvcc::{Op, Txn};
+use orrery_etcd::raft::Role;
+use orrery_etcd::rpc::Request;
+use orrery_etcd::{
     Disk, Identity, Input, Member, MemberInfo, Message, Record, Settings, Timer, Told,
 };
-use crate::sim::{Address, Effect, HostId, Outbox, Queue, RecordId, Rng};
+use orrery_sim::{Address, Effect, HostId, Outbox, Queue, RecordId, Rng};
 
 /// How long a message takes from one host to another.
 const LATENCY: Duration = Duration::from_micros(250);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::deploy::{apply, busy, deployment, play, play_until, runs};
 use super::{Meter, percentile};
-use crate::cluster::{Cluster, Command, Session};
+use orrery_cluster::{Cluster, Command, Session};
 
 const WORKERS: usize = 100;
 const DEPLOYMENTS: usize = 10;

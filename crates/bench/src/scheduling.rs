@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::Meter;
 use super::deploy::{busy, play, play_until};
-use crate::cluster::{Cluster, Command, Config, HttpRequest, Resource, Session};
+use orrery_cluster::{Cluster, Command, Config, HttpRequest, Resource, Session};
 
 const WORKERS: usize = 5000;
 const PODS: usize = 10_000;

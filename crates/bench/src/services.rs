@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::deploy::{apply, deployment, play, play_until, runs};
 use super::{Meter, percentile};
-use crate::cluster::{Command, Config, Machine, Session, Style};
+use orrery_cluster::{Command, Config, Machine, Session, Style};
 
 const WORKERS: usize = 500;
 const SERVICES: usize = 5000;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::Meter;
 use super::deploy::{apply, deployment, play, play_until, runs};
-use crate::cluster::{Command, Config, Session};
+use orrery_cluster::{Command, Config, Session};
 
 const PODS: usize = 10;
 const REQUESTS: u32 = 20_000;

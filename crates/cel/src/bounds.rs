@@ -3,7 +3,7 @@
 //! Models SchemaDeclType of apiserver/pkg/cel/common/schemas.go: what a schema leaves open is
 //! bounded by the size of a request.
 
-use crate::api::{Fields, Value};
+use orrery_api::{Fields, Value};
 
 /// The largest request there is, in bytes.
 const REQUEST_MAX: u64 = 3 * 1024 * 1024;

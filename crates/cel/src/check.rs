@@ -8,7 +8,7 @@ use std::fmt;
 use super::parse::{Expr, Node};
 use super::token::Kind;
 use super::{eval, functions};
-use crate::api::{Fields, Value, parse_rfc3339};
+use orrery_api::{Fields, Value, parse_rfc3339};
 
 /// What values an expression can have.
 #[derive(Clone, PartialEq, Debug)]
@@ -356,7 +356,7 @@ fn over_items<'a>(
 mod tests {
     use super::super::typed;
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     #[test]
     fn knows_what_is_wrong_before_it_happens() {

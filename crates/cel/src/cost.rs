@@ -418,7 +418,7 @@ fn replaced(text: Size, from: Size, to: Size) -> Size {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     // long: one line an expression.
     #[test]

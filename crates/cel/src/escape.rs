@@ -2,7 +2,7 @@
 //!
 //! Models apiserver/pkg/cel/escaping.go.
 
-use crate::api::validation::RESERVED_IN_CEL;
+use orrery_api::formats::RESERVED_IN_CEL;
 
 /// What stands for characters that no name may have.
 const PARTS: [(&str, &str); 4] =

@@ -10,7 +10,7 @@ use super::parse::{Expr, Node};
 use super::token::Kind;
 use super::value::Val;
 use super::{Scope, functions};
-use crate::api::{Str, Value};
+use orrery_api::{Str, Value};
 
 /// Evaluates one expression.
 pub struct Machine<'m, 'a> {

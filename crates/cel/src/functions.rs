@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::eval::no_overload;
 use super::strings;
 use super::value::Val;
-use crate::api::{MicroTime, Quantity, parse_bool, parse_rfc3339};
+use orrery_api::{MicroTime, Quantity, parse_bool, parse_rfc3339};
 
 type Outcome = Result<Val, String>;
 

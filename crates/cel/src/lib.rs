@@ -15,7 +15,7 @@ mod strings;
 mod token;
 mod value;
 
-use crate::api::quote;
+use orrery_api::quote;
 use parse::{Expr, Node};
 
 pub use bounds::Bounds;

@@ -5,7 +5,7 @@
 
 use super::escape::unescaped;
 use super::token::{Kind, Token, tokens};
-use crate::api::Str;
+use orrery_api::Str;
 
 /// An expression, and where it is, in bytes.
 #[derive(Clone, PartialEq, Debug)]

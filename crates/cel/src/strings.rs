@@ -5,7 +5,7 @@
 use super::eval::no_overload;
 use super::functions;
 use super::value::Val;
-use crate::api::quote;
+use orrery_api::quote;
 
 type Outcome = Result<Val, String>;
 

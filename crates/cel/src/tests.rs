@@ -1,7 +1,7 @@
 //! Expressions and what they come to.
 
 use super::*;
-use crate::api::testkit::document;
+use orrery_testkit::document;
 
 fn run(text: &str) -> Result<Val, String> {
     let object = document(

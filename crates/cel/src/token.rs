@@ -2,7 +2,7 @@
 //!
 //! Models the lexical part of cel-spec/doc/langdef.md.
 
-use crate::api::Str;
+use orrery_api::Str;
 
 /// A word, and where it begins, in bytes.
 #[derive(Clone, PartialEq, Debug)]

@@ -6,7 +6,7 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use crate::api::{Fields, Quantity, Str, Value};
+use orrery_api::{Fields, Quantity, Str, Value};
 
 /// A value.
 #[derive(Clone, PartialEq, Debug)]

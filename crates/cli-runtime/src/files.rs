@@ -6,10 +6,10 @@
 
 use std::sync::Arc;
 
-use crate::api::Str;
-use crate::programs::Files as _;
-use crate::programs::files::{Entry, Fault, Kind, Shown, folder_of, followed, walk, whole};
-use crate::sim::{Map, Time};
+use orrery_api::Str;
+use orrery_programs::Files as _;
+use orrery_programs::files::{Entry, Fault, Kind, Shown, folder_of, followed, walk, whole};
+use orrery_sim::{Map, Time};
 
 /// The folder that a person begins in.
 pub const HOME: &str = "/home/user";
@@ -255,7 +255,7 @@ impl Files {
     }
 }
 
-impl crate::programs::Files for Files {
+impl orrery_programs::Files for Files {
     fn entry(&self, path: &str) -> Result<Entry, Fault> {
         if path == "/dev/null" {
             return Ok(Entry::text(NOTHING.clone()).with_mode(0o666));
@@ -347,7 +347,7 @@ impl crate::programs::Files for Files {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::programs::shell::matching;
+    use orrery_programs::shell::matching;
 
     fn files(names: &[&str]) -> Files {
         let mut files = Files::default();

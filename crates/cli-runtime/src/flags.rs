@@ -5,9 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use super::globals;
-use crate::api::{parse_bool, parse_duration, quote};
-use crate::sim::Duration;
+use orrery_api::{parse_bool, parse_duration, quote};
+use orrery_sim::Duration;
 
 /// A flag a command takes.
 #[derive(Clone, Copy, Debug)]
@@ -113,7 +112,7 @@ impl Flag {
     }
 
     /// What it stands for when nothing follows it; `None` if it must have a value.
-    fn without_value(&self) -> Option<&'static str> {
+    pub fn without_value(&self) -> Option<&'static str> {
         match self.kind {
             Kind::Bool => Some("true"),
             Kind::Optional(value) => Some(value),
@@ -141,11 +140,6 @@ impl Flag {
             format!("invalid argument {} for \"{}\" flag: {why}", quote(value), self.named())
         })
     }
-}
-
-/// Reads a command line. An error is what kubectl says after `error: `.
-pub fn parse(args: &[String], tables: Tables) -> Result<Parsed, String> {
-    parse_for(args, tables, globals::FLAGS)
 }
 
 /// Reads a command line of a program whose commands all take `globals`.
@@ -308,16 +302,6 @@ impl Flags {
     }
 }
 
-/// All flags of some tables, and those that every command takes.
-pub fn all(tables: Tables) -> impl Iterator<Item = &'static Flag> {
-    tables.iter().flat_map(|table| table.iter()).chain(globals::FLAGS)
-}
-
-/// The flag called `name`.
-pub fn find(tables: Tables, name: &str) -> Option<&'static Flag> {
-    all(tables).find(|flag| flag.name == name)
-}
-
 /// Where the words stand that are neither flags nor their values, as far as can be told before
 /// the command is known; `takes_next` says whether a flag takes the argument after it, and is told
 /// how many words came before. Models cobra's stripFlags.
@@ -333,21 +317,6 @@ pub fn words(args: &[String], takes_next: impl Fn(&str, usize) -> bool) -> Vec<u
         at += 1;
     }
     words
-}
-
-/// Whether `arg` is a flag that takes the argument after it as its value.
-pub fn takes_next(tables: Tables, arg: &str) -> bool {
-    if arg.contains('=') {
-        return false;
-    }
-    let flag = match arg.strip_prefix("--") {
-        Some(name) => find(tables, name),
-        None => {
-            let letter = arg.strip_prefix('-').and_then(|letters| letters.chars().last());
-            all(tables).find(|flag| letter.is_some() && flag.short == letter)
-        }
-    };
-    flag.is_some_and(|flag| flag.without_value().is_none())
 }
 
 fn parse_int(text: &str) -> Result<i64, String> {
@@ -378,7 +347,8 @@ mod tests {
 
     #[track_caller]
     fn check(line: &str, given: &[(&str, &[&str])], args: &[&str]) {
-        let parsed = parse(&words(line), TABLES).unwrap_or_else(|error| panic!("{line}: {error}"));
+        let parsed =
+            parse_for(&words(line), TABLES, &[]).unwrap_or_else(|error| panic!("{line}: {error}"));
         let found: Vec<_> =
             parsed.flags.given.iter().map(|(name, values)| (*name, values.clone())).collect();
         let given: Vec<_> = given
@@ -391,7 +361,7 @@ mod tests {
 
     #[track_caller]
     fn check_error(line: &str, error: &str) {
-        assert_eq!(parse(&words(line), TABLES).unwrap_err(), error, "{line}");
+        assert_eq!(parse_for(&words(line), TABLES, &[]).unwrap_err(), error, "{line}");
     }
 
     #[test]
@@ -438,12 +408,11 @@ mod tests {
 
     #[test]
     fn values_and_defaults() {
-        let flags = parse(&words("--replicas=3 --timeout=1m1.5s -w"), TABLES).unwrap().flags;
+        let flags =
+            parse_for(&words("--replicas=3 --timeout=1m1.5s -w"), TABLES, &[]).unwrap().flags;
         assert_eq!((flags.int("replicas"), flags.text("dry-run")), (3, "none"));
         assert_eq!(flags.duration("timeout"), Duration::from_millis(61_500));
         assert!(flags.is_on("watch") && !flags.is_on("all-namespaces") && !flags.is_on("other"));
         assert!(flags.is_given("watch") && !flags.is_given("dry-run"));
-        assert!(takes_next(TABLES, "-n") && takes_next(TABLES, "--replicas"));
-        assert!(!takes_next(TABLES, "-w") && !takes_next(TABLES, "--dry-run"));
     }
 }

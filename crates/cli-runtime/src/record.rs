@@ -4,8 +4,8 @@
 
 use std::fmt;
 
-use crate::api::{Key, Resource, Str};
-use crate::sim::Fingerprint;
+use orrery_api::{Key, Resource, Str};
+use orrery_sim::Fingerprint;
 
 /// Something the terminal did.
 #[derive(Clone, PartialEq, Eq, Debug)]

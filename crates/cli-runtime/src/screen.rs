@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use super::text::Text;
-use crate::api::Str;
-use crate::sim::{Log, Time};
+use orrery_api::Str;
+use orrery_sim::{Log, Time};
 
 /// How many lines are kept: enough for `kubectl explain` of any kind with all its fields.
 pub const LINES_MAX: usize = 5000;
@@ -125,7 +125,7 @@ impl Screen {
     }
 
     /// A command begins. Returns its number.
-    pub(super) fn begin(&mut self, now: Time, prompt: &str, typed: &str) -> u64 {
+    pub fn begin(&mut self, now: Time, prompt: &str, typed: &str) -> u64 {
         let command = self.commands.end();
         for (at, line) in typed.lines().enumerate() {
             let prompt = if at == 0 { prompt } else { "> " };
@@ -138,12 +138,12 @@ impl Screen {
     }
 
     /// A person has interrupted the command.
-    pub(super) fn interrupted(&mut self) {
+    pub fn interrupted(&mut self) {
         self.print(&Piece { stream: Stream::Typed, text: "^C\n".into() });
     }
 
     /// The last command ends.
-    pub(super) fn end(&mut self, now: Time, code: i32) {
+    pub fn end(&mut self, now: Time, code: i32) {
         if let Some(line) = self.open.take() {
             self.push(line);
         }
@@ -154,7 +154,7 @@ impl Screen {
     }
 
     /// The last command prints.
-    pub(super) fn print(&mut self, piece: &Piece) {
+    pub fn print(&mut self, piece: &Piece) {
         let command = self.commands.end().saturating_sub(1);
         let text = piece.text.as_str();
         let is_ended = text.is_empty() || text.ends_with('\n');

@@ -8,7 +8,7 @@ use std::iter::Peekable;
 use std::ops::Range;
 use std::vec;
 
-use crate::api::{Key, Object, Resource, Str};
+use orrery_api::{Key, Object, Resource, Str};
 
 /// Text with links.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::Limiter;
-use crate::api::rpc::WatchEvent;
-use crate::api::rpc::{Answer, Call, Request, Response, ToClient, ToServer};
-use crate::api::{List, Status, Str};
-use crate::sim::{Address, Duration, Outbox, Time};
+use orrery_api::rpc::WatchEvent;
+use orrery_api::rpc::{Answer, Call, Request, Response, ToClient, ToServer};
+use orrery_api::{List, Status, Str};
+use orrery_sim::{Address, Duration, Outbox, Time};
 
 /// Who a client is.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -250,9 +250,9 @@ impl<T: Clone> Client<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Resource;
-    use crate::api::rpc::Selection;
-    use crate::sim::{Effect, RecordId};
+    use orrery_api::Resource;
+    use orrery_api::rpc::Selection;
+    use orrery_sim::{Effect, RecordId};
 
     type Out = Outbox<ToServer, (), ()>;
 

@@ -3,10 +3,10 @@
 //! Models client-go/tools/leaderelection/leaderelection.go.
 
 use super::{Client, Identity};
-use crate::api::rpc::{Answer, Call, Part, Payload, Response, ToServer};
-use crate::api::types::{Lease, LeaseSpec, ObjectMeta};
-use crate::api::{Key, MicroTime, Object, Resource, Str, Typed};
-use crate::sim::{Duration, Outbox, Rng, Time};
+use orrery_api::rpc::{Answer, Call, Part, Payload, Response, ToServer};
+use orrery_api::types::{Lease, LeaseSpec, ObjectMeta};
+use orrery_api::{Key, MicroTime, Object, Resource, Str, Typed};
+use orrery_sim::{Duration, Outbox, Rng, Time};
 
 /// How leadership is claimed and kept.
 #[derive(Clone, PartialEq, Debug)]

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::api::Key;
-use crate::sim::{Duration, Map, Time};
+use orrery_api::Key;
+use orrery_sim::{Duration, Map, Time};
 
 /// After this long a controller no longer waits: a change was missed.
 const TIMEOUT: Duration = Duration::from_secs(5 * 60);

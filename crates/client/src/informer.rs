@@ -3,10 +3,10 @@
 //! Models client-go/tools/cache reflector.go and shared_informer.go.
 
 use super::Client;
-use crate::api::rpc::{Answer, Call, Response, Selection, ToServer, Version, WatchEvent};
-use crate::api::types::{OwnerReference, Pod};
-use crate::api::{Collection, Key, Kind, Object, Reason, Resource, Status, Str, Uid};
-use crate::sim::{Duration, Map, Outbox, Rng, Set};
+use orrery_api::rpc::{Answer, Call, Response, Selection, ToServer, Version, WatchEvent};
+use orrery_api::types::{OwnerReference, Pod};
+use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Str, Uid};
+use orrery_sim::{Duration, Map, Outbox, Rng, Set};
 
 /// First delay before trying again; it doubles with each failure. Models reflector.go.
 const FIRST_RETRY: Duration = Duration::from_millis(800);

@@ -1,6 +1,6 @@
 //! A token bucket. Models golang.org/x/time/rate as client-go's flowcontrol uses it.
 
-use crate::sim::{Duration, Time};
+use orrery_sim::{Duration, Time};
 
 /// Lets `burst` requests through at once and `qps` a second in the long run.
 #[derive(Clone, Debug)]

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::Limiter;
-use crate::sim::{Causes, Duration, Outbox, RecordId, Time};
+use orrery_sim::{Causes, Duration, Outbox, RecordId, Time};
 
 /// The usual delays after failures: the first, which doubles with each, and the longest.
 /// Models default_rate_limiters.go.

@@ -5,10 +5,10 @@
 use std::sync::Arc;
 
 use super::{Client, Limiter};
-use crate::api::rpc::{Call, Part, Patch, Payload, Response, ToServer};
-use crate::api::types::{Event, EventBody, EventClass, EventSource, ObjectMeta, ObjectReference};
-use crate::api::{Key, MicroTime, Object, Resource, Str, Timestamp, Value};
-use crate::sim::{Duration, Fingerprint, Log, Map, Outbox, Time};
+use orrery_api::rpc::{Call, Part, Patch, Payload, Response, ToServer};
+use orrery_api::types::{Event, EventBody, EventClass, EventSource, ObjectMeta, ObjectReference};
+use orrery_api::{Key, MicroTime, Object, Resource, Str, Timestamp, Value};
+use orrery_sim::{Duration, Fingerprint, Log, Map, Outbox, Time};
 
 /// Events that differ in their message alone are merged beyond this many …
 const SIMILAR_MAX: usize = 10;

@@ -4,8 +4,8 @@ use std::fmt;
 use std::net::Ipv4Addr;
 
 use super::bill::Money;
-use crate::api::Str;
-use crate::sim::Time;
+use orrery_api::Str;
+use orrery_sim::Time;
 
 /// A port that a balancer listens on.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,7 +4,7 @@ use std::fmt;
 use std::ops::{AddAssign, Mul};
 
 use super::{Balancer, Cloud};
-use crate::sim::{Duration, Time};
+use orrery_sim::{Duration, Time};
 
 /// An amount of money, in millionths of a cent.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]

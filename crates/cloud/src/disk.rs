@@ -1,8 +1,8 @@
 //! A disk that is rented by the hour and belongs to a zone.
 
 use super::bill::Money;
-use crate::api::Str;
-use crate::sim::Time;
+use orrery_api::Str;
+use orrery_sim::Time;
 
 /// How many gibibytes a customer may have in all.
 pub const QUOTA: u64 = 2048;

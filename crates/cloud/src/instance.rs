@@ -1,8 +1,8 @@
 //! A machine that is rented by the hour.
 
 use super::bill::Money;
-use crate::api::Str;
-use crate::sim::{Duration, Time};
+use orrery_api::Str;
+use orrery_sim::{Duration, Time};
 
 /// The region in which all machines stand.
 pub const REGION: &str = "region-1";

@@ -18,8 +18,8 @@ pub mod tool;
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
-use crate::api::{Str, Uid};
-use crate::sim::Time;
+use orrery_api::{Str, Uid};
+use orrery_sim::Time;
 
 pub use balancer::{Balancer, Port, Wanted};
 pub use bill::Money;

@@ -3,8 +3,8 @@
 use std::net::Ipv4Addr;
 
 use super::{Balancer, Blank, Cloud, Disk, Group, Instance, Wanted, balancer, disk};
-use crate::api::{Str, Uid};
-use crate::sim::{Duration, Time};
+use orrery_api::{Str, Uid};
+use orrery_sim::{Duration, Time};
 
 /// Kinds of calls that a person can have fail.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

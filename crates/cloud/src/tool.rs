@@ -4,8 +4,8 @@
 //! Its words are those of the scripts, which are this command's lines.
 
 use super::{Calls, Cloud, bill};
-use crate::api::Str;
-use crate::sim::Time;
+use orrery_api::Str;
+use orrery_sim::Time;
 
 /// What the command has to say, or what it wants done to machines.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -143,8 +143,8 @@ fn table<const N: usize>(heading: [&str; N], mut rows: Vec<Vec<String>>) -> Vec<
 mod tests {
     use super::super::{Delivery, Order, Port, Rented, Wanted};
     use super::*;
-    use crate::api::Uid;
-    use crate::sim::Duration;
+    use orrery_api::Uid;
+    use orrery_sim::Duration;
 
     fn said(line: &str, cloud: &mut Cloud, secs: u64) -> Said {
         let args: Vec<Str> = line.split(' ').map(Str::from).collect();

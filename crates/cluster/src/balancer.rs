@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::sim::{Address, Duration, Fingerprint, Outbox};
+use orrery_sim::{Address, Duration, Fingerprint, Outbox};
 
 /// How often a backend is checked.
 const INTERVAL: Duration = Duration::from_secs(2);
@@ -174,7 +174,7 @@ impl Record {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::{HostId, RecordId, Time};
+    use orrery_sim::{HostId, RecordId, Time};
 
     #[test]
     fn backends_come_and_go_by_their_checks_and_connections_stay() {

@@ -1,7 +1,7 @@
 //! The cloud in which the machines of a cluster stand, if they do: who is rented, who asks the
 //! cloud for something, and what a person does to it.
 //!
-//! The cloud itself is [`crate::cloud`]. Invariant: a cluster on machines of its own has none.
+//! The cloud itself is [`orrery_cloud`]. Invariant: a cluster on machines of its own has none.
 
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
@@ -12,15 +12,15 @@ use super::event::{Event, Process};
 use super::place::{Component, Places};
 use super::record::Record;
 use super::{Cluster, Sink, Timer, bootstrap};
-use crate::addons::{self, Input, Place, Subject};
-use crate::api::{Key, Object, Quantity, Resource, Str, Value};
-use crate::cloud::tool::{self, Deed, MANAGER, Said};
-use crate::cloud::{Balancer, Blank, Calls, Cloud, Delivery, Order, Rented};
-use crate::kubelet::workload::disk_of_volume;
-use crate::machines::tools::text::columns;
-use crate::programs::Stream;
-use crate::sim::{Causes, Duration, HostId, RecordId};
-use crate::terminal::Upshot;
+use orrery_addons::{self as addons, Input, Place, Subject};
+use orrery_api::{Key, Object, Quantity, Resource, Str, Value};
+use orrery_cloud::tool::{self, Deed, MANAGER, Said};
+use orrery_cloud::{Balancer, Blank, Calls, Cloud, Delivery, Order, Rented};
+use orrery_kubelet::workload::disk_of_volume;
+use orrery_machines::tools::text::columns;
+use orrery_programs::Stream;
+use orrery_sim::{Causes, Duration, HostId, RecordId};
+use orrery_terminal::Upshot;
 
 /// How long a new machine takes until its kubelet runs: it boots, and `kubeadm join` runs.
 const JOIN: Duration = Duration::from_millis(8800);

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 pub use super::deed::{MemberDeed, MessageDeed};
 use super::place::Component;
-use crate::api::HttpRequest;
-use crate::etcd::Tuning;
+use orrery_api::HttpRequest;
+use orrery_etcd::Tuning;
 
 /// Something a person does to the cluster.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

@@ -3,9 +3,15 @@
 use std::sync::Arc;
 
 use super::{Engine, Installer};
-use crate::api::Str;
-use crate::sim::Time;
-use crate::{apiserver, controllers, etcd, kubelet, machines, network, scheduler};
+use orrery_api::Str;
+use orrery_apiserver as apiserver;
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_kubelet as kubelet;
+use orrery_machines as machines;
+use orrery_network as network;
+use orrery_scheduler as scheduler;
+use orrery_sim::Time;
 
 /// What a cluster is made of.
 #[derive(Clone, Debug)]

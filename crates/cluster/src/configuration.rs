@@ -7,20 +7,20 @@
 use super::place::Component;
 use super::static_pods::PROCESSES;
 use super::{Cluster, Sink, bootstrap};
-use crate::api::certificate::Certificate;
-use crate::api::types::Pod;
-use crate::api::{List, Str, Typed};
-use crate::kubelet::cri::{Failure, Plugins};
-use crate::kubelet::{self, Kubelet};
-use crate::machines::containers::Foreign;
-use crate::machines::kubelet::Settings;
-use crate::machines::systemd::Units;
-use crate::machines::tools::{Trouble, Unit};
-use crate::machines::{self, components, manifest};
-use crate::programs::Files as _;
-use crate::scheduler;
-use crate::sim::{Address, HostId, RecordId, Time};
-use crate::terminal::Files;
+use orrery_api::certificate::Certificate;
+use orrery_api::types::Pod;
+use orrery_api::{List, Str, Typed};
+use orrery_kubelet::cri::{Failure, Plugins};
+use orrery_kubelet::{self as kubelet, Kubelet};
+use orrery_machines::containers::Foreign;
+use orrery_machines::kubelet::Settings;
+use orrery_machines::systemd::Units;
+use orrery_machines::tools::{Trouble, Unit};
+use orrery_machines::{self as machines, components, manifest};
+use orrery_programs::Files as _;
+use orrery_scheduler as scheduler;
+use orrery_sim::{Address, HostId, RecordId, Time};
+use orrery_terminal::Files;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -275,14 +275,14 @@ impl Cluster {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::machines::{files, manifests};
-    use crate::terminal::{ROOT, ROOT_HOME};
+    use orrery_machines::{files, manifests};
+    use orrery_terminal::{ROOT, ROOT_HOME};
 
     #[test]
     fn pods_are_connected_as_the_files_of_the_network_say() {
         const FILE: &str = "/etc/cni/net.d/10-bridge.conflist";
         let check = |change: &dyn Fn(&mut Files), expected: Plugins| {
-            let mut disk = Files::of(files(&machines::tests::master()), ROOT_HOME, ROOT);
+            let mut disk = Files::of(files(&machines::sample_master()), ROOT_HOME, ROOT);
             change(&mut disk);
             assert_eq!(machines::network::plugins(&disk), expected);
         };
@@ -313,7 +313,7 @@ mod tests {
 
     #[test]
     fn every_flag_of_kubeadm_is_known_and_every_file_is_there() {
-        let about = machines::tests::master();
+        let about = machines::sample_master();
         let disk = Files::of(files(&about), ROOT_HOME, ROOT);
         for (name, text) in manifests(&about) {
             let check = |text: &str, disk: &Files| {

@@ -5,9 +5,16 @@ use super::place::{Component, port};
 use super::record::Record;
 use super::summary::{Said, Summary};
 use super::{Cluster, Sink, balancer};
-use crate::network::{Arrival, Broken, Packet, Transport};
-use crate::sim::{Address, Causes, RecordId, Time};
-use crate::{addons, apiserver, controllers, etcd, kubelet, proxy, scheduler, terminal};
+use orrery_addons as addons;
+use orrery_apiserver as apiserver;
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_kubelet as kubelet;
+use orrery_network::{Arrival, Broken, Packet, Transport};
+use orrery_proxy as proxy;
+use orrery_scheduler as scheduler;
+use orrery_sim::{Address, Causes, RecordId, Time};
+use orrery_terminal as terminal;
 
 impl Cluster {
     /// Handles the next event, if there is one that happens not after `until`.

@@ -10,12 +10,12 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::{Cluster, Installer, Sink};
-use crate::api::types::Node;
-use crate::api::{Key, Resource};
-use crate::machines::diagnosis::{self, Ailment, Finding};
-use crate::machines::drills::{DRILLS, Drill};
-use crate::machines::tools::{Deed, Outcome};
-use crate::sim::{HostId, RecordId};
+use orrery_api::types::Node;
+use orrery_api::{Key, Resource};
+use orrery_machines::diagnosis::{self, Ailment, Finding};
+use orrery_machines::drills::{DRILLS, Drill};
+use orrery_machines::tools::{Deed, Outcome};
+use orrery_sim::{HostId, RecordId};
 
 /// What a person does about drills.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

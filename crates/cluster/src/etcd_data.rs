@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use super::place::Component;
 use super::{Cluster, Sink};
-use crate::apiserver::Stored;
-use crate::etcd::{self, Disk};
-use crate::kubelet::cri::Failure;
-use crate::machines::components;
-use crate::machines::etcd::{Held, folder, held, write};
-use crate::sim::RecordId;
+use orrery_apiserver::Stored;
+use orrery_etcd::{self as etcd, Disk};
+use orrery_kubelet::cri::Failure;
+use orrery_machines::components;
+use orrery_machines::etcd::{Held, folder, held, write};
+use orrery_sim::RecordId;
 
 /// Databases that members have run with and that lie on their machines still.
 pub type Left = BTreeMap<(u8, u16), Arc<Disk<Stored>>>;
@@ -91,12 +91,12 @@ impl Cluster {
 
 #[cfg(test)]
 mod tests {
-    use crate::machines::etcd::{Held, held, write};
-    use crate::terminal::{Files, ROOT, ROOT_HOME};
+    use orrery_machines::etcd::{Held, held, write};
+    use orrery_terminal::{Files, ROOT, ROOT_HOME};
 
     #[test]
     fn a_database_is_known_wherever_it_lies() {
-        let root = [("/".into(), crate::programs::files::Entry::folder())];
+        let root = [("/".into(), orrery_programs::files::Entry::folder())];
         let mut files = Files::of(root.into_iter(), ROOT_HOME, ROOT);
         assert_eq!(held("/a", &files), Held::Nothing);
         for number in [0, 7] {

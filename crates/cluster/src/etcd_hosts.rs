@@ -10,9 +10,9 @@ use super::config::Style;
 use super::deed::MemberDeed;
 use super::place::{Component, port};
 use super::{Cluster, Sink, bootstrap};
-use crate::apiserver::Stored;
-use crate::etcd::{self, Disk, Identity, Member, MemberInfo};
-use crate::sim::{Address, Duration, Fingerprint, HostId, RecordId, Rng};
+use orrery_apiserver::Stored;
+use orrery_etcd::{self as etcd, Disk, Identity, Member, MemberInfo};
+use orrery_sim::{Address, Duration, Fingerprint, HostId, RecordId, Rng};
 
 /// What is beneath a member of etcd.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -4,13 +4,18 @@ use std::sync::Arc;
 
 use super::balancer;
 use super::place::Component;
-use crate::api::rpc::{FromNode, ToClient, ToNode, ToServer};
-use crate::apiserver::{self, Stored};
-use crate::etcd::{self, rpc};
-use crate::machines::tools::Unit;
-use crate::network::{Broken, Packet};
-use crate::sim::{Address, HostId, RecordId};
-use crate::{addons, controllers, kubelet, proxy, scheduler, terminal};
+use orrery_addons as addons;
+use orrery_api::rpc::{FromNode, ToClient, ToNode, ToServer};
+use orrery_apiserver::{self as apiserver, Stored};
+use orrery_controllers as controllers;
+use orrery_etcd::{self as etcd, rpc};
+use orrery_kubelet as kubelet;
+use orrery_machines::tools::Unit;
+use orrery_network::{Broken, Packet};
+use orrery_proxy as proxy;
+use orrery_scheduler as scheduler;
+use orrery_sim::{Address, HostId, RecordId};
+use orrery_terminal as terminal;
 
 /// Something that will happen.
 #[derive(Clone, Debug)]

@@ -8,21 +8,21 @@ use std::sync::Arc;
 
 use super::place::Component;
 use super::{Cluster, Sink};
-use crate::api::Str;
-use crate::kubelet;
-use crate::kubelet::cri::Failure;
-use crate::machines::components;
-use crate::sim::{HostId, RecordId, Time};
+use orrery_api::Str;
+use orrery_kubelet as kubelet;
+use orrery_kubelet::cri::Failure;
+use orrery_machines::components;
+use orrery_sim::{HostId, RecordId, Time};
 
 impl Cluster {
     /// How often a process has ended by itself.
     pub(super) fn life(&self, component: Component) -> u32 {
         match component {
             Component::Scheduler(at) => {
-                self.schedulers[usize::from(at)].get().map_or(0, crate::scheduler::Scheduler::life)
+                self.schedulers[usize::from(at)].get().map_or(0, orrery_scheduler::Scheduler::life)
             }
             Component::ControllerManager(at) => {
-                self.managers[usize::from(at)].get().map_or(0, crate::controllers::Manager::life)
+                self.managers[usize::from(at)].get().map_or(0, orrery_controllers::Manager::life)
             }
             _ => 0,
         }

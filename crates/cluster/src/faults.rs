@@ -12,9 +12,9 @@ use super::place::Component;
 use super::record::Record;
 use super::summary::{Said, Summary};
 use super::{Cluster, Sink};
-use crate::etcd::{self, Disk, Tuning};
-use crate::network::{Action, Ends, Packet, Rule};
-use crate::sim::{Causes, Duration, HostId, RecordId, Time};
+use orrery_etcd::{self as etcd, Disk, Tuning};
+use orrery_network::{Action, Ends, Packet, Rule};
+use orrery_sim::{Causes, Duration, HostId, RecordId, Time};
 
 /// How long a machine that crashed is gone.
 const CRASH: Duration = Duration::from_secs(1);

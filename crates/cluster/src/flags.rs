@@ -6,18 +6,18 @@
 use std::sync::Arc;
 
 use super::{Cluster, Sink};
-use crate::api::gates::Gates;
-use crate::api::{Format, Quantity, Str, parse_duration};
-use crate::apiserver::{self, Options, Range};
-use crate::controllers;
-use crate::etcd::Tuning;
-use crate::kubelet;
-use crate::machines::components::{Flag, values};
-use crate::machines::kubelet::Settings;
-use crate::machines::launch::Launch;
-use crate::machines::manifest::Visible;
-use crate::sim::{Duration, HostId, RecordId};
-use crate::terminal::Files;
+use orrery_api::gates::Gates;
+use orrery_api::{Format, Quantity, Str, parse_duration};
+use orrery_apiserver::{self as apiserver, Options, Range};
+use orrery_controllers as controllers;
+use orrery_etcd::Tuning;
+use orrery_kubelet as kubelet;
+use orrery_machines::components::{Flag, values};
+use orrery_machines::kubelet::Settings;
+use orrery_machines::launch::Launch;
+use orrery_machines::manifest::Visible;
+use orrery_sim::{Duration, HostId, RecordId};
+use orrery_terminal::Files;
 
 /// Nobody looks at nodes more often than this, whatever a flag says.
 const PERIOD_MIN: Duration = Duration::from_millis(100);

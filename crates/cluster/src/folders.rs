@@ -8,11 +8,11 @@ use std::sync::Arc;
 use super::config::Config;
 use super::place::{Component, Places};
 use super::{Cluster, Sink, bootstrap};
-use crate::api::Str;
-use crate::kubelet;
-use crate::machines;
-use crate::programs::files::Entry;
-use crate::sim::{HostId, RecordId};
+use orrery_api::Str;
+use orrery_kubelet as kubelet;
+use orrery_machines as machines;
+use orrery_programs::files::Entry;
+use orrery_sim::{HostId, RecordId};
 
 /// A machine as kubeadm has left it.
 #[derive(Debug)]

@@ -8,11 +8,11 @@ use std::sync::Arc;
 use super::place::Component;
 use super::static_pods::PROCESSES;
 use super::{Cluster, Sink};
-use crate::api::Str;
-use crate::etcd;
-use crate::kubelet::cri::{Plugins, Runtime};
-use crate::machines::packages;
-use crate::sim::{HostId, RecordId};
+use orrery_api::Str;
+use orrery_etcd as etcd;
+use orrery_kubelet::cri::{Plugins, Runtime};
+use orrery_machines::packages;
+use orrery_sim::{HostId, RecordId};
 
 /// The manifest of the API server.
 const SERVER: &str = "/etc/kubernetes/manifests/kube-apiserver.yaml";
@@ -47,7 +47,7 @@ impl Cluster {
     /// The version of the kubelet that is on the disk of a machine.
     pub(super) fn installed(&self, host: HostId) -> Str {
         let known = self.terminal.host(host);
-        known.map_or(Str::new_static(crate::machines::VERSION), |known| {
+        known.map_or(Str::new_static(orrery_machines::VERSION), |known| {
             packages::version("kubelet", &known.files).into()
         })
     }

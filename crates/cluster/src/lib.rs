@@ -46,37 +46,29 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use crate::addons::Addons;
-use crate::api::types::Uid;
-use crate::api::{Collection, Str};
-use crate::apiserver::{Apiserver, Stored};
-use crate::controllers::Manager;
-use crate::etcd::mvcc::Store;
-use crate::etcd::raft::invariants::View;
-use crate::etcd::{self, Disk, Member, Proposal};
-use crate::kubelet::{self, Kubelet, StandIns};
-use crate::network::{Broken, Network, Packet};
-use crate::proxy;
-use crate::scheduler::Scheduler;
-use crate::sim::{Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng};
-use crate::terminal::Terminal;
-use crate::timeline::{self, Timeline};
 use balancer::LoadBalancer;
 use cloud::Tenancy;
 use configuration::Heeded;
 use etcd_hosts::StoreHost;
 use event::Event;
+use orrery_addons::Addons;
+use orrery_api::types::Uid;
+use orrery_api::{Collection, Str};
+use orrery_apiserver::{Apiserver, Stored};
+use orrery_controllers::Manager;
+use orrery_etcd::mvcc::Store;
+use orrery_etcd::raft::invariants::View;
+use orrery_etcd::{self as etcd, Disk, Member, Proposal};
+use orrery_kubelet::{self as kubelet, Kubelet, StandIns};
+use orrery_network::{Broken, Network, Packet};
+use orrery_proxy as proxy;
+use orrery_scheduler::Scheduler;
+use orrery_sim::{Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng};
+use orrery_terminal::Terminal;
+use orrery_timeline::{self as timeline, Timeline};
 use process::Slot;
 use run::Outboxes;
 use throttled::Throttled;
-
-/// The rooms a cluster is made of, for those who look at its parts.
-pub mod rooms {
-    pub use crate::{
-        addons, apiserver, cloud, cni, controllers, dns, etcd, kubelet, machines, manifest,
-        network, proxy, scheduler, terminal,
-    };
-}
 
 pub use command::{Command, MemberDeed, MessageDeed};
 pub use config::{Config, Costs, Ground, Machine, Style};
@@ -91,12 +83,12 @@ pub use session::{Branch, BranchId, Given, Limit, Session, Stepped};
 pub use summary::{Said, StoreVerb, Summary};
 pub use traffic::{Hop, Trouble};
 
-pub use crate::api::{HttpRequest, Resource};
-pub use crate::etcd::Tuning;
-pub use crate::kubelet::cri::Engine;
-pub use crate::machines::{Installer, is_release};
-pub use crate::sim::Time;
-pub use crate::timeline::{Grain, Moment};
+pub use orrery_api::{HttpRequest, Resource};
+pub use orrery_etcd::Tuning;
+pub use orrery_kubelet::cri::Engine;
+pub use orrery_machines::{Installer, is_release};
+pub use orrery_sim::Time;
+pub use orrery_timeline::{Grain, Moment};
 
 /// Where records go as they are made.
 pub trait Sink {

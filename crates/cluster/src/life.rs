@@ -10,14 +10,19 @@ use super::place::{Component, port};
 use super::record::Record;
 use super::static_pods::PROCESSES;
 use super::{Cluster, Sink, bootstrap};
-use crate::addons::Addons;
-use crate::api::Str;
-use crate::api::rpc::ToServer;
-use crate::apiserver::{self, Apiserver};
-use crate::network::{Action, Closed, Ends, Rule};
-use crate::scheduler::Scheduler;
-use crate::sim::{Address, Causes, Duration, HostId, RecordId};
-use crate::{controllers, kubelet, machines, proxy, scheduler, terminal};
+use orrery_addons::Addons;
+use orrery_api::Str;
+use orrery_api::rpc::ToServer;
+use orrery_apiserver::{self as apiserver, Apiserver};
+use orrery_controllers as controllers;
+use orrery_kubelet as kubelet;
+use orrery_machines as machines;
+use orrery_network::{Action, Closed, Ends, Rule};
+use orrery_proxy as proxy;
+use orrery_scheduler as scheduler;
+use orrery_scheduler::Scheduler;
+use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
+use orrery_terminal as terminal;
 
 /// How long a machine takes from power to its first process.
 const BOOT: Duration = Duration::from_secs(3);
@@ -168,7 +173,7 @@ impl Cluster {
     fn start_kubelet(
         &mut self,
         (host, read): (HostId, Option<machines::kubelet::Settings>),
-        rng: crate::sim::Rng,
+        rng: orrery_sim::Rng,
         record: RecordId,
         sink: &mut impl Sink,
     ) {

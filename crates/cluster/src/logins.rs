@@ -11,13 +11,13 @@ use super::configuration::Heeded;
 use super::event::{Event, Process};
 use super::place::{Component, port};
 use super::{Cluster, Sink, Timer, bootstrap};
-use crate::api::{Collection, Quantity, Resource, Str};
-use crate::kubelet;
-use crate::machines::tools::{self, Deed, Look, Outcome, Unit};
-use crate::machines::{self, About, Logs, ssh};
-use crate::programs::{Flavour, Place, Stream};
-use crate::sim::{Address, Duration, HostId, RecordId, Time};
-use crate::terminal::{self, Errand, Files, Host, Upshot};
+use orrery_api::{Collection, Quantity, Resource, Str};
+use orrery_kubelet as kubelet;
+use orrery_machines::tools::{self, Deed, Look, Outcome, Unit};
+use orrery_machines::{self as machines, About, Logs, ssh};
+use orrery_programs::{Flavour, Place, Stream};
+use orrery_sim::{Address, Duration, HostId, RecordId, Time};
+use orrery_terminal::{self as terminal, Errand, Files, Host, Upshot};
 
 /// How long it takes to log in.
 const LOGIN: Duration = Duration::from_millis(120);
@@ -120,7 +120,7 @@ impl Cluster {
         self.heeded.insert(host, Heeded::new(&files));
         let known = Host { id: host, place, files, servers };
         Arc::make_mut(&mut self.terminal).introduce(known);
-        self.write_tuning(host, crate::etcd::Tuning::default());
+        self.write_tuning(host, orrery_etcd::Tuning::default());
         if !about.has_joined && self.network.is_up(host) {
             // Its kubelet has been started again and again, and has found nothing.
             _ = self.read_configuration(host, RecordId::NONE);

@@ -7,9 +7,9 @@
 use std::cmp::Reverse;
 
 use super::Cluster;
-use crate::api::{Key, Str};
-use crate::kubelet::Kubelet;
-use crate::sim::{HostId, Log, Map, Time};
+use orrery_api::{Key, Str};
+use orrery_kubelet::Kubelet;
+use orrery_sim::{HostId, Log, Map, Time};
 
 const LINES_MAX: usize = 1_000_000;
 const BYTES_MAX: usize = 96 << 20;

@@ -6,11 +6,11 @@
 use super::event::Payload;
 use super::place::port;
 use super::{Cluster, Sink};
-use crate::api::prometheus::Page;
-use crate::api::rpc::{FromNode, ToNode};
-use crate::api::{Connect, HttpResponse};
-use crate::network::{Packet, Transport};
-use crate::sim::{HostId, RecordId};
+use orrery_api::prometheus::Page;
+use orrery_api::rpc::{FromNode, ToNode};
+use orrery_api::{Connect, HttpResponse};
+use orrery_network::{Packet, Transport};
+use orrery_sim::{HostId, RecordId};
 
 /// Where etcd and kube-proxy have their figures.
 const ETCD: u16 = 2381;

@@ -6,10 +6,13 @@
 use super::event::Timer;
 use super::record::Record;
 use super::summary::{Said, Summary};
-use crate::api::{Key, Resource};
-use crate::sim::{Address, Fingerprint, RecordId};
-use crate::timeline::{self, Timeline};
-use crate::{apiserver, controllers, etcd, scheduler};
+use orrery_api::{Key, Resource};
+use orrery_apiserver as apiserver;
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_scheduler as scheduler;
+use orrery_sim::{Address, Fingerprint, RecordId};
+use orrery_timeline::{self as timeline, Timeline};
 
 type Entry = timeline::Record<Record>;
 type Records = Timeline<Record>;

@@ -12,10 +12,10 @@ use std::sync::Arc;
 use super::event::Payload;
 use super::place::{Component, port};
 use super::{Cluster, Sink};
-use crate::api::rpc::{Answer, Call, Request, ToClient, ToServer};
-use crate::api::{HttpRequest, HttpResponse, Str};
-use crate::network::{Closed, Packet, Transport};
-use crate::sim::{Address, Log, RecordId};
+use orrery_api::rpc::{Answer, Call, Request, ToClient, ToServer};
+use orrery_api::{HttpRequest, HttpResponse, Str};
+use orrery_network::{Closed, Packet, Transport};
+use orrery_sim::{Address, Log, RecordId};
 
 /// How many lines there may be at once.
 pub const LINES_MAX: u16 = 1024;

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use super::outside::LINES_MAX;
 use super::{Config, Machine};
-use crate::api::Str;
-use crate::sim::{Address, HostId};
+use orrery_api::Str;
+use orrery_sim::{Address, HostId};
 
 /// A component of the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]

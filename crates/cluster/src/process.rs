@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::sim::Fingerprint;
+use orrery_sim::Fingerprint;
 
 /// A process that runs, or does not. Clones share until one of them changes.
 #[derive(Clone, Debug)]

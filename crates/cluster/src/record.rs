@@ -10,12 +10,19 @@ use super::origin::Origin;
 use super::place::Component;
 use super::summary::{Said, Summary};
 use super::traffic::Hop;
-use crate::api::{Key, Resource};
-use crate::etcd::raft::{MessageType, Role};
-use crate::kubelet::{ContainerRecord, PodRecord};
-use crate::sim::{Address, Fingerprint, HostId};
-use crate::timeline::{self, Grain, Payload, Timeline};
-use crate::{addons, apiserver, controllers, etcd, kubelet, proxy, scheduler, terminal};
+use orrery_addons as addons;
+use orrery_api::{Key, Resource};
+use orrery_apiserver as apiserver;
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_etcd::raft::{MessageType, Role};
+use orrery_kubelet as kubelet;
+use orrery_kubelet::{ContainerRecord, PodRecord};
+use orrery_proxy as proxy;
+use orrery_scheduler as scheduler;
+use orrery_sim::{Address, Fingerprint, HostId};
+use orrery_terminal as terminal;
+use orrery_timeline::{self as timeline, Grain, Payload, Timeline};
 
 /// One entry of what happened.
 #[derive(Clone, Debug)]

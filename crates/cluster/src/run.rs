@@ -8,11 +8,17 @@ use super::place::{Component, port};
 use super::record::Record;
 use super::summary::{Said, Summary};
 use super::{Cluster, Sink};
-use crate::api::rpc::{Message, ToServer};
-use crate::apiserver::{self, Stored};
-use crate::network::{Broken, Packet, Transport, Verdict};
-use crate::sim::{Address, Causes, Duration, Effect, HostId, Outbox, RecordId, Time};
-use crate::{addons, controllers, etcd, kubelet, proxy, scheduler, terminal};
+use orrery_addons as addons;
+use orrery_api::rpc::{Message, ToServer};
+use orrery_apiserver::{self as apiserver, Stored};
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_kubelet as kubelet;
+use orrery_network::{Broken, Packet, Transport, Verdict};
+use orrery_proxy as proxy;
+use orrery_scheduler as scheduler;
+use orrery_sim::{Address, Causes, Duration, Effect, HostId, Outbox, RecordId, Time};
+use orrery_terminal as terminal;
 
 /// How the effects of one kind of component become the cluster's.
 struct Wrap<M, T, R> {

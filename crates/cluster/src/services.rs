@@ -8,11 +8,11 @@ use std::sync::Arc;
 use super::event::Event;
 use super::place::Component;
 use super::{Cluster, Sink};
-use crate::kubelet::{self, Kubelet};
-use crate::machines::systemd::Units;
-use crate::machines::tools::{Service, Trouble, Unit};
-use crate::machines::{self, About, Installer};
-use crate::sim::{Duration, HostId, RecordId};
+use orrery_kubelet::{self as kubelet, Kubelet};
+use orrery_machines::systemd::Units;
+use orrery_machines::tools::{Service, Trouble, Unit};
+use orrery_machines::{self as machines, About, Installer};
+use orrery_sim::{Duration, HostId, RecordId};
 
 /// How long systemd waits before it starts a service again.
 const RESTART: Duration = Duration::from_secs(10);

@@ -5,10 +5,10 @@
 
 use super::place::{Component, Places};
 use super::{Config, bootstrap};
-use crate::api::types::Pod;
-use crate::api::{List, Typed};
-use crate::machines::{self, manifest};
-use crate::sim::HostId;
+use orrery_api::types::Pod;
+use orrery_api::{List, Typed};
+use orrery_machines::{self as machines, manifest};
+use orrery_sim::HostId;
 
 pub use machines::launch::PROGRAMS as PROCESSES;
 

@@ -4,13 +4,13 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::event::Payload;
-use crate::api::rpc::{Answer, FromNode, ToClient, ToNode, ToServer};
-use crate::api::{Key, Resource};
-use crate::apiserver::{Stored, What};
-use crate::etcd::mvcc::{self, Op, Txn};
-use crate::etcd::raft::MessageType;
-use crate::etcd::rpc;
-use crate::sim::{Address, Fingerprint};
+use orrery_api::rpc::{Answer, FromNode, ToClient, ToNode, ToServer};
+use orrery_api::{Key, Resource};
+use orrery_apiserver::{Stored, What};
+use orrery_etcd::mvcc::{self, Op, Txn};
+use orrery_etcd::raft::MessageType;
+use orrery_etcd::rpc;
+use orrery_sim::{Address, Fingerprint};
 
 /// Who said what to whom.
 #[derive(Clone, PartialEq, Debug)]
@@ -186,7 +186,7 @@ impl Said {
         }
     }
 
-    fn of_events(events: &[crate::api::rpc::WatchEvent]) -> Self {
+    fn of_events(events: &[orrery_api::rpc::WatchEvent]) -> Self {
         let Some(first) = events.first() else { return Self::Bookmark(0) };
         match first.change() {
             Some(change) => {

@@ -6,9 +6,9 @@
 
 use super::event::{Event, Payload};
 use super::{Cluster, Sink};
-use crate::api::rpc::ToServer;
-use crate::network::Packet;
-use crate::sim::{Address, Map};
+use orrery_api::rpc::ToServer;
+use orrery_network::Packet;
+use orrery_sim::{Address, Map};
 
 /// By sender and number of the request.
 pub type Throttled = Map<(Address, u32), Packet<Payload>>;
@@ -56,8 +56,8 @@ mod tests {
 
     use super::super::{Command, Component, Config, Session};
     use super::*;
-    use crate::api::types::Lease;
-    use crate::api::{Key, Resource};
+    use orrery_api::types::Lease;
+    use orrery_api::{Key, Resource};
 
     fn play(session: &mut Session, secs: u64) {
         session.play(session.cluster().now() + Duration::from_secs(secs), u64::MAX);

@@ -10,10 +10,10 @@ mod rule;
 use std::fmt;
 use std::net::Ipv4Addr;
 
-use crate::api::labels::Selector;
-use crate::api::types::{LabelSelector, Pod};
-use crate::api::{Codec, Collection, Key, Object};
-use crate::network::Flow;
+use orrery_api::labels::Selector;
+use orrery_api::types::{LabelSelector, Pod};
+use orrery_api::{Codec, Collection, Key, Object};
+use orrery_network::Flow;
 
 /// Everything that a verdict depends on.
 #[derive(Clone, Copy, Debug)]

@@ -3,10 +3,10 @@
 use std::net::Ipv4Addr;
 
 use super::{End, Way};
-use crate::api::labels::Selector;
-use crate::api::types::{LabelSelector, Pod};
-use crate::api::{Codec, Collection, Key, Object, Value};
-use crate::network::{Cidr, Flow, Protocol};
+use orrery_api::labels::Selector;
+use orrery_api::types::{LabelSelector, Pod};
+use orrery_api::{Codec, Collection, Key, Object, Value};
+use orrery_network::{Cidr, Flow, Protocol};
 
 /// Whether a rule is about the port that is asked for; without ports it is about all.
 /// A name is looked up in the pod that is asked.

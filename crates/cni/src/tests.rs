@@ -3,9 +3,9 @@
 use std::net::Ipv4Addr;
 
 use super::{End, View};
-use crate::api::testkit::{documents, resource_of};
-use crate::api::{Collection, Object, Resource};
-use crate::network::{Flow, Protocol};
+use orrery_api::{Collection, Object, Resource};
+use orrery_network::{Flow, Protocol};
+use orrery_testkit::{documents, resource_of};
 
 const CLUSTER: &str = "
 {apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {team: shop}}}

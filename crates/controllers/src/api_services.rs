@@ -6,11 +6,11 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, Part, Patch};
-use crate::api::types::EndpointSlice;
-use crate::api::{Key, Object, Resource, Timestamp, Value};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng};
+use orrery_api::rpc::{Call, Part, Patch};
+use orrery_api::types::EndpointSlice;
+use orrery_api::{Key, Object, Resource, Timestamp, Value};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng};
 
 const SERVICES: Resource = Resource::APISERVICES;
 /// How often each is looked at while its Service has nobody behind it.

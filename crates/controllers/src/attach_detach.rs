@@ -9,11 +9,11 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::persistentvolume::uses;
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, DeleteOptions, Payload};
-use crate::api::types::{Node, Pod};
-use crate::api::{Key, Object, Resource, Str, Value, volumes};
-use crate::client::Delta;
-use crate::sim::{Duration, Map, Rng, Set, Time};
+use orrery_api::rpc::{Call, DeleteOptions, Payload};
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Key, Object, Resource, Str, Value, volumes};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Map, Rng, Set, Time};
 
 const ATTACHMENTS: Resource = Resource::VOLUMEATTACHMENTS;
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
@@ -124,7 +124,7 @@ impl Controller for AttachDetach {
     ) -> Next<Asked> {
         if let Some((Asked, replies)) = resume {
             let matters =
-                |status: &crate::api::Status| !status.is_not_found() && !status.is_already_exists();
+                |status: &orrery_api::Status| !status.is_not_found() && !status.is_already_exists();
             return match replies.refusal(matters) {
                 Some(status) => Next::refused(status),
                 None => Next::Done,

@@ -9,11 +9,11 @@ use sha2::{Digest, Sha256};
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::bootstrap::{self, Terms, Token};
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload};
-use crate::api::{Key, Object, Resource, base64};
-use crate::client::Delta;
-use crate::sim::{Rng, Time};
+use orrery_api::bootstrap::{self, Terms, Token};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
+use orrery_api::{Key, Object, Resource, base64};
+use orrery_client::Delta;
+use orrery_sim::{Rng, Time};
 
 const MAPS: Resource = Resource::CONFIGMAPS;
 const SECRETS: Resource = Resource::SECRETS;
@@ -181,7 +181,7 @@ fn ended(replies: &Replies) -> Next<Writing> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Value;
+    use orrery_api::Value;
 
     #[test]
     fn texts_are_signed_as_others_do_it() {

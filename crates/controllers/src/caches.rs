@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use super::Name;
 use super::manager::{Out, Timer, Wake};
-use crate::api::rpc::{Selection, ToClient};
-use crate::api::types::OwnerReference;
-use crate::api::{Collection, Key, Kind, Object, Resource, Typed, Uid};
-use crate::client::{Client, Delta, Identity, Inbound, IndexBy, Informer, Progress};
-use crate::sim::{Address, Rng};
+use orrery_api::rpc::{Selection, ToClient};
+use orrery_api::types::OwnerReference;
+use orrery_api::{Collection, Key, Kind, Object, Resource, Typed, Uid};
+use orrery_client::{Client, Delta, Identity, Inbound, IndexBy, Informer, Progress};
+use orrery_sim::{Address, Rng};
 
 /// The shared caches. Reading them is all that controllers can do with them.
 #[derive(Clone, Debug)]

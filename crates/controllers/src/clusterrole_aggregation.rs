@@ -5,12 +5,12 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::labels::Selector;
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::types::LabelSelector;
-use crate::api::{Codec, Key, Object, Resource, Value};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::types::LabelSelector;
+use orrery_api::{Codec, Key, Object, Resource, Value};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 const ROLES: Resource = Resource::CLUSTERROLES;
 
@@ -91,8 +91,8 @@ fn rules(caches: &Caches, role: &Object) -> Vec<Value> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::json;
-    use crate::controllers::testing::World;
+    use crate::testing::World;
+    use orrery_testkit::json;
 
     fn role(name: &str, more: &str) -> Object {
         let text = format!(r#"{{"metadata":{{"name":"{name}","labels":{{{more}"#);

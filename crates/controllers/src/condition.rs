@@ -1,7 +1,7 @@
 //! Lists of conditions, one of each type.
 
-use crate::api::List;
-use crate::api::types::Condition;
+use orrery_api::List;
+use orrery_api::types::Condition;
 
 /// The condition of a type.
 pub(super) fn find<'a>(conditions: &'a [Condition], kind: &str) -> Option<&'a Condition> {
@@ -33,7 +33,7 @@ pub(super) fn without(conditions: &List<Condition>, kind: &str) -> List<Conditio
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Timestamp;
+    use orrery_api::Timestamp;
 
     #[test]
     fn times_change_with_the_status_alone() {

@@ -1,8 +1,8 @@
 //! What kube-controller-manager is started with, and what its work costs.
 
-use crate::api::Str;
-use crate::client::Election;
-use crate::sim::Duration;
+use orrery_api::Str;
+use orrery_client::Election;
+use orrery_sim::Duration;
 
 /// The flags of kube-controller-manager that matter here, with upstream's defaults.
 #[derive(Clone, PartialEq, Debug)]

@@ -11,14 +11,14 @@ use std::sync::Arc;
 use super::caches::Caches;
 use super::config::Config;
 use super::record::{Line, Subject};
-use crate::api::rpc::{Answer, Call, Response};
-use crate::api::types::ObjectReference;
-use crate::api::{Object, Resource, Status, Str};
-use crate::client::{DELAYS, Delta, Told, WorkQueue};
-use crate::sim::{Duration, RecordId, Rng, Time};
+use orrery_api::rpc::{Answer, Call, Response};
+use orrery_api::types::ObjectReference;
+use orrery_api::{Object, Resource, Status, Str};
+use orrery_client::{DELAYS, Delta, Told, WorkQueue};
+use orrery_sim::{Duration, RecordId, Rng, Time};
 
 /// One of the control loops of kube-controller-manager. The value is the loop's memory; anything
-/// in it that grows with the cluster is a [`crate::sim::Map`].
+/// in it that grows with the cluster is a [`orrery_sim::Map`].
 pub trait Controller: Clone + Debug {
     /// What is worked on: each key by one worker at a time.
     type Key: Ord + Clone + Debug;

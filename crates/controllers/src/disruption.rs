@@ -3,15 +3,15 @@
 //! Models pkg/controller/disruption/disruption.go. Invariant: what is allowed never exceeds the
 //! healthy pods beyond those that have to be there.
 
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::types::{Deployment, Pod, ReplicaSet, ReplicationController, Uid};
-use crate::api::{Codec, Fields, IntOrString, Key, Object, Resource, Timestamp, Value, budget};
-use crate::client::Delta;
-use crate::controllers::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
-use crate::controllers::record::Subject;
-use crate::controllers::taint_eviction::{disruption_target, status_patch};
-use crate::controllers::{Caches, Config};
-use crate::sim::{Duration, Rng, Time};
+use crate::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
+use crate::record::Subject;
+use crate::taint_eviction::{disruption_target, status_patch};
+use crate::{Caches, Config};
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::types::{Deployment, Pod, ReplicaSet, ReplicationController, Uid};
+use orrery_api::{Codec, Fields, IntOrString, Key, Object, Resource, Timestamp, Value, budget};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng, Time};
 
 /// The controller; it remembers nothing.
 #[derive(Clone, Debug)]
@@ -358,9 +358,9 @@ pub(super) fn size(workload: &Object) -> i64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
-    use crate::api::{Str, Typed};
-    use crate::controllers::testing::World;
+    use crate::testing::World;
+    use orrery_api::{Str, Typed};
+    use orrery_testkit::document;
 
     fn load(resource: Resource, text: &str) -> Object {
         Object::load(resource, &document(text))

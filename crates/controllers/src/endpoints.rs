@@ -13,12 +13,12 @@ use super::endpointslice::{is_headless, on_pod, ports, sort_by_hash};
 use super::record::Subject;
 use super::trigger_time::{TRIGGER_TIME, TriggerTimes};
 use super::{Caches, Config};
-use crate::api::labels::Selector;
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload};
-use crate::api::types::{EndpointPort, ObjectMeta, ObjectReference, Pod, Service};
-use crate::api::{Body, Fields, Key, Object, Resource, Status, Str, StrMap, Typed, Value};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
+use orrery_api::types::{EndpointPort, ObjectMeta, ObjectReference, Pod, Service};
+use orrery_api::{Body, Fields, Key, Object, Resource, Status, Str, StrMap, Typed, Value};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 /// How many addresses an object may hold. Models maxCapacity.
 const ADDRESSES_MAX: usize = 1000;
@@ -288,7 +288,7 @@ fn port(port: &EndpointPort) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     #[track_caller]
     fn check(service: &str, pods: &[&str], expected: &str) {

@@ -10,15 +10,15 @@ use super::endpointslice::{MANAGED_BY, SERVICE_NAME, sort_ports};
 use super::record::Subject;
 use super::trigger_time::TRIGGER_TIME;
 use super::{Caches, Config};
-use crate::api::managed::LAST_APPLIED;
-use crate::api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
-use crate::api::types::{
+use orrery_api::managed::LAST_APPLIED;
+use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
+use orrery_api::types::{
     Endpoint, EndpointConditions, EndpointPort, EndpointSlice, EndpointSliceBody, ObjectMeta,
     ObjectReference, OwnerReference, Service,
 };
-use crate::api::{Body, Codec, Key, List, Object, Resource, Str, Typed, Value};
-use crate::client::Delta;
-use crate::sim::{Duration, Map, Rng};
+use orrery_api::{Body, Codec, Key, List, Object, Resource, Str, Typed, Value};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Map, Rng};
 
 /// Who looks after the mirrors.
 const MANAGER: &str = "endpointslicemirroring-controller.k8s.io";
@@ -239,7 +239,7 @@ fn port(port: &Value) -> EndpointPort {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     fn endpoints(subsets: &str) -> Object {
         let text = format!("{{metadata: {{name: db, namespace: d}}, subsets: {subsets}}}");

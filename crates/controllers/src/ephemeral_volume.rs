@@ -6,11 +6,11 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::controller_ref;
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, Payload};
-use crate::api::types::Pod;
-use crate::api::{Codec, Key, Object, Resource, Str, Value, volumes};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::rpc::{Call, Payload};
+use orrery_api::types::Pod;
+use orrery_api::{Codec, Key, Object, Resource, Str, Value, volumes};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 
@@ -124,9 +124,9 @@ fn failed(ctx: &mut Ctx<'_, Key>, pod: &Object, volume: &str, why: &str) -> Next
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::rpc::DeleteOptions;
-    use crate::api::testkit::json;
-    use crate::controllers::testing::World;
+    use crate::testing::World;
+    use orrery_api::rpc::DeleteOptions;
+    use orrery_testkit::json;
 
     #[test]
     fn a_pod_gets_its_claim_and_no_stranger_s() {

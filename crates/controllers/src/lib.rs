@@ -57,16 +57,16 @@ mod testing;
 #[cfg(test)]
 mod tests;
 
-pub use crate::client::Told;
 pub use caches::Caches;
 pub use config::{Config, Costs};
 pub use controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 pub use endpointslice::slices;
 pub use manager::{Input, Manager, Out, Timer, Wake};
+pub use orrery_client::Told;
 pub use record::{Failure, Line, Record, Subject};
 
-use crate::api::Resource;
-use crate::sim::{Address, Rng};
+use orrery_api::Resource;
+use orrery_sim::{Address, Rng};
 use runner::{Run, Runner, gather};
 
 /// Lists the controllers: the process has one of each.

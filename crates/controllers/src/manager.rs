@@ -9,11 +9,11 @@ use super::config::Config;
 use super::record::Record;
 use super::runner::Env;
 use super::{Controllers, Name};
-use crate::api::rpc::{ToClient, ToServer};
-use crate::api::types::Uid;
-use crate::api::{Resource, Str};
-use crate::client::{Client, Elector, ElectorStep, Identity, Inbound};
-use crate::sim::{Address, Duration, Outbox, Rng, Time};
+use orrery_api::rpc::{ToClient, ToServer};
+use orrery_api::types::Uid;
+use orrery_api::{Resource, Str};
+use orrery_client::{Client, Elector, ElectorStep, Identity, Inbound};
+use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 
 /// Where the process puts what it wants done.
 pub type Out = Outbox<ToServer, Timer, Record>;
@@ -164,7 +164,7 @@ impl Manager {
             ElectorStep::Unchanged => {}
             ElectorStep::Won => {
                 let before =
-                    out.record_now(crate::sim::Causes::one(out.current()), Record::Leading);
+                    out.record_now(orrery_sim::Causes::one(out.current()), Record::Leading);
                 // Only the leader looks at the cluster: standbys have nothing to be informed of.
                 self.caches.start(out);
                 out.resume(before);
@@ -204,7 +204,7 @@ impl Manager {
     /// Leadership is lost: the process ends, and is started again with nothing in its memory.
     /// Upstream exits too, for a leader that lives on without knowing it is none would do harm.
     fn end(&mut self, out: &mut Out) {
-        let before = out.record_now(crate::sim::Causes::one(out.current()), Record::LeadershipLost);
+        let before = out.record_now(orrery_sim::Causes::one(out.current()), Record::LeadershipLost);
         self.life += 1;
         let rng = self.rng.split("restart");
         let client = self.caches.end(out);

@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Answer, Call, DeleteOptions, Part, Payload, Propagation, Selection};
-use crate::api::types::{Condition, Namespace, Pod};
-use crate::api::{Collection, Key, Kind, Object, Resource, Str, Timestamp, Typed};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng, Time};
+use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload, Propagation, Selection};
+use orrery_api::types::{Condition, Namespace, Pod};
+use orrery_api::{Collection, Key, Kind, Object, Resource, Str, Timestamp, Typed};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng, Time};
 
 /// How long after its deletion a namespace is looked at, so that caches everywhere know of it by
 /// then. Models namespaceDeletionGracePeriod.
@@ -450,7 +450,7 @@ fn grace_secs(object: &Object) -> Option<u64> {
 
 fn with_status(
     namespace: &Typed<Namespace>,
-    change: impl FnOnce(&mut crate::api::types::NamespaceStatus),
+    change: impl FnOnce(&mut orrery_api::types::NamespaceStatus),
 ) -> Typed<Namespace> {
     namespace.with(|namespace| {
         let mut status = (*namespace.status).clone();
@@ -467,10 +467,10 @@ fn write(namespace: Typed<Namespace>, part: Part) -> Call {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{
+    use crate::testing::World;
+    use orrery_api::types::{
         ConfigMap, NamespaceSpec, NamespaceStatus, ObjectMeta, PodSettings, PodSpec,
     };
-    use crate::controllers::testing::World;
 
     fn namespace() -> Object {
         let spec = NamespaceSpec { finalizers: [FINALIZER.into()].into(), ..Default::default() };
@@ -560,7 +560,7 @@ mod tests {
         let refusal = (
             "deletecollection",
             Resource::CONFIGMAPS,
-            crate::api::Status::bad_request("not today"),
+            orrery_api::Status::bad_request("not today"),
         );
         world.refuse.push(refusal);
         world.delete::<Namespace>("default", &DeleteOptions::default());
@@ -572,7 +572,7 @@ mod tests {
         };
         let (message, since) = told(&world);
         assert_eq!(message, "Failed to delete all resource types, 1 remaining: not today");
-        world.refuse[0].2 = crate::api::Status::bad_request("nor now");
+        world.refuse[0].2 = orrery_api::Status::bad_request("nor now");
         world.run(60_000);
         let (message, still_since) = told(&world);
         assert!(message.ends_with("nor now") && still_since == since);

@@ -5,11 +5,11 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, Part, Patch};
-use crate::api::types::Node;
-use crate::api::{Key, Object, Resource, Str, Value};
-use crate::client::Delta;
-use crate::sim::{Map, Rng};
+use orrery_api::rpc::{Call, Part, Patch};
+use orrery_api::types::Node;
+use orrery_api::{Key, Object, Resource, Str, Value};
+use orrery_client::Delta;
+use orrery_sim::{Map, Rng};
 
 /// How many `/24` ranges a `/16` has.
 const RANGES: u16 = 256;
@@ -128,7 +128,7 @@ impl NodeIpam {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::controllers::testing::World;
+    use crate::testing::World;
 
     #[test]
     fn hands_out_one_range_after_another() {

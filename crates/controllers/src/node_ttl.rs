@@ -7,10 +7,10 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::metadata_patch;
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::types::Node;
-use crate::api::{Key, Object, Resource, Str};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::types::Node;
+use orrery_api::{Key, Object, Resource, Str};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 const ANNOTATION: &str = "node.alpha.kubernetes.io/ttl";
 
@@ -111,7 +111,7 @@ fn step_after(mut step: usize, nodes: usize) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::controllers::testing::World;
+    use crate::testing::World;
 
     #[test]
     fn steps_have_hysteresis() {

@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 
 use super::Caches;
-use crate::api::Resource;
-use crate::api::rpc::{Answer, Call, Response};
+use orrery_api::Resource;
+use orrery_api::rpc::{Answer, Call, Response};
 
 /// The latest revision of each resource that was written while working on a key. A key is here
 /// until it is worked on again.

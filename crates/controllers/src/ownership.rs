@@ -2,10 +2,10 @@
 //!
 //! Models pkg/controller/controller_ref_manager.go.
 
-use crate::api::labels::{Matcher, Selector};
-use crate::api::rpc::{Answer, Call, Part, Patch, Payload};
-use crate::api::types::{ObjectMeta, OwnerReference};
-use crate::api::{Object, Status, Str};
+use orrery_api::labels::{Matcher, Selector};
+use orrery_api::rpc::{Answer, Call, Part, Patch, Payload};
+use orrery_api::types::{ObjectMeta, OwnerReference};
+use orrery_api::{Object, Status, Str};
 
 use super::controller::Replies;
 

@@ -10,11 +10,11 @@ use super::manager::next_tick;
 use super::record::Subject;
 use super::taint_eviction::{disruption_target, status_patch};
 use super::{Caches, Config};
-use crate::api::rpc::{Call, DeleteOptions, Part};
-use crate::api::types::{Node, Pod};
-use crate::api::{Key, Object, Resource, Status, Str};
-use crate::client::Delta;
-use crate::sim::{Duration, Map, Rng, Set, Time};
+use orrery_api::rpc::{Call, DeleteOptions, Part};
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Key, Object, Resource, Status, Str};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Map, Rng, Set, Time};
 
 /// How often upstream looks. Models gcCheckPeriod.
 const PERIOD: Duration = Duration::from_secs(20);
@@ -285,8 +285,8 @@ fn change(set: &mut Set<Key>, object: &Object, is_in: bool) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{ObjectMeta, PodSpec, PodStatus, Taint};
-    use crate::controllers::testing::World;
+    use crate::testing::World;
+    use orrery_api::types::{ObjectMeta, PodSpec, PodStatus, Taint};
 
     fn pod(name: &str, node: &str, phase: &str) -> Object {
         let spec = PodSpec { node_name: node.into(), ..PodSpec::default() };

@@ -4,10 +4,10 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::Name;
-use crate::api::types::ObjectReference;
-use crate::api::{Key, Object, Resource, Str};
-use crate::client::Told;
-use crate::sim::Fingerprint;
+use orrery_api::types::ObjectReference;
+use orrery_api::{Key, Object, Resource, Str};
+use orrery_client::Told;
+use orrery_sim::Fingerprint;
 
 /// One thing worth telling.
 #[derive(Clone, PartialEq, Debug)]

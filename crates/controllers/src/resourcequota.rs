@@ -9,11 +9,11 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::types::{Pod, ResourceList, ResourceQuota};
-use crate::api::{Key, Object, Quantity, Resource, Str, Typed, quota};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng, Time};
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::types::{Pod, ResourceList, ResourceQuota};
+use orrery_api::{Key, Object, Quantity, Resource, Str, Typed, quota};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng, Time};
 
 /// How often all is counted. Models --resource-quota-sync-period.
 const PERIOD: Duration = Duration::from_secs(300);
@@ -160,11 +160,11 @@ fn used(caches: &Caches, quota: &Typed<ResourceQuota>, now: Time) -> ResourceLis
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Format;
-    use crate::api::types::{
+    use crate::testing::World;
+    use orrery_api::Format;
+    use orrery_api::types::{
         Container, ContainerSettings, ObjectMeta, PodSpec, ResourceQuotaSpec, ResourceRequirements,
     };
-    use crate::controllers::testing::World;
 
     fn meta(name: &str) -> ObjectMeta {
         ObjectMeta { name: name.into(), namespace: "default".into(), ..ObjectMeta::default() }
@@ -208,7 +208,7 @@ mod tests {
 
     #[test]
     fn custom_resources_count() {
-        use crate::api::testkit::json;
+        use orrery_testkit::json;
         let mut world = World::new();
         world.run(4000);
         let definition = r#"{"metadata":{"name":"tabs.example.com"},"spec":{"group":"example.com",
@@ -219,7 +219,7 @@ mod tests {
         let tabs = Resource::custom(("example.com", "v1"), ("Tab", "tabs"), true);
         for name in ["a", "b"] {
             world
-                .create(Object::new(meta(name), crate::api::Body::Other(tabs, Default::default())));
+                .create(Object::new(meta(name), orrery_api::Body::Other(tabs, Default::default())));
         }
         let hard = [("count/tabs.example.com".into(), Quantity::new(9, Format::DecimalSi))];
         let spec = ResourceQuotaSpec { hard: hard.into_iter().collect(), ..Default::default() };

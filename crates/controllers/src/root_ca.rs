@@ -6,12 +6,12 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::serviceaccount::{is_active, is_no_loss};
 use super::{Caches, Config};
-use crate::api::codec::StrMap;
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::types::{ConfigMap, ConfigMapBody, ObjectMeta};
-use crate::api::{Key, Resource, Str, Typed};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::codec::StrMap;
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::types::{ConfigMap, ConfigMapBody, ObjectMeta};
+use orrery_api::{Key, Resource, Str, Typed};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 /// The name of the ConfigMap.
 const NAME: &str = "kube-root-ca.crt";
@@ -107,10 +107,10 @@ impl RootCa {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Object;
-    use crate::api::rpc::DeleteOptions;
-    use crate::api::types::{Namespace, NamespaceStatus};
-    use crate::controllers::testing::World;
+    use crate::testing::World;
+    use orrery_api::Object;
+    use orrery_api::rpc::DeleteOptions;
+    use orrery_api::types::{Namespace, NamespaceStatus};
 
     fn namespace(name: &str) -> Object {
         let status = NamespaceStatus { phase: "Active".into(), ..NamespaceStatus::default() };

@@ -13,10 +13,10 @@ use super::controller::{Controller, Ctx, Keys, Next, Replies, Said};
 use super::manager::{Out, Timer, Wake};
 use super::own_writes::{OwnWrites, writes};
 use super::record::{Failure, Record, Subject};
-use crate::api::rpc::{Call, Response, ToClient};
-use crate::api::{Resource, Status, Str};
-use crate::client::{Client, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
-use crate::sim::{Address, Causes, RecordId, Rng};
+use orrery_api::rpc::{Call, Response, ToClient};
+use orrery_api::{Resource, Status, Str};
+use orrery_client::{Client, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
+use orrery_sim::{Address, Causes, RecordId, Rng};
 
 /// Events that wait to be sent; more are dropped. Models client-go/tools/record maxQueuedEvents.
 const EVENTS_MAX: usize = 1000;

@@ -8,10 +8,10 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::metadata_patch;
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::{Key, Object, Resource, Str, Timestamp, Value};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng, Time};
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::{Key, Object, Resource, Str, Timestamp, Value};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng, Time};
 
 const NETWORKS: Resource = Resource::SERVICECIDRS;
 const ADDRESSES: Resource = Resource::IPADDRESSES;
@@ -157,9 +157,9 @@ fn holds((from, bits): (IpAddr, u8), address: IpAddr) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::rpc::DeleteOptions;
-    use crate::api::testkit::json;
-    use crate::controllers::testing::World;
+    use crate::testing::World;
+    use orrery_api::rpc::DeleteOptions;
+    use orrery_testkit::json;
 
     #[test]
     fn ranges_hold_their_addresses() {

@@ -5,11 +5,11 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, Payload};
-use crate::api::types::{Namespace, ObjectMeta};
-use crate::api::{Body, Key, Object, Resource, Status, Str};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::rpc::{Call, Payload};
+use orrery_api::types::{Namespace, ObjectMeta};
+use orrery_api::{Body, Key, Object, Resource, Status, Str};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 /// The name of the account.
 const DEFAULT: &str = "default";

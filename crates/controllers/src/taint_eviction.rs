@@ -6,11 +6,11 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, DeleteOptions, Part, Patch};
-use crate::api::types::{Node, ObjectReference, Pod, PodCondition, Taint, Toleration};
-use crate::api::{Key, Object, Resource, Str, Timestamp, Typed};
-use crate::client::Delta;
-use crate::sim::{Duration, Map, Rng, Set, Time};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Patch};
+use orrery_api::types::{Node, ObjectReference, Pod, PodCondition, Taint, Toleration};
+use orrery_api::{Key, Object, Resource, Str, Timestamp, Typed};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Map, Rng, Set, Time};
 
 /// How often a deletion is tried.
 const TRIES: u8 = 5;

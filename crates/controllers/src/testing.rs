@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::{Config, Input, Manager, Record};
-use crate::api::rpc::*;
-use crate::api::types::*;
-use crate::api::{Body, Change, Key, Kind, Object, Resource, Status, Str, Timestamp, Typed, Value};
-use crate::sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
+use orrery_api::rpc::*;
+use orrery_api::types::*;
+use orrery_api::{Body, Change, Key, Kind, Object, Resource, Status, Str, Timestamp, Typed, Value};
+use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
 
 /// Where the simulation starts.
 pub(super) const START: Time = Time::from_secs(1_767_225_600);
@@ -176,7 +176,7 @@ impl World {
 
     /// The node's kubelet renews its lease.
     pub(super) fn renew(&mut self, name: &str) {
-        let renew_time = Some(crate::api::MicroTime::at(self.now));
+        let renew_time = Some(orrery_api::MicroTime::at(self.now));
         let spec = LeaseSpec { renew_time, ..LeaseSpec::default() };
         let (name, namespace) = (name.into(), "kube-node-lease".into());
         let meta = ObjectMeta { name, namespace, ..ObjectMeta::default() };

@@ -2,10 +2,10 @@
 
 use super::testing::World;
 use super::{Config, NAMES};
-use crate::api::codec::StrMap;
-use crate::api::types::*;
-use crate::api::{MicroTime, Object, Resource, Status};
-use crate::sim::Duration;
+use orrery_api::codec::StrMap;
+use orrery_api::types::*;
+use orrery_api::{MicroTime, Object, Resource, Status};
+use orrery_sim::Duration;
 
 fn set(replicas: i32) -> Object {
     let match_labels = StrMap::from([("app", "web")]);

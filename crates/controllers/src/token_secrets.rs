@@ -6,10 +6,10 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
-use crate::api::{Key, Object, Resource, Str, Value, base64};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng};
+use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
+use orrery_api::{Key, Object, Resource, Str, Value, base64};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng};
 
 const SECRETS: Resource = Resource::SECRETS;
 const ACCOUNTS: Resource = Resource::SERVICEACCOUNTS;

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::api::types::{Pod, Service};
-use crate::api::{Key, Object, Str, Timestamp, Typed};
-use crate::sim::Map;
+use orrery_api::types::{Pod, Service};
+use orrery_api::{Key, Object, Str, Timestamp, Typed};
+use orrery_sim::Map;
 
 /// The annotation that tells it.
 pub(super) const TRIGGER_TIME: &str = "endpoints.kubernetes.io/last-change-trigger-time";

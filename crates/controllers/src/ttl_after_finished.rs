@@ -5,10 +5,10 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, DeleteOptions, Part, Propagation};
-use crate::api::{Codec, Key, Object, Resource, Timestamp};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng, Time};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Propagation};
+use orrery_api::{Codec, Key, Object, Resource, Timestamp};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng, Time};
 
 const JOBS: Resource = Resource::JOBS;
 

@@ -5,9 +5,9 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::{Key, Object, Quantity, Resource, Value, volumes};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::{Key, Object, Quantity, Resource, Value, volumes};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 

@@ -7,10 +7,10 @@ use super::ownership::metadata_update;
 use super::persistentvolume::uses;
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::types::Pod;
-use crate::api::{Key, Object, Resource, Value, volumes};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::types::Pod;
+use orrery_api::{Key, Object, Resource, Value, volumes};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;

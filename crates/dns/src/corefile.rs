@@ -2,7 +2,7 @@
 //!
 //! Models coredns/caddy caddyfile (lexer and parser) and how each plugin reads its arguments.
 
-use crate::api::Str;
+use orrery_api::Str;
 
 use super::message::absolute;
 

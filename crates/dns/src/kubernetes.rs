@@ -8,8 +8,8 @@ use std::net::Ipv4Addr;
 
 use super::corefile::Plugin;
 use super::message::{Code, Data, Kind, Question, Record, absolute, is_within, reversed};
-use crate::api::types::{Endpoint, EndpointSlice, Service};
-use crate::api::{Collection, Key, Object, Str};
+use orrery_api::types::{Endpoint, EndpointSlice, Service};
+use orrery_api::{Collection, Key, Object, Str};
 
 const SERVICE_NAME: &str = "kubernetes.io/service-name";
 /// How many names may lead to one another.

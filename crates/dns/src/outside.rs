@@ -5,7 +5,7 @@
 use std::net::Ipv4Addr;
 
 use super::message::{Answer, Code, Data, Kind, Question, Record, is_within};
-use crate::api::Str;
+use orrery_api::Str;
 
 /// Zones with who keeps them, the serial and times of their beginning, and their names.
 const ZONES: [Zone; 5] = [

@@ -6,7 +6,7 @@ use std::fmt;
 use std::net::Ipv4Addr;
 
 use super::message::{Answer, Code, Kind, Question};
-use crate::api::Str;
+use orrery_api::Str;
 
 /// Somebody who asks a server; `None` when no answer comes.
 pub type Ask<'a> = &'a mut dyn FnMut(&Question) -> Option<Answer>;

@@ -6,7 +6,7 @@ use super::corefile::{Block, Corefile, Plugin};
 use super::kubernetes::{Kubernetes, View};
 use super::message::{Answer, Code, Data, Kind, Question, Record, absolute, is_within};
 use super::outside::outside;
-use crate::api::Str;
+use orrery_api::Str;
 
 /// For how long an answer may be remembered, unless the plugin cache is told otherwise.
 const CACHED_MAX: u32 = 3600;

@@ -11,9 +11,9 @@ use super::alarm::{Alarm, AlarmKind};
 use super::lease::{Lessor, TTL_SECS_MAX};
 use super::membership::{MemberChange, Membership};
 use super::mvcc::{EventList, Op, Store, StoredValue, Txn};
-use super::raft::EntryData;
 use super::rpc::{Error, Reply, Text};
-use crate::sim::{Fingerprint, Memo};
+use orrery_raft::EntryData;
+use orrery_sim::{Fingerprint, Memo};
 
 /// A command to be applied by every member.
 #[derive(Clone, PartialEq, Debug)]

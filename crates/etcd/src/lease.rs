@@ -4,7 +4,7 @@
 //! ends is for the leader alone to say, and it says so by proposing to revoke it.
 
 use super::mvcc::{Event, Key, StoredValue};
-use crate::sim::{Duration, Map, Set, Time};
+use orrery_sim::{Duration, Map, Set, Time};
 
 /// The shortest life of a lease: etcd's least TTL is 1.5 election timeouts, rounded up.
 const TTL_SECS_MIN: u64 = 2;

@@ -12,7 +12,6 @@ mod lease;
 mod member;
 mod membership;
 pub mod mvcc;
-pub mod raft;
 mod record;
 pub mod rpc;
 mod snapshot;
@@ -26,6 +25,7 @@ pub use member::{
     Costs, Disk, Exit, Fault, Identity, Input, Member, Message, Peer, Settings, Timer,
 };
 pub use membership::{MemberChange, MemberInfo, Membership};
+pub use orrery_raft as raft;
 pub use record::{KeyChange, Record, Told};
 pub use snapshot::{Backup, BackupError, BackupStatus};
 pub use tuning::{Tuning, TuningError};

@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::raft::{ConfChangeSingle, ConfChangeType};
 use super::rpc::{Error, Text};
-use crate::sim::{Address, Fingerprint};
+use orrery_raft::{ConfChangeSingle, ConfChangeType};
+use orrery_sim::{Address, Fingerprint};
 
 /// Learners there may be. Models etcd's --max-learners.
 const LEARNERS_MAX: usize = 1;

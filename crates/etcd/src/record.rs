@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use super::member::Exit;
 use super::mvcc::Key;
-use super::raft::{Line, Role};
 use super::rpc::Text;
-use crate::sim::Fingerprint;
+use orrery_raft::{Line, Role};
+use orrery_sim::Fingerprint;
 
 /// One entry of what happened in a member.
 #[derive(Clone, Debug)]

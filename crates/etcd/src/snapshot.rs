@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::command::State;
 use super::membership::Membership;
 use super::mvcc::{KeyRange, StoredValue};
-use crate::sim::Fingerprint;
+use orrery_sim::Fingerprint;
 
 /// A copy of a database. Cloned in constant time.
 #[derive(Clone, Debug)]

@@ -9,7 +9,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::member::Settings;
-use crate::sim::Duration;
+use orrery_sim::Duration;
 
 /// The longest election timeout, in milliseconds. Models maxElectionMs.
 const ELECTION_MS_MAX: u32 = 50_000;

@@ -6,7 +6,7 @@
 
 use super::mvcc::{Event, EventList, KeyRange, RangeError, Store, StoredValue};
 use super::rpc::{Cancelled, Error, Events, WatchOptions};
-use crate::sim::{Address, Duration, Time};
+use orrery_sim::{Address, Duration, Time};
 
 /// The watchers of one member.
 #[derive(Clone, Debug, Default)]
@@ -183,8 +183,8 @@ impl Watcher {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::etcd::mvcc::{Op, Txn};
-    use crate::sim::HostId;
+    use crate::mvcc::{Op, Txn};
+    use orrery_sim::HostId;
 
     const CLIENT: Address = Address::new(HostId(1), 1);
 

@@ -5,8 +5,8 @@ use super::command::{Command, Format};
 use super::json::{self, Json};
 use super::script::{Ctx, Flow, Header, Next, unexpected};
 use super::{fields, print};
-use crate::etcd::rpc::{Reply, Request};
-use crate::etcd::{Alarm, AlarmKind};
+use orrery_etcd::rpc::{Reply, Request};
+use orrery_etcd::{Alarm, AlarmKind};
 
 /// `etcdctl alarm list`.
 pub const LIST: Command =

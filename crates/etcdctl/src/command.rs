@@ -8,8 +8,8 @@ use super::{
     ENDPOINTS, Start, alarm, compaction, defrag, del, endpoint, get, help, lease, member,
     move_leader, options, put, snapshot, txn, version, watch,
 };
-use crate::api::quote;
-use crate::terminal::kubectl::flags::{self, Flags, Tables};
+use orrery_api::quote;
+use orrery_cli_runtime::flags::{self, Flags, Tables};
 
 /// A command.
 #[derive(Debug)]

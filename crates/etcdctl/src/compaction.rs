@@ -2,9 +2,9 @@
 
 use super::command::{Command, exactly};
 use super::script::{Ctx, Flow, Next, bad_args};
-use crate::api::quote;
-use crate::etcd::rpc::Request;
-use crate::terminal::kubectl::flags::Flag;
+use orrery_api::quote;
+use orrery_cli_runtime::flags::Flag;
+use orrery_etcd::rpc::Request;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -9,9 +9,9 @@
 use std::sync::Arc;
 
 use super::script::Endpoint;
-use crate::etcd::rpc::Request;
-use crate::sim::{Address, Duration, Time};
-use crate::terminal::{Message, Out};
+use orrery_cli_runtime::{Message, Out};
+use orrery_etcd::rpc::Request;
+use orrery_sim::{Address, Duration, Time};
 
 /// How long others may answer later than the first and still count as having answered with it.
 const TOGETHER: Duration = Duration::from_millis(5);

@@ -5,7 +5,7 @@ use super::endpoint::meant;
 use super::format;
 use super::options::CLUSTER;
 use super::script::{Ctx, Flow, Next};
-use crate::etcd::rpc::Request;
+use orrery_etcd::rpc::Request;
 
 /// The command.
 pub const COMMAND: Command =

@@ -6,9 +6,9 @@ use super::options::{FROM_KEY, PREFIX, PREV_KV};
 use super::print::{self, Parts};
 use super::script::{Ctx, Flow, Next, unexpected};
 use super::{fields, json};
-use crate::etcd::mvcc::{Op, OpResult, Txn};
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::kubectl::flags::Flag;
+use orrery_cli_runtime::flags::Flag;
+use orrery_etcd::mvcc::{Op, OpResult, Txn};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "del", flags: FLAGS, step };

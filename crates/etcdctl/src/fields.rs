@@ -3,8 +3,8 @@
 //! Models etcdctl/ctlv3/command/printer_fields.go.
 
 use super::script::{Ctx, Header};
-use crate::api::{Stored, quote};
-use crate::etcd::mvcc::{KeyValue, StoredValue};
+use orrery_api::{Stored, quote};
+use orrery_etcd::mvcc::{KeyValue, StoredValue};
 
 /// A field.
 pub fn field(name: &str, value: impl std::fmt::Display) -> String {

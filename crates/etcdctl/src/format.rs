@@ -2,7 +2,7 @@
 //!
 //! Models time.Duration.String, dustin/go-humanize and olekukonko/tablewriter as etcdctl uses them.
 
-use crate::sim::Duration;
+use orrery_sim::Duration;
 
 /// A duration as Go writes it: `2.09ms`.
 pub fn duration(duration: Duration) -> String {

@@ -7,10 +7,10 @@ use super::options::{FROM_KEY, PREFIX, REV, VALUE_ONLY};
 use super::print::{self, Parts};
 use super::script::{Ctx, Flow, Header, Next, Stop, bad_args, exit, unexpected};
 use super::{fields, json};
-use crate::api::{Stored, quote};
-use crate::etcd::mvcc::{KeyRange, KeyValue, RangeEnd, Ranged, StoredValue};
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::kubectl::flags::{Flag, Flags};
+use orrery_api::{Stored, quote};
+use orrery_cli_runtime::flags::{Flag, Flags};
+use orrery_etcd::mvcc::{KeyRange, KeyValue, RangeEnd, Ranged, StoredValue};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use crate::api::Str;
-use crate::sim::{Address, HostId};
+use orrery_api::Str;
+use orrery_sim::{Address, HostId};
 
 /// The hosts that can be reached by name.
 #[derive(Clone, Debug, Default)]

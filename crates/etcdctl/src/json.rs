@@ -5,9 +5,9 @@
 
 use super::print::Parts;
 use super::script::Header;
-use crate::api::{Stored, Value, base64};
-use crate::etcd::MemberInfo;
-use crate::etcd::mvcc::{KeyValue, OpResult, StoredValue};
+use orrery_api::{Stored, Value, base64};
+use orrery_etcd::MemberInfo;
+use orrery_etcd::mvcc::{KeyValue, OpResult, StoredValue};
 
 /// An object under construction.
 #[derive(Default)]
@@ -95,7 +95,7 @@ pub fn kv(kv: &KeyValue<Stored>, keys_only: bool) -> String {
 
 /// A member.
 pub fn member(member: &MemberInfo) -> String {
-    let urls = |urls: &[crate::etcd::rpc::Text]| urls.iter().map(|url| string(url)).collect();
+    let urls = |urls: &[orrery_etcd::rpc::Text]| urls.iter().map(|url| string(url)).collect();
     let (peers, clients): (Vec<String>, Vec<String>) =
         (urls(&member.peer_urls), urls(&member.client_urls));
     Json::new()

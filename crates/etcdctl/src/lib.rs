@@ -29,8 +29,6 @@ mod process;
 pub mod put;
 mod script;
 pub mod snapshot;
-#[cfg(test)]
-mod tests;
 pub mod txn;
 pub mod version;
 pub mod watch;

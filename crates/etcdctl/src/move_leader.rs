@@ -5,7 +5,7 @@ use super::command::{Command, Format, exactly};
 use super::member::id_of;
 use super::script::{Ctx, Flow, Next, bad_args, unexpected};
 use super::{json, print};
-use crate::etcd::rpc::{Reply, Request};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "move-leader", flags: &[], step };

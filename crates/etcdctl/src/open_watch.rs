@@ -6,9 +6,9 @@
 use std::sync::Arc;
 
 use super::script::Endpoint;
-use crate::api::Stored;
-use crate::etcd::rpc::Request;
-use crate::sim::Address;
+use orrery_api::Stored;
+use orrery_etcd::rpc::Request;
+use orrery_sim::Address;
 
 /// A watch.
 #[derive(Clone, Debug)]

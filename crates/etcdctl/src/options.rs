@@ -2,7 +2,7 @@
 //!
 //! Models etcdctl/ctlv3/ctl.go and command/global.go.
 
-use crate::terminal::kubectl::flags::{Flag, Kind};
+use orrery_cli_runtime::flags::{Flag, Kind};
 
 /// The flags every command takes. Those about certificates, users and logs are taken and change
 /// nothing: the simulation has none of these.

@@ -4,8 +4,8 @@
 
 use super::command::Format;
 use super::script::{Ctx, Flow, Stop, exit};
-use crate::api::Stored;
-use crate::etcd::mvcc::{KeyValue, StoredValue};
+use orrery_api::Stored;
+use orrery_etcd::mvcc::{KeyValue, StoredValue};
 
 /// What of a key is printed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -13,13 +13,13 @@ use super::connections::Connections;
 use super::open_watch::OpenWatch;
 use super::script::{Ctx, Endpoint, Env, Heard, Memory, Next, Outcome, Stop, Want};
 use super::snapshot::copies::Copies;
-use crate::api::{Stored, Str};
-use crate::etcd::rpc::{Cancelled, Events, Request, Response};
-use crate::sim::{Address, Duration, HostId, Map, Time};
-use crate::terminal::files::Files;
-use crate::terminal::program::{Event, Step};
-use crate::terminal::screen::Piece;
-use crate::terminal::{Message, Out, Timer};
+use orrery_api::{Stored, Str};
+use orrery_cli_runtime::files::Files;
+use orrery_cli_runtime::screen::Piece;
+use orrery_cli_runtime::{Event, Step};
+use orrery_cli_runtime::{Message, Out, Timer};
+use orrery_etcd::rpc::{Cancelled, Events, Request, Response};
+use orrery_sim::{Address, Duration, HostId, Map, Time};
 
 /// How long the program takes to begin.
 const STARTUP: Duration = Duration::from_millis(20);

@@ -5,10 +5,10 @@ use super::options::PREV_KV;
 use super::print::{self, Parts};
 use super::script::{Ctx, Flow, Next, bad_args, unexpected};
 use super::{fields, json, lease};
-use crate::api::Stored;
-use crate::etcd::mvcc::{Op, OpResult, Txn};
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::kubectl::flags::{Flag, Flags};
+use orrery_api::Stored;
+use orrery_cli_runtime::flags::{Flag, Flags};
+use orrery_etcd::mvcc::{Op, OpResult, Txn};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "put", flags: FLAGS, step };

@@ -9,13 +9,13 @@ use std::sync::Arc;
 
 use super::command::Format;
 use super::snapshot::copies::Copies;
-use crate::api::{Stored, Str};
-use crate::etcd::rpc::{Cancelled, Events, Reply, Request, Response};
-use crate::sim::{Address, Duration, Time};
-use crate::terminal::files::Files;
-use crate::terminal::kubectl::flags::Flags;
-use crate::terminal::program::Saved;
-use crate::terminal::screen::Piece;
+use orrery_api::{Stored, Str};
+use orrery_cli_runtime::Saved;
+use orrery_cli_runtime::files::Files;
+use orrery_cli_runtime::flags::Flags;
+use orrery_cli_runtime::screen::Piece;
+use orrery_etcd::rpc::{Cancelled, Events, Reply, Request, Response};
+use orrery_sim::{Address, Duration, Time};
 
 /// Exit codes. Models pkg/cobrautl/error.go.
 pub mod exit {

@@ -8,10 +8,10 @@ use super::command::{Command, Format};
 use super::print::{self, Parts};
 use super::script::{Ctx, Flow, Header, Next, Stop, bad_args, exit, unexpected};
 use super::{del, fields, get, json, put};
-use crate::api::Stored;
-use crate::etcd::mvcc::{Compare, CompareOp, CompareTarget, Op, OpResult, Txn};
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::kubectl::flags::{self, Flag};
+use orrery_api::Stored;
+use orrery_cli_runtime::flags::{self, Flag};
+use orrery_etcd::mvcc::{Compare, CompareOp, CompareTarget, Op, OpResult, Txn};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command {

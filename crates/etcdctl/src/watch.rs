@@ -9,10 +9,10 @@ use super::json::{self, Json};
 use super::options::{PREFIX, PREV_KV, REV};
 use super::print::{self, Parts};
 use super::script::{Ctx, Flow, Header, Next, Stop, exit};
-use crate::api::Stored;
-use crate::etcd::mvcc::Event;
-use crate::etcd::rpc::{Request, WatchOptions};
-use crate::terminal::kubectl::flags::Flag;
+use orrery_api::Stored;
+use orrery_cli_runtime::flags::Flag;
+use orrery_etcd::mvcc::Event;
+use orrery_etcd::rpc::{Request, WatchOptions};
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -95,7 +95,7 @@ fn event_json(event: &Event<Stored>, with_before: bool) -> String {
     let answer = match &event.now {
         Some(now) => Json::new().raw("kv", json::kv(now, false)),
         None => {
-            let key = crate::api::base64::encode(event.key().as_bytes());
+            let key = orrery_api::base64::encode(event.key().as_bytes());
             let kv = Json::new().text("key", &key).some("mod_revision", event.revision);
             Json::new().raw("type", 1).raw("kv", kv.object())
         }

@@ -5,12 +5,12 @@
 
 use std::sync::Arc;
 
-use crate::cluster::{Branch, BranchId, Session};
-use crate::sim::Time;
-use crate::timeline::Moment;
-use crate::view::clock;
-use crate::view::compare::Comparison;
-use crate::view::host::Change;
+use orrery_cluster::{Branch, BranchId, Session};
+use orrery_sim::Time;
+use orrery_timeline::Moment;
+use orrery_view::clock;
+use orrery_view::compare::Comparison;
+use orrery_view::host::Change;
 
 use super::drive::Work;
 use super::host::{EngineHost, ROUND};

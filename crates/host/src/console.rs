@@ -7,11 +7,11 @@ use std::collections::VecDeque;
 
 use smol_str::SmolStr;
 
-use crate::cluster::rooms::terminal::{self, Stream};
-use crate::cluster::{Cluster, Command, Given, Session};
-use crate::view::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
-use crate::view::manuscript::FileView;
-use crate::view::subject::Subject;
+use orrery_cluster::{Cluster, Command, Given, Session};
+use orrery_terminal::{self as terminal, Stream};
+use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
+use orrery_view::manuscript::FileView;
+use orrery_view::subject::Subject;
 
 use super::names::object_id;
 

@@ -7,13 +7,13 @@
 //!
 //! Invariant: what is drawn of a message that flies does not change until it is gone.
 
-use crate::cluster::rooms::etcd::raft::MessageType;
-use crate::cluster::{Cluster, Payload, Said, Summary, port};
-use crate::sim::Time;
-use crate::view::clock::Speed;
-use crate::view::flight::SEEN;
-use crate::view::raft::{Pose, RaftMessage};
-use crate::view::subject::MessageId;
+use orrery_cluster::{Cluster, Payload, Said, Summary, port};
+use orrery_etcd::raft::MessageType;
+use orrery_sim::Time;
+use orrery_view::clock::Speed;
+use orrery_view::flight::SEEN;
+use orrery_view::raft::{Pose, RaftMessage};
+use orrery_view::subject::MessageId;
 
 use super::deeds::{Records, label};
 use super::flights::{self, Arrived};
@@ -172,8 +172,8 @@ fn message(id: MessageId, summary: &Summary, pose: Pose, lost: bool) -> Option<R
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{Config, Session};
-    use crate::sim::Duration;
+    use orrery_cluster::{Config, Session};
+    use orrery_sim::Duration;
 
     /// What is drawn of members alone in a few seconds, at so many frames a second.
     fn frames(seconds: u64) -> Vec<(Time, Vec<RaftMessage>)> {

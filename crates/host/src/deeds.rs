@@ -5,19 +5,21 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::cluster::rooms::etcd::KeyChange;
-use crate::cluster::rooms::etcd::raft::MessageType;
-use crate::cluster::rooms::etcd::{self, raft::Role};
-use crate::cluster::rooms::kubelet::{self, ContainerRecord};
-use crate::cluster::rooms::scheduler::explain::{Decided, Decision};
-use crate::cluster::rooms::{controllers, scheduler};
-use crate::cluster::{
+use orrery_cluster::{
     Cluster, Command, Component, Origin, Places, Record, Said, StoreVerb, Writer,
 };
-use crate::timeline::{self, Payload, Timeline};
-use crate::view::story::{Actor, Deed, Fault};
-use crate::view::stream::RecordKind;
-use crate::view::subject::{ObjectId, Place, Subject};
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_etcd::KeyChange;
+use orrery_etcd::raft::MessageType;
+use orrery_etcd::raft::Role;
+use orrery_kubelet::{self as kubelet, ContainerRecord};
+use orrery_scheduler as scheduler;
+use orrery_scheduler::explain::{Decided, Decision};
+use orrery_timeline::{self as timeline, Payload, Timeline};
+use orrery_view::story::{Actor, Deed, Fault};
+use orrery_view::stream::RecordKind;
+use orrery_view::subject::{ObjectId, Place, Subject};
 
 use super::errands;
 use super::names::{object_id, place_at, place_of, stored_at, subject};
@@ -151,7 +153,7 @@ fn deed(
 
 /// Who speaks at a place.
 pub fn speaker(place: Option<&Place>) -> Actor {
-    use crate::view::subject::Part;
+    use orrery_view::subject::Part;
     match place {
         None => Actor::Person,
         Some(Place::Balancer) => Actor::Balancer,

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 
-use crate::api::Resource;
-use crate::cluster::{Command, Given, Session};
-use crate::scenario::{self, Place, link};
-use crate::view::document::{Desk, Kept, Stand};
-use crate::view::manuscript::FileView;
-use crate::view::subject::Subject;
+use orrery_api::Resource;
+use orrery_cluster::{Command, Given, Session};
+use orrery_scenario::{self as scenario, Place, link};
+use orrery_view::document::{Desk, Kept, Stand};
+use orrery_view::manuscript::FileView;
+use orrery_view::subject::Subject;
 
 use super::tale::Tale;
 

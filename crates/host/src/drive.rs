@@ -4,15 +4,15 @@
 
 use std::ops::Bound;
 
-use crate::api::types::{Deployment, Pod, Taint};
-use crate::api::{Object, Resource};
-use crate::cluster::rooms::apiserver::{PREFIX, Stored};
-use crate::cluster::rooms::etcd::Member;
-use crate::cluster::{Cluster, Limit, Record, Session, Stepped, Style, Timer};
-use crate::sim::{Duration, Time};
-use crate::timeline;
-use crate::view::clock::Grain;
-use crate::view::host::Slice;
+use orrery_api::types::{Deployment, Pod, Taint};
+use orrery_api::{Object, Resource};
+use orrery_apiserver::{PREFIX, Stored};
+use orrery_cluster::{Cluster, Limit, Record, Session, Stepped, Style, Timer};
+use orrery_etcd::Member;
+use orrery_sim::{Duration, Time};
+use orrery_timeline as timeline;
+use orrery_view::clock::Grain;
+use orrery_view::host::Slice;
 
 use super::picture::Keys;
 use super::{console, flights, nodes};
@@ -147,7 +147,7 @@ pub enum Fold {
 impl Fold {
     /// Whether the last event is one of them.
     pub fn covers(self, session: &Session) -> bool {
-        use crate::cluster::rooms::etcd;
+        use orrery_etcd as etcd;
         let position = session.cluster().moment().position.checked_sub(1);
         let Some(position) = position else { return false };
         let records = session.timeline();
@@ -213,7 +213,7 @@ pub fn is_up(cluster: &Cluster) -> bool {
     if cluster.config().style == Style::Etcd {
         return members_are_up(cluster);
     }
-    if cluster.config().installer == crate::cluster::Installer::Nobody {
+    if cluster.config().installer == orrery_cluster::Installer::Nobody {
         return true;
     }
     let masters = || 0..cluster.places().masters();

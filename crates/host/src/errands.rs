@@ -1,8 +1,14 @@
 //! What components wake up for.
 
-use crate::cluster::Timer;
-use crate::cluster::rooms::{addons, apiserver, controllers, etcd, kubelet, proxy, scheduler};
-use crate::view::story::Errand;
+use orrery_addons as addons;
+use orrery_apiserver as apiserver;
+use orrery_cluster::Timer;
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_kubelet as kubelet;
+use orrery_proxy as proxy;
+use orrery_scheduler as scheduler;
+use orrery_view::story::Errand;
 
 /// What `timer` wakes its component for.
 pub fn of(timer: &Timer) -> Errand {

@@ -2,8 +2,8 @@
 
 use smol_str::SmolStr;
 
-use crate::cluster::{self, Command, DrillDeed};
-use crate::view::story::Fault;
+use orrery_cluster::{self as cluster, Command, DrillDeed};
+use orrery_view::story::Fault;
 
 use super::drive::Work;
 use super::host::EngineHost;

@@ -8,9 +8,9 @@ use smol_str::SmolStr;
 use super::drive::Work;
 use super::host::EngineHost;
 use super::manuscript;
-use crate::cluster::Command;
-use crate::view::host::{Change, Notice};
-use crate::view::sheet::is_on_machine;
+use orrery_cluster::Command;
+use orrery_view::host::{Change, Notice};
+use orrery_view::sheet::is_on_machine;
 
 impl EngineHost {
     /// Says what is wrong with a text. Of a machine's files only those of static pods are

@@ -4,15 +4,15 @@
 //! millisecond, too short to be seen at any speed a person would play at; while time runs slowly,
 //! messages are therefore drawn for as long as an eye needs, from the instant they were delivered.
 
-use crate::cluster::rooms::etcd::raft::MessageType;
-use crate::cluster::rooms::network::Packet;
+use orrery_etcd::raft::MessageType;
+use orrery_network::Packet;
 use smol_str::format_smolstr;
 
-use crate::cluster::{Cluster, Payload, Record, Said, Summary};
-use crate::sim::{RecordId, Time};
-use crate::view::clock::Speed;
-use crate::view::flight::{Flight, FlightKind, SEEN};
-use crate::view::subject::MessageId;
+use orrery_cluster::{Cluster, Payload, Record, Said, Summary};
+use orrery_sim::{RecordId, Time};
+use orrery_view::clock::Speed;
+use orrery_view::flight::{Flight, FlightKind, SEEN};
+use orrery_view::subject::MessageId;
 
 use super::deeds::{Records, label};
 use super::names::place_at;

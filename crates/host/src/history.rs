@@ -8,19 +8,21 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
-use crate::api::Uid;
-use crate::cluster::rooms::controllers;
-use crate::cluster::rooms::etcd::raft::log_line::{Sentence, Store};
-use crate::cluster::rooms::etcd::{self, raft::Role};
-use crate::cluster::rooms::scheduler::{self, explain::Decided};
-use crate::cluster::{BranchId, Command, Component, Record, Session};
-use crate::sim::{Duration, RecordId};
-use crate::timeline;
-use crate::view::clock::{self, BranchView};
-use crate::view::lanes::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
-use crate::view::picture::Picture;
-use crate::view::pod::PodLook;
-use crate::view::story::Deed;
+use orrery_api::Uid;
+use orrery_cluster::{BranchId, Command, Component, Record, Session};
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_etcd::raft::Role;
+use orrery_etcd::raft::log_line::{Sentence, Store};
+use orrery_scheduler as scheduler;
+use orrery_scheduler::explain::Decided;
+use orrery_sim::{Duration, RecordId};
+use orrery_timeline as timeline;
+use orrery_view::clock::{self, BranchView};
+use orrery_view::lanes::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
+use orrery_view::picture::Picture;
+use orrery_view::pod::PodLook;
+use orrery_view::story::Deed;
 
 use super::deeds;
 use super::names::instant;
@@ -56,7 +58,7 @@ impl History {
         let lanes = self.lanes(session);
         for (id, record) in records.lasting(lanes.next) {
             let at = instant(session.cluster(), record.time);
-            lanes.view.read(record, at, session);
+            read(&mut lanes.view, record, at, session);
             if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
                 lanes.decisions.entry(decision.uid).or_default().push(id);
                 lanes.decided.push(id);
@@ -140,53 +142,51 @@ impl History {
     }
 }
 
-impl LanesView {
-    /// Takes in one record.
-    fn read(&mut self, record: &timeline::Record<Record>, at: Duration, session: &Session) {
-        let places = session.cluster().places();
-        let mut mark = |kind, deed| {
-            self.markers.push(Marker { at, position: record.position, kind, deed });
-        };
-        match &record.payload {
-            Record::Command(command) => {
-                if let Some(kind) = command_kind(command) {
-                    mark(kind, deeds::command_deed(command, places));
-                }
+/// Takes in one record.
+fn read(lanes: &mut LanesView, record: &timeline::Record<Record>, at: Duration, session: &Session) {
+    let places = session.cluster().places();
+    let mut mark = |kind, deed| {
+        lanes.markers.push(Marker { at, position: record.position, kind, deed });
+    };
+    match &record.payload {
+        Record::Command(command) => {
+            if let Some(kind) = command_kind(command) {
+                mark(kind, deeds::command_deed(command, places));
             }
-            Record::Etcd(_, etcd::Record::Role { role: Role::PreCandidate, .. }) => {
-                self.elections.push(at);
-            }
-            Record::Stopped(Component::Etcd(_)) => self.upheavals.push(at),
-            Record::Etcd(_, etcd::Record::Said(line))
-                if matches!(line.sentence, Sentence::Store(Store::Restored { .. })) =>
-            {
-                self.upheavals.push(at);
-            }
-            Record::Etcd(at_master, etcd::Record::Role { role: Role::Leader, term, .. }) => {
-                let host = places.name(places.master(*at_master)).clone();
-                mark(MarkerKind::Leader, Deed::BecameLeader(host.clone(), *term));
-                self.terms.push(TermBand { from: at, term: *term, leader: Some(host) });
-            }
-            Record::Etcd(_, etcd::Record::Role { role: Role::Candidate, term, .. }) => {
-                self.elections.push(at);
-                if self.terms.last().is_some_and(|band| band.term >= *term) {
-                    return;
-                }
-                self.terms.push(TermBand { from: at, term: *term, leader: None });
-            }
-            Record::Etcd(_, etcd::Record::Written { .. }) if self.writes.last() != Some(&at) => {
-                self.writes.push(at);
-            }
-            Record::Scheduler(_, scheduler::Record::Decided(decision)) => {
-                if let Decided::Unschedulable(..) = &decision.result
-                    && decision.attempt == 1
-                {
-                    mark(MarkerKind::Trouble, deeds::decided(decision));
-                }
-                self.decisions.push(at);
-            }
-            _ => {}
         }
+        Record::Etcd(_, etcd::Record::Role { role: Role::PreCandidate, .. }) => {
+            lanes.elections.push(at);
+        }
+        Record::Stopped(Component::Etcd(_)) => lanes.upheavals.push(at),
+        Record::Etcd(_, etcd::Record::Said(line))
+            if matches!(line.sentence, Sentence::Store(Store::Restored { .. })) =>
+        {
+            lanes.upheavals.push(at);
+        }
+        Record::Etcd(at_master, etcd::Record::Role { role: Role::Leader, term, .. }) => {
+            let host = places.name(places.master(*at_master)).clone();
+            mark(MarkerKind::Leader, Deed::BecameLeader(host.clone(), *term));
+            lanes.terms.push(TermBand { from: at, term: *term, leader: Some(host) });
+        }
+        Record::Etcd(_, etcd::Record::Role { role: Role::Candidate, term, .. }) => {
+            lanes.elections.push(at);
+            if lanes.terms.last().is_some_and(|band| band.term >= *term) {
+                return;
+            }
+            lanes.terms.push(TermBand { from: at, term: *term, leader: None });
+        }
+        Record::Etcd(_, etcd::Record::Written { .. }) if lanes.writes.last() != Some(&at) => {
+            lanes.writes.push(at);
+        }
+        Record::Scheduler(_, scheduler::Record::Decided(decision)) => {
+            if let Decided::Unschedulable(..) = &decision.result
+                && decision.attempt == 1
+            {
+                mark(MarkerKind::Trouble, deeds::decided(decision));
+            }
+            lanes.decisions.push(at);
+        }
+        _ => {}
     }
 }
 
@@ -219,7 +219,7 @@ fn command_kind(command: &Command) -> Option<MarkerKind> {
 /// The branches of a session.
 pub fn branches(session: &Session) -> Vec<BranchView> {
     let numbered = session.branches().iter().zip(0..);
-    let view = |(branch, number): (&crate::cluster::Branch, u32)| BranchView {
+    let view = |(branch, number): (&orrery_cluster::Branch, u32)| BranchView {
         id: clock::BranchId(number),
         name: branch_name(branch),
         from: branch
@@ -230,7 +230,7 @@ pub fn branches(session: &Session) -> Vec<BranchView> {
 }
 
 /// A branch is called after what was done where it left its parent.
-fn branch_name(branch: &crate::cluster::Branch) -> SmolStr {
+fn branch_name(branch: &orrery_cluster::Branch) -> SmolStr {
     let own = branch.own_commands().iter();
     let mut named = own.filter(|given| !matches!(*given.command, Command::Write { .. }));
     named.next().map_or_else(SmolStr::default, |given| given.command.to_string().into())

@@ -1,20 +1,20 @@
 //! The host: intents in, changes out, once a frame.
 
-use crate::cluster::portable::Export;
-use crate::cluster::{Command, Config, Session};
-use crate::scenario;
-use crate::sim::{Duration, RecordId};
-use crate::view::clock::{self, ClockView, Grain, Speed};
-use crate::view::console::ConsoleChange;
-use crate::view::document::{Desk, Kept, Make, Stand};
-use crate::view::flight::StepView;
-use crate::view::host::{Change, Host, Notice, Slice};
-use crate::view::intent::{Intent, SeekTo};
-use crate::view::library;
-use crate::view::manuscript::{Caret, Suggestions};
-use crate::view::sheet::{Sheet, Topic};
-use crate::view::subject::Subject;
-use crate::view::words::Lang;
+use orrery_cluster::portable::Export;
+use orrery_cluster::{Command, Config, Session};
+use orrery_scenario as scenario;
+use orrery_sim::{Duration, RecordId};
+use orrery_view::clock::{self, ClockView, Grain, Speed};
+use orrery_view::console::ConsoleChange;
+use orrery_view::document::{Desk, Kept, Make, Stand};
+use orrery_view::flight::StepView;
+use orrery_view::host::{Change, Host, Notice, Slice};
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::library::Library;
+use orrery_view::manuscript::{Caret, Suggestions};
+use orrery_view::sheet::{Sheet, Topic};
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 use super::compare::Comparing;
 use super::console::{self, Console};
@@ -31,7 +31,7 @@ use super::stream::Stream;
 use super::trickle::Trickle;
 use super::walk::Walk;
 use super::{document, flights, inspect, manuscript, raft_deeds, steps};
-use crate::cluster::rooms::manifest::Diagnoser;
+use orrery_manifest::Diagnoser;
 
 /// While time runs, what is read rather than watched is told once in so many frames, …
 pub(super) const ROUND: u64 = 12;
@@ -52,6 +52,7 @@ const TOLD_FRAMES: u64 = 3;
 
 /// The engine behind the page.
 pub struct EngineHost {
+    pub(super) library: Library,
     pub(super) session: Session,
     pub(super) work: Work,
     pub(super) speed: Speed,
@@ -88,10 +89,16 @@ pub struct EngineHost {
 }
 
 impl EngineHost {
-    /// A host of the cluster that `config` describes, which comes up first.
+    /// Creates a host without examples for the cluster that `config` describes.
     pub fn new(config: Config) -> Self {
-        let out = vec![Change::Seed(config.seed), Change::Examples(library::examples())];
+        Self::with_library(config, Library::default())
+    }
+
+    /// Creates a host whose links can name the examples in `library`. The cluster boots first.
+    pub fn with_library(config: Config, library: Library) -> Self {
+        let out = vec![Change::Seed(config.seed), Change::Examples(library.groups.clone())];
         Self {
+            library,
             session: Session::new(config),
             work: Work::Boot,
             speed: Speed::REAL,

@@ -25,7 +25,7 @@ mod flights;
 mod history;
 mod host;
 mod inspect;
-pub(super) mod manuscript;
+mod manuscript;
 mod names;
 mod network;
 mod nodes;
@@ -35,7 +35,9 @@ mod picture;
 mod pods;
 mod raft;
 mod raft_deeds;
+mod replay;
 mod sayings;
+mod server;
 mod sheets;
 mod steps;
 mod stream;
@@ -45,6 +47,12 @@ mod troupe;
 mod walk;
 
 #[cfg(test)]
+mod library_tests;
+#[cfg(test)]
+mod relay_tests;
+#[cfg(test)]
 mod tests;
 
 pub use host::EngineHost;
+pub use replay::replay;
+pub use server::{Server, preview};

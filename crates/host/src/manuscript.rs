@@ -2,10 +2,10 @@
 
 use smol_str::format_smolstr;
 
-use crate::api::quote;
-use crate::cluster::rooms::manifest;
-use crate::view::manuscript::{Caret, Diagnostic, Severity, Suggestion, Suggestions};
-use crate::view::words::josa::Josa;
+use orrery_api::quote;
+use orrery_manifest as manifest;
+use orrery_view::manuscript::{Caret, Diagnostic, Severity, Suggestion, Suggestions};
+use orrery_view::words::josa::Josa;
 
 /// More than this a list would not be read.
 const DIAGNOSTICS_MAX: usize = 100;

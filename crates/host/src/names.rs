@@ -2,11 +2,12 @@
 
 use smol_str::SmolStr;
 
-use crate::api::{Key, Resource, types::ObjectReference};
-use crate::cluster::rooms::apiserver::PREFIX;
-use crate::cluster::{Cluster, Component, Places};
-use crate::sim::{Address, Duration, HostId, Time};
-use crate::view::subject::{ObjectId, Part, Place, Subject};
+use orrery_api::types::ObjectReference;
+use orrery_api::{Key, Resource};
+use orrery_apiserver::PREFIX;
+use orrery_cluster::{Cluster, Component, Places};
+use orrery_sim::{Address, Duration, HostId, Time};
+use orrery_view::subject::{ObjectId, Part, Place, Subject};
 
 /// The object at `key` of `resource`.
 pub fn object_id(resource: Resource, key: &Key) -> ObjectId {
@@ -31,7 +32,7 @@ pub fn resource_of(kind: &str) -> Option<Resource> {
 pub fn store_key(id: &ObjectId) -> Option<SmolStr> {
     let resource = resource_of(&id.kind)?;
     let key = Key::new(&id.namespace, &id.name);
-    Some(crate::cluster::rooms::apiserver::key_of(resource, &key))
+    Some(orrery_apiserver::key_of(resource, &key))
 }
 
 /// The object that the store keeps at `key`.

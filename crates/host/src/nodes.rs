@@ -2,17 +2,17 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::api::types::{Node, Taint};
-use crate::api::{Key, Resource};
-use crate::cluster::rooms::apiserver::{Stored, key_of};
-use crate::cluster::rooms::etcd::raft::Role;
-use crate::cluster::rooms::network::{Action, Ends};
-use crate::cluster::{Cluster, Component};
-use crate::sim::HostId;
-use crate::view::node::{
+use orrery_api::types::{Node, Taint};
+use orrery_api::{Key, Resource};
+use orrery_apiserver::{Stored, key_of};
+use orrery_cluster::{Cluster, Component};
+use orrery_etcd::raft::Role;
+use orrery_network::{Action, Ends};
+use orrery_sim::HostId;
+use orrery_view::node::{
     BalancerView, Bar, Duty, EtcdView, MasterView, NodeCondition, Power, RaftRole, WorkerView,
 };
-use crate::view::picture::Cut;
+use orrery_view::picture::Cut;
 
 use super::picture::Keys;
 

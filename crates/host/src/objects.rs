@@ -2,11 +2,11 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::api::{Body, Object, Resource};
-use crate::cluster::rooms::apiserver::printers;
-use crate::sim::Time;
-use crate::view::object::ObjectView;
-use crate::view::owners::Owners;
+use orrery_api::{Body, Object, Resource};
+use orrery_apiserver::printers;
+use orrery_sim::Time;
+use orrery_view::object::ObjectView;
+use orrery_view::owners::Owners;
 
 use super::names::object_id;
 use super::pods::owned_by;

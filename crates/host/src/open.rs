@@ -7,15 +7,17 @@ use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 
-use crate::cluster::portable::Import;
-use crate::cluster::{Cluster, Command, Config, Session, Style};
-use crate::scenario::{self, Action, Problem, Reader, Runner, Script, Verdict, link, plain};
-use crate::sim::Duration;
-use crate::view::document::{Mistake, Opened, Trouble};
-use crate::view::host::{Change, Imported, Notice, Slice};
-use crate::view::library;
-use crate::view::manuscript::{Caret, FileView};
-use crate::view::subject::Subject;
+use orrery_cluster::portable::Import;
+use orrery_cluster::{Cluster, Command, Config, Session, Style};
+use orrery_scenario::{
+    self as scenario, Action, Problem, Reader, Runner, Script, Verdict, link, plain,
+};
+use orrery_sim::Duration;
+use orrery_view::document::{Mistake, Opened, Trouble};
+use orrery_view::host::{Change, Imported, Notice, Slice};
+use orrery_view::library::{Library, SCRIPT};
+use orrery_view::manuscript::{Caret, FileView};
+use orrery_view::subject::Subject;
 
 use super::document;
 use super::drive::{Work, is_up};
@@ -72,14 +74,14 @@ enum Came {
 impl Opening {
     /// Begins with a document: a script, or the hash of an address. A manifest is applied to a
     /// cluster of this seed.
-    pub fn of(text: &str, seed: u64) -> Result<Self, Trouble> {
+    pub fn of(text: &str, seed: u64, library: &Library) -> Result<Self, Trouble> {
         let (mut is_cut, hash) = (false, text.trim().trim_start_matches('#'));
         let script = if let Some(manifest) = hash.strip_prefix("yaml=") {
             applied("manifest.yaml", &plain(manifest), seed)
         } else if let Some(name) = hash.strip_prefix("example=") {
             let name = plain(name);
-            let example = library::named(&name).ok_or_else(|| Trouble::NoExample(name.into()))?;
-            match example.name.ends_with(library::SCRIPT) {
+            let example = library.named(&name).ok_or_else(|| Trouble::NoExample(name.into()))?;
+            match example.name.ends_with(SCRIPT) {
                 true => example.text,
                 false => applied(&example.name, &example.text, seed),
             }
@@ -177,7 +179,7 @@ impl Opening {
         } else {
             let name = SmolStr::new_static("script.case");
             files.push(FileView { name, text: std::mem::take(&mut self.text) });
-            Trouble::Mistakes(problems.into_iter().map(Mistake::from).collect())
+            Trouble::Mistakes(problems.into_iter().map(mistake).collect())
         };
         let typing = script.desk.typing;
         Came::Not(Opened { is_there: false, files, typing, trouble: Some(trouble) })
@@ -188,7 +190,7 @@ impl EngineHost {
     /// Opens a document.
     pub(super) fn open(&mut self, text: &str) {
         let seed = self.session.cluster().config().seed;
-        match Opening::of(text, seed) {
+        match Opening::of(text, seed, &self.library) {
             Ok(opening) => self.opening = Some(Box::new(opening)),
             Err(trouble) => self.out.push(Change::Opened(trouble.into())),
         }
@@ -386,34 +388,26 @@ fn once_each(texts: impl Iterator<Item = (SmolStr, String)>) -> Vec<FileView> {
     first.map(|(name, text)| FileView { name, text }).collect()
 }
 
-impl From<Trouble> for Opened {
-    fn from(trouble: Trouble) -> Self {
-        Self { trouble: Some(trouble), ..Self::default() }
-    }
-}
-
-impl From<Problem> for Mistake {
-    fn from(problem: Problem) -> Self {
-        let at = Caret { line: problem.line as u32, col: problem.column as u32 };
-        Self { file: problem.file.into(), at, message: problem.message.into() }
-    }
+fn mistake(problem: Problem) -> Mistake {
+    let at = Caret { line: problem.line as u32, col: problem.column as u32 };
+    Mistake { file: problem.file.into(), at, message: problem.message.into() }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::document::{Desk, Kept, Make, Stand};
-    use crate::view::host::Host;
-    use crate::view::intent::{Intent, SeekTo};
-    use crate::view::raft::Troupe;
-    use crate::view::relay::Relay;
-    use crate::view::subject::{ObjectId, Subject};
+    use crate::library_tests::library;
+    use orrery_view::document::{Desk, Kept, Make, Stand};
+    use orrery_view::host::Host;
+    use orrery_view::intent::{Intent, SeekTo};
+    use orrery_view::raft::Troupe;
+    use orrery_view::relay::Relay;
+    use orrery_view::subject::{ObjectId, Subject};
 
     /// A page with the cluster that it begins with, still coming up.
     fn page() -> Relay {
         let mut relay = Relay::new(7);
-        relay.connect(Box::new(EngineHost::new(Config::teaching(7))));
-        relay.complete();
+        relay.connect(Box::new(EngineHost::with_library(Config::teaching(7), library())));
         relay
     }
 
@@ -444,7 +438,7 @@ mod tests {
     #[test]
     fn what_was_kept_opens_as_it_was_left() {
         let mut relay = page();
-        let text = library::first().text;
+        let text = library().first().unwrap().text;
         relay.send(Intent::Apply { file: "web.yaml".into(), text: text.clone() });
         relay.send(Intent::Run("kubectl get pods".into()));
         work(&mut relay);

@@ -12,16 +12,16 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
-use crate::api::{Body, Object, Resource};
-use crate::cluster::Cluster;
-use crate::cluster::rooms::apiserver::Stored;
-use crate::cluster::rooms::etcd::mvcc::{self, KeyValue};
-use crate::sim::Map;
-use crate::view::node::{Bar, Share, WorkerView};
-use crate::view::owners::Owners;
-use crate::view::picture::{Picture, PictureChange};
-use crate::view::pod::{OwnerSlot, PodId, PodLook};
-use crate::view::subject::ObjectId;
+use orrery_api::{Body, Object, Resource};
+use orrery_apiserver::Stored;
+use orrery_cluster::Cluster;
+use orrery_etcd::mvcc::{self, KeyValue};
+use orrery_sim::Map;
+use orrery_view::node::{Bar, Share, WorkerView};
+use orrery_view::owners::Owners;
+use orrery_view::picture::{Picture, PictureChange};
+use orrery_view::pod::{OwnerSlot, PodId, PodLook};
+use orrery_view::subject::ObjectId;
 
 use super::names::{object_id, referred};
 use super::{nodes, objects, pods};

@@ -2,13 +2,13 @@
 
 use smol_str::SmolStr;
 
-use crate::api::types::{OwnerReference, Pod};
-use crate::api::{Key, Object, Resource};
-use crate::cluster::rooms::apiserver::{Stored, key_of, printers};
-use crate::sim::Time;
-use crate::view::owners::Owners;
-use crate::view::pod::{Owner, PodId, PodLook, PodView};
-use crate::view::subject::ObjectId;
+use orrery_api::types::{OwnerReference, Pod};
+use orrery_api::{Key, Object, Resource};
+use orrery_apiserver::{Stored, key_of, printers};
+use orrery_sim::Time;
+use orrery_view::owners::Owners;
+use orrery_view::pod::{Owner, PodId, PodLook, PodView};
+use orrery_view::subject::ObjectId;
 
 use super::picture::Keys;
 

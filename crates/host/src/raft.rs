@@ -8,17 +8,17 @@ use std::sync::Arc;
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::cluster::rooms::apiserver::Stored;
-use crate::cluster::rooms::etcd::mvcc::Op;
-use crate::cluster::rooms::etcd::raft::invariants::{self, History, Rule, Scope, View};
-use crate::cluster::rooms::etcd::raft::{Entry, EntryId, Payload as EntryPayload, Role};
-use crate::cluster::rooms::etcd::{self, Disk, Member, Proposal};
-use crate::cluster::rooms::network::Action;
-use crate::cluster::{BranchId, Cluster, Command, Given, Session, Style, Tuning};
-use crate::sim::HostId;
-use crate::timeline::Moment;
-use crate::view::clock::Speed;
-use crate::view::raft::{
+use orrery_apiserver::Stored;
+use orrery_cluster::{BranchId, Cluster, Command, Given, Session, Style, Tuning};
+use orrery_etcd::mvcc::Op;
+use orrery_etcd::raft::invariants::{self, History, Rule, Scope, View};
+use orrery_etcd::raft::{Entry, EntryId, Payload as EntryPayload, Role};
+use orrery_etcd::{self as etcd, Disk, Member, Proposal};
+use orrery_network::Action;
+use orrery_sim::HostId;
+use orrery_timeline::Moment;
+use orrery_view::clock::Speed;
+use orrery_view::raft::{
     Cables, Known, Lamp, LogCell, LogEdges, RaftMember, RaftMessage, RaftView, Timing, Troupe,
 };
 

@@ -2,8 +2,8 @@
 
 use smol_str::SmolStr;
 
-use crate::cluster::{self, Cluster, Command, Tuning};
-use crate::view::raft::{Cables, MemberDeed, MessageDeed, RaftDeed, Timing};
+use orrery_cluster::{self as cluster, Cluster, Command, Tuning};
+use orrery_view::raft::{Cables, MemberDeed, MessageDeed, RaftDeed, Timing};
 
 use super::raft::is_cut;
 

@@ -3,19 +3,19 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::cluster::Config;
-use crate::sim::Duration;
-use crate::view::clock::ClockView;
-use crate::view::console::{ConsoleChange, Line};
-use crate::view::engine::EngineHost;
-use crate::view::host::{Change, Host};
-use crate::view::inspector::InspectorView;
-use crate::view::intent::Intent;
-use crate::view::library::{self, RAFT};
-use crate::view::node::RaftRole;
-use crate::view::picture::PictureChange;
-use crate::view::raft::{RaftMember, RaftView, Troupe};
-use crate::view::subject::Subject;
+use crate::EngineHost;
+use orrery_cluster::Config;
+use orrery_sim::Duration;
+use orrery_view::clock::ClockView;
+use orrery_view::console::{ConsoleChange, Line};
+use orrery_view::host::{Change, Host};
+use orrery_view::inspector::InspectorView;
+use orrery_view::intent::Intent;
+use orrery_view::library::RAFT;
+use orrery_view::node::RaftRole;
+use orrery_view::picture::PictureChange;
+use orrery_view::raft::{RaftMember, RaftView, Troupe};
+use orrery_view::subject::Subject;
 
 /// A page that looks at the bench.
 struct Bench {
@@ -87,7 +87,7 @@ impl Bench {
     /// The beat at which one stands, counted from 1.
     fn beat(&self) -> usize {
         let steps = self.told.as_ref().expect("a lesson is told").steps();
-        crate::view::telling::present(steps, self.clock.stand()).map_or(0, |at| at + 1)
+        orrery_view::telling::present(steps, self.clock.stand()).map_or(0, |at| at + 1)
     }
 
     fn beats(&self) -> usize {
@@ -111,7 +111,7 @@ impl Bench {
 
 #[test]
 fn every_lesson_is_told_to_its_end_and_back() {
-    let groups = library::examples();
+    let groups = crate::library_tests::library().groups;
     let lessons = groups.iter().find(|group| group.id == RAFT).expect("there are some");
     for lesson in &lessons.examples {
         let mut bench = Bench::lesson(&lesson.id);
@@ -243,4 +243,17 @@ fn the_cluster_waits_while_others_are_on_the_bench() {
     bench.send(Intent::Bench(true));
     bench.send(Intent::Bench(false));
     assert_eq!((bench.clock.time, bench.masters), (before.time, shown), "until it is closed");
+}
+
+#[test]
+fn the_dials_reject_exactly_what_etcd_rejects() {
+    use orrery_view::raft::Timing;
+    let stops = |stops: [u64; 8]| stops.map(|stop| stop as u32).into_iter().chain([0, 50_001]);
+    for heartbeat_ms in stops(Timing::HEARTBEAT_STOPS) {
+        for election_ms in stops(Timing::ELECTION_STOPS) {
+            let etcd = orrery_cluster::Tuning { heartbeat_ms, election_ms, ..Default::default() };
+            let dials = Timing { heartbeat_ms, election_ms, ..Timing::default() };
+            assert_eq!(dials.refusal(), etcd.check().err().map(|error| error.to_string()));
+        }
+    }
 }

@@ -3,14 +3,12 @@
 use smol_str::ToSmolStr;
 
 use super::deeds::Records;
-use crate::cluster::rooms::etcd;
-use crate::cluster::rooms::etcd::raft::log_line::{
-    Election, Replication, Request, Sentence, Store,
-};
-use crate::cluster::{Cluster, Record};
-use crate::sim::RecordId;
-use crate::view::raft::{Meaning, Saying};
-use crate::view::words::raft_terms;
+use orrery_cluster::{Cluster, Record};
+use orrery_etcd as etcd;
+use orrery_etcd::raft::log_line::{Election, Replication, Request, Sentence, Store};
+use orrery_sim::RecordId;
+use orrery_view::raft::{Meaning, Saying};
+use orrery_view::words::raft_terms;
 
 /// How many lines are shown, …
 const SAID_MAX: usize = 6;

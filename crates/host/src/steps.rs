@@ -1,14 +1,14 @@
 //! What the last step did: a sentence, who took part, and what it changed.
 
-use crate::cluster::rooms::etcd;
-use crate::cluster::{Cluster, Record};
-use crate::sim::RecordId;
-use crate::timeline;
-use crate::view::clock::Grain;
-use crate::view::flight::StepView;
-use crate::view::story::Deed;
-use crate::view::stream::RecordKind;
-use crate::view::subject::{Place, Subject};
+use orrery_cluster::{Cluster, Record};
+use orrery_etcd as etcd;
+use orrery_sim::RecordId;
+use orrery_timeline as timeline;
+use orrery_view::clock::Grain;
+use orrery_view::flight::StepView;
+use orrery_view::story::Deed;
+use orrery_view::stream::RecordKind;
+use orrery_view::subject::{Place, Subject};
 
 use super::deeds::{Records, kind, tell};
 use super::names::stored_at;

@@ -7,13 +7,13 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::cluster::{BranchId, Given, Record, Session};
-use crate::sim::RecordId;
-use crate::timeline;
-use crate::view::story::plain;
-use crate::view::stream::{StreamFilter, StreamQuery, StreamRow, StreamWindow};
-use crate::view::subject::Subject;
-use crate::view::words::Lang;
+use orrery_cluster::{BranchId, Given, Record, Session};
+use orrery_sim::RecordId;
+use orrery_timeline as timeline;
+use orrery_view::story::plain;
+use orrery_view::stream::{StreamFilter, StreamQuery, StreamRow, StreamWindow};
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 use super::deeds::{Records, kind, tell};
 use super::names::instant;

@@ -1,11 +1,11 @@
 //! What a script tells of its session: each beat at its moment.
 
-use crate::cluster::{Branch, BranchId, Session};
-use crate::scenario::{self, Beat, Runner, Script};
-use crate::view::clock;
-use crate::view::inspector::StoryView;
-use crate::view::intent::SeekTo;
-use crate::view::telling::{Step, Told, Words};
+use orrery_cluster::{Branch, BranchId, Session};
+use orrery_scenario::{self as scenario, Beat, Runner, Script};
+use orrery_view::clock;
+use orrery_view::inspector::StoryView;
+use orrery_view::intent::SeekTo;
+use orrery_view::telling::{Step, Told, Words};
 
 use super::document::subject;
 use super::names::instant;

@@ -4,22 +4,22 @@ mod network;
 mod story;
 
 use super::EngineHost;
-use crate::cluster::Config;
-use crate::sim::Duration;
-use crate::view::clock::{BranchId, ClockView, Grain};
-use crate::view::compare::{Comparison, State};
-use crate::view::console::ConsoleChange;
-use crate::view::flight::{Flight, StepView};
-use crate::view::host::{Change, Host, Notice};
-use crate::view::inspector::InspectorView;
-use crate::view::intent::{Intent, SeekTo};
-use crate::view::network::NetworkView;
-use crate::view::picture::{Picture, diff};
-use crate::view::pod::PodLook;
-use crate::view::story::{Answer, Deed, Fault};
-use crate::view::stream::{StreamQuery, StreamWindow};
-use crate::view::subject::{ObjectId, Part, Place, Subject};
-use crate::view::telling::Step;
+use orrery_cluster::Config;
+use orrery_sim::Duration;
+use orrery_view::clock::{BranchId, ClockView, Grain};
+use orrery_view::compare::{Comparison, State};
+use orrery_view::console::ConsoleChange;
+use orrery_view::flight::{Flight, StepView};
+use orrery_view::host::{Change, Host, Notice};
+use orrery_view::inspector::InspectorView;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::network::NetworkView;
+use orrery_view::picture::{Picture, diff};
+use orrery_view::pod::PodLook;
+use orrery_view::story::{Answer, Deed, Fault};
+use orrery_view::stream::{StreamQuery, StreamWindow};
+use orrery_view::subject::{ObjectId, Part, Place, Subject};
+use orrery_view::telling::Step;
 
 /// A page that only keeps what it is told.
 struct Page {
@@ -96,7 +96,7 @@ impl Page {
                 Change::Step(step) => self.step = step,
                 Change::Notice(Notice::Held) => self.held += 1,
                 Change::Console(ConsoleChange::Lines(lines)) => {
-                    self.said.extend(lines.iter().map(crate::view::console::Line::text));
+                    self.said.extend(lines.iter().map(orrery_view::console::Line::text));
                 }
                 Change::Console(ConsoleChange::InContainer(prompt)) => {
                     self.in_container = prompt.is_some();
@@ -107,7 +107,7 @@ impl Page {
     }
 
     fn apply(&mut self, name: &str) {
-        let text = std::fs::read_to_string(format!("examples/{name}.yaml")).unwrap();
+        let text = std::fs::read_to_string(format!("../../examples/{name}.yaml")).unwrap();
         self.send(Intent::Apply { file: format!("{name}.yaml").into(), text });
         self.work();
     }

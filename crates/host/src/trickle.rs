@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 
 use smol_str::SmolStr;
 
-use crate::view::picture::PictureChange;
-use crate::view::pod::PodId;
-use crate::view::subject::ObjectId;
+use orrery_view::picture::PictureChange;
+use orrery_view::pod::PodId;
+use orrery_view::subject::ObjectId;
 
 /// How many changes a frame tells at least …
 const FRAME: usize = 2;

@@ -5,11 +5,11 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::cluster::{Config, Session, Style};
-use crate::scenario::{Script, word};
-use crate::view::document::{Machines, Make, Opened, Trouble};
-use crate::view::host::Change;
-use crate::view::raft::Troupe;
+use orrery_cluster::{Config, Session, Style};
+use orrery_scenario::{Script, word};
+use orrery_view::document::{Machines, Make, Opened, Trouble};
+use orrery_view::host::Change;
+use orrery_view::raft::Troupe;
 
 use super::drive::Work;
 use super::history::History;
@@ -59,7 +59,7 @@ impl EngineHost {
             Ok(mut config) if make.machines == Machines::Cloud => {
                 (1..=SPARE_MACHINES)
                     .for_each(|n| config.keep_spare(format_smolstr!("node-{}", make.workers + n)));
-                self.open(&(crate::scenario::cluster(&config) + CLOUD_ADDONS));
+                self.open(&(orrery_scenario::cluster(&config) + CLOUD_ADDONS));
             }
             Ok(config) => {
                 self.out.push(Change::Seed(seed));

@@ -3,13 +3,13 @@
 //! The next step may not have happened yet: then time runs until it has. A story that plays walks
 //! by itself, and each step is told for as long as the others, however close together they were.
 
-use crate::sim::{Duration, Time};
-use crate::view::clock::Grain;
-use crate::view::flight::{Flight, StepView};
-use crate::view::host::{Change, Notice, Slice};
-use crate::view::intent::Intent;
-use crate::view::subject::Subject;
-use crate::view::telling::{Stand, Step, Told, neighbour, present};
+use orrery_sim::{Duration, Time};
+use orrery_view::clock::Grain;
+use orrery_view::flight::{Flight, StepView};
+use orrery_view::host::{Change, Notice, Slice};
+use orrery_view::intent::Intent;
+use orrery_view::subject::Subject;
+use orrery_view::telling::{Stand, Step, Told, neighbour, present};
 
 use super::drive::Work;
 use super::host::EngineHost;

@@ -11,7 +11,7 @@ use super::pairs::{self, Pairs};
 use super::resources::{self, Finding};
 use super::script::Env;
 use super::task::Task;
-use crate::api::{Fields, Str, Value};
+use orrery_api::{Fields, Str, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -9,10 +9,10 @@ use super::flags::{Flag, Kind};
 use super::output::Format;
 use super::script::{Env, Next};
 use super::task::{Local, Task};
-use crate::api::discovery::{self, Entry};
-use crate::api::{Served, Str, Value};
-use crate::terminal::printers::tabwriter::TabWriter;
-use crate::terminal::text::Text;
+use orrery_api::discovery::{self, Entry};
+use orrery_api::{Served, Str, Value};
+use orrery_cli_runtime::printers::tabwriter::TabWriter;
+use orrery_cli_runtime::text::Text;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -6,7 +6,7 @@ use super::command::{Command, Invocation};
 use super::error::Error;
 use super::script::{Env, Next};
 use super::task::{Local, Task};
-use crate::api::discovery;
+use orrery_api::discovery;
 
 /// The command.
 pub const COMMAND: Command = Command {

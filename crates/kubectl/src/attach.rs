@@ -9,7 +9,7 @@ use super::flags::{Flag, Flags, Kind};
 use super::script::{Ctx, Env, Flow, Next};
 use super::task::Task;
 use super::{exec, logs};
-use crate::api::{Connect, ExecOptions, Key, LogOptions, Object, Resource, Str};
+use orrery_api::{Connect, ExecOptions, Key, LogOptions, Object, Resource, Str};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -13,8 +13,8 @@ use super::resources::{self, Finding};
 use super::script::{self, Ctx, Env, Flow, Next};
 use super::task::Task;
 use super::walk::Walk;
-use crate::api::rpc::{Call, Payload};
-use crate::api::{Key, Quantity, Resource, Str, Value};
+use orrery_api::rpc::{Call, Payload};
+use orrery_api::{Key, Quantity, Resource, Str, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {

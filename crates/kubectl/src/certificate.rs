@@ -9,8 +9,8 @@ use super::resources::{self, Finding};
 use super::script::{self, Ctx, Env, Flow, How, Next};
 use super::task::Task;
 use super::walk::Walk;
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::{Key, Resource, Timestamp, Value, quote};
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::{Key, Resource, Timestamp, Value, quote};
 
 /// `certificate approve`.
 pub const APPROVE: Command = Command {

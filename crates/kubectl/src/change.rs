@@ -15,8 +15,8 @@ use super::script::{self, Ctx, Flow, Next};
 use super::task::Task;
 use super::walk::Walk;
 use super::{annotate, cordon, label, patch as patch_verb, set, taint};
-use crate::api::rpc::{Call, Part, Patch};
-use crate::api::{Key, Object, Resource, Str, Value, decode, patch};
+use orrery_api::rpc::{Call, Part, Patch};
+use orrery_api::{Key, Object, Resource, Str, Value, decode, patch};
 
 /// What is changed of an object.
 #[derive(Clone, Debug)]

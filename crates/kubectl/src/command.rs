@@ -8,7 +8,7 @@ use super::flags::{self, Flags, Tables};
 use super::help;
 use super::script::Env;
 use super::task::{COMMANDS, Task};
-use crate::api::{Str, quote};
+use orrery_api::{Str, quote};
 
 /// A command of kubectl.
 #[derive(Debug)]

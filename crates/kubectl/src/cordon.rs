@@ -11,8 +11,8 @@ use super::output::Format;
 use super::resources::{self, Finding, Targets};
 use super::script::Env;
 use super::task::Task;
-use crate::api::Value;
-use crate::api::rpc::Patch;
+use orrery_api::Value;
+use orrery_api::rpc::Patch;
 
 /// `cordon`.
 pub const CORDON: Command = Command {

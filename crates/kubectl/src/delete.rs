@@ -14,10 +14,10 @@ use super::script::{Ctx, Env, Flow, Next};
 use super::task::Task;
 use super::until;
 use super::walk::Walk;
-use crate::api::rpc::{Answer, Call, DeleteOptions, Propagation};
-use crate::api::{Key, Object, Resource, Uid, quote};
-use crate::sim::Duration;
-use crate::terminal::kubectl::output;
+use crate::output;
+use orrery_api::rpc::{Answer, Call, DeleteOptions, Propagation};
+use orrery_api::{Key, Object, Resource, Uid, quote};
+use orrery_sim::Duration;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -14,10 +14,10 @@ use super::resources::{self, Finding, Target};
 use super::script::{self, Ctx, Env, Flow, How, Next};
 use super::task::Task;
 use super::walk::Walk;
-use crate::api::rpc::{Call, Part, Patch};
-use crate::api::validation::unified_diff;
-use crate::api::{Resource, Timestamp, Value};
-use crate::manifest;
+use orrery_api::diff::unified as unified_diff;
+use orrery_api::rpc::{Call, Part, Patch};
+use orrery_api::{Resource, Timestamp, Value};
+use orrery_manifest as manifest;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -13,11 +13,11 @@ use super::script::{Ctx, Env, Flow, Next};
 use super::task::Task;
 use super::until;
 use super::walk::Walk;
-use crate::api::labels::{FieldSelector, Selector};
-use crate::api::rpc::{Call, DeleteOptions, Part, Selection};
-use crate::api::types::Pod;
-use crate::api::{Key, Object, Resource, quote};
-use crate::sim::{Duration, Time};
+use orrery_api::labels::{FieldSelector, Selector};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Selection};
+use orrery_api::types::Pod;
+use orrery_api::{Key, Object, Resource, quote};
+use orrery_sim::{Duration, Time};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -14,9 +14,9 @@ use super::resources::{self, Finding, Keys};
 use super::script::{self, Ctx, Env, Flow, How, Next};
 use super::task::Task;
 use super::walk::Walk;
-use crate::api::rpc::{Call, FieldValidation, Part, Patch};
-use crate::api::{Cause, Key, Resource, Str, Value, patch};
-use crate::manifest;
+use orrery_api::rpc::{Call, FieldValidation, Part, Patch};
+use orrery_api::{Cause, Key, Resource, Str, Value, patch};
+use orrery_manifest as manifest;
 
 /// `edit`.
 pub const COMMAND: Command = Command {
@@ -273,7 +273,7 @@ fn reasons(error: &Error) -> Vec<String> {
             let what = format!(
                 "{} {} was not valid:",
                 plural(&status.kind),
-                crate::api::quote(&status.name)
+                orrery_api::quote(&status.name)
             );
             let causes = status.causes.iter();
             let one = |Cause { field, message, .. }: &Cause| format!("* {field}: {message}");

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/util/helpers.go checkErr, StandardErrorMessage and AddSourceToErr.
 //! Invariant: a refusal of the server keeps its reason, whatever is put before its message.
 
-use crate::api::{Cause, Reason, Status, Str, quote};
+use orrery_api::{Cause, Reason, Status, Str, quote};
 
 /// Why a command does not do, or did not wholly do, what it was asked.
 #[derive(Clone, PartialEq, Debug)]
@@ -249,7 +249,7 @@ fn invalid(status: &Status) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Resource;
+    use orrery_api::Resource;
 
     fn cause(field: &str) -> Cause {
         let (reason, message) = ("FieldValueRequired".into(), "Required value".into());

@@ -9,11 +9,11 @@ use super::output::{self, Format};
 use super::resources;
 use super::script::{Ctx, Env, Flow, Next};
 use super::task::Task;
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::Selection;
-use crate::api::{Object, Resource, Str, Value};
-use crate::terminal::printers::tabwriter::TabWriter;
-use crate::terminal::text::Text;
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::Selection;
+use orrery_api::{Object, Resource, Str, Value};
+use orrery_cli_runtime::printers::tabwriter::TabWriter;
+use orrery_cli_runtime::text::Text;
 
 /// The command.
 pub const COMMAND: Command = Command {

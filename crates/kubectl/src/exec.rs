@@ -2,8 +2,10 @@
 //! client-go/tools/remotecommand.
 //!
 //! What is run goes past apiserver and kubelet. etcdctl and etcdutl in the containers of etcd are
-//! programs of this machine ([`crate::terminal::etcdctl`]): they are found through the apiserver,
+//! programs of this machine ([`orrery_etcdctl`]): they are found through the apiserver,
 //! and what they print comes straight from their host.
+
+pub use orrery_cli_runtime::Exec;
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -11,8 +13,8 @@ use super::flags::{Flag, Kind};
 use super::logs;
 use super::script::{Ctx, Env, Flow, Heard, Next};
 use super::task::Task;
-use crate::api::{Connect, ExecOptions, Key, Resource, Str, channel};
-use crate::manifest;
+use orrery_api::{Connect, ExecOptions, Key, Resource, Str, channel};
+use orrery_manifest as manifest;
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -32,17 +34,6 @@ pub const COMMAND: Command = Command {
     required: &[],
     start,
 };
-
-/// A program to be run in a container.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Exec {
-    /// The host of the container; none for the person's own machine.
-    pub host: Option<Str>,
-    /// The program and its arguments.
-    pub words: Vec<String>,
-    /// Whether what was piped into kubectl is passed on.
-    pub stdin: bool,
-}
 
 /// What `exec` still has to do.
 #[derive(Clone, Debug)]

@@ -13,8 +13,8 @@ use super::run::overridden;
 use super::script::{self, Ctx, Env, Flow, Next};
 use super::task::Task;
 use super::walk::Walk;
-use crate::api::rpc::{Call, Payload};
-use crate::api::{Fields, Key, Resource, Value};
+use orrery_api::rpc::{Call, Payload};
+use orrery_api::{Fields, Key, Resource, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -189,7 +189,7 @@ impl Expose {
         let mut ports = Vec::new();
         for (at, port) in numbers.iter().enumerate() {
             let number: i64 = port.parse().map_err(|_| {
-                let port = crate::api::quote(port);
+                let port = orrery_api::quote(port);
                 Error::plain(format!("strconv.Atoi: parsing {port}: invalid syntax"))
             })?;
             let spoken = known.iter().filter(|(known, _)| known == port);

@@ -17,10 +17,10 @@ use super::script::{self, Ctx, Env, Flow, Next};
 use super::task::{Local, Task};
 use super::walk::Walk;
 use super::watching::Watching;
-use crate::api::rpc::{Answer, Call, Column, ListMeta, Part, Row, Selection, Table};
-use crate::api::{Object, Resource, Str, Value, age};
-use crate::terminal::printers::sort;
-use crate::terminal::printers::table::{Options, TablePrinter};
+use orrery_api::rpc::{Answer, Call, Column, ListMeta, Part, Row, Selection, Table};
+use orrery_api::{Object, Resource, Str, Value, age};
+use orrery_cli_runtime::printers::sort;
+use orrery_cli_runtime::printers::table::{Options, TablePrinter};
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -217,7 +217,7 @@ impl Get {
         }
         if let Target::Selected(selection) = target {
             let objects = self.walk.targets.list(ctx, selection)?;
-            let values = |objects: crate::api::Collection| {
+            let values = |objects: orrery_api::Collection| {
                 Found::Values(objects.iter().map(Object::to_value).collect())
             };
             return Ok(objects.map(|(objects, _)| values(objects)));

@@ -7,10 +7,10 @@ use super::config::KubeConfig;
 use super::error::Error;
 use super::flags::{Flag, Flags, Kind};
 use super::process::Start;
-use crate::api::rpc::{BEARER, Subject};
-use crate::api::{Str, quote};
-use crate::sim::{Address, Duration};
-use crate::terminal::trust;
+use crate::trust;
+use orrery_api::rpc::{BEARER, Subject};
+use orrery_api::{Str, quote};
+use orrery_sim::{Address, Duration};
 
 /// The flags every command takes. Those about certificates, caches and logs are taken and change
 /// nothing here: the simulation has none of these.
@@ -195,7 +195,7 @@ fn request_timeout(text: &str) -> Result<Option<Duration>, Error> {
     let seconds = text.parse().ok().map(Duration::from_secs);
     let duration = match seconds {
         Some(duration) => duration,
-        None => crate::api::parse_duration(text).map_err(|_| {
+        None => orrery_api::parse_duration(text).map_err(|_| {
             Error::plain(
                 "Invalid timeout value. Timeout must be a single integer in seconds, or an integer \
                  followed by a corresponding time unit (e.g. 1s | 2m | 3h)",

@@ -10,8 +10,8 @@ use super::pairs::{self, Pairs};
 use super::resources::{self, Finding, Targets};
 use super::script::Env;
 use super::task::Task;
-use crate::api::rpc::Patch;
-use crate::api::{Fields, Str, Value, patch, quote};
+use orrery_api::rpc::Patch;
+use orrery_api::{Fields, Str, Value, patch, quote};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -2,10 +2,10 @@
 //!
 //! Models kubectl/pkg/util/apply.go. Invariant: the annotation does not hold itself.
 
-use crate::api::{Fields, Str, Value};
+use orrery_api::{Fields, Str, Value};
 
 /// The key of the annotation.
-pub use crate::api::managed::LAST_APPLIED;
+pub use orrery_api::managed::LAST_APPLIED;
 
 /// The annotation in which `--record` notes the command.
 pub const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";

@@ -68,6 +68,7 @@ mod subjects;
 pub mod taint;
 pub mod task;
 pub mod top;
+mod trust;
 mod typing;
 pub mod until;
 pub mod url;

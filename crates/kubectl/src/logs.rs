@@ -8,12 +8,12 @@ use super::options;
 use super::resources;
 use super::script::{Ctx, Env, Flow, Heard, Next};
 use super::task::Task;
-use crate::api::labels::Selector;
-use crate::api::rpc::Selection;
-use crate::api::{
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Selection;
+use orrery_api::{
     Connect, Fields, Key, LogOptions, Object, Resource, Timestamp, Value, parse_rfc3339, quote,
 };
-use crate::sim::Duration;
+use orrery_sim::Duration;
 
 /// `logs`.
 pub const LOGS: Command = Command {

@@ -7,11 +7,11 @@ use super::error::Error;
 use super::flags::Flags;
 use super::kustomize;
 use super::script::Env;
-use crate::api::labels::Selector;
-use crate::api::rpc::{FieldValidation, Payload};
-use crate::api::{Codec, Key, Resource, Str, StrMap, Value, decode, quote};
-use crate::manifest;
-use crate::programs::shell::matching;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{FieldValidation, Payload};
+use orrery_api::{Codec, Key, Resource, Str, StrMap, Value, decode, quote};
+use orrery_manifest as manifest;
+use orrery_programs::shell::matching;
 
 /// An object as a file describes it.
 #[derive(Clone, PartialEq, Debug)]

@@ -5,8 +5,8 @@
 use super::error::Error;
 use super::flags::{Flag, Flags, Kind};
 use super::script::How;
-use crate::api::quote;
-use crate::api::rpc::{FieldValidation, Part};
+use orrery_api::quote;
+use orrery_api::rpc::{FieldValidation, Part};
 
 /// `-f` and what goes with it.
 pub const FILES: &[Flag] = &[

@@ -4,13 +4,13 @@
 
 use super::error::Error;
 use super::flags::{Flag, Flags};
-use crate::api::{Resource, Str, Value, quote};
-use crate::manifest;
-use crate::terminal::printers::custom_columns::Columns;
-use crate::terminal::printers::go_template::GoTemplate;
-use crate::terminal::printers::jsonpath::Template;
-use crate::terminal::printers::kyaml;
-use crate::terminal::text::Text;
+use orrery_api::{Resource, Str, Value, quote};
+use orrery_cli_runtime::printers::custom_columns::Columns;
+use orrery_cli_runtime::printers::go_template::GoTemplate;
+use orrery_cli_runtime::printers::jsonpath::Template;
+use orrery_cli_runtime::printers::kyaml;
+use orrery_cli_runtime::text::Text;
+use orrery_manifest as manifest;
 
 /// The flags of commands that print objects.
 pub const FLAGS: &[Flag] = &[
@@ -312,7 +312,7 @@ fn name(value: &Value) -> String {
 }
 
 /// `kind.group/name` of an object of `resource`, as a link.
-pub fn named(resource: Resource, key: &crate::api::Key) -> Text {
+pub fn named(resource: Resource, key: &orrery_api::Key) -> Text {
     let info = resource.info();
     let kind = info.with_group(info.singular);
     Text::link(format!("{kind}/{}", key.name()), resource, key.namespace())

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/util GetResourcesAndPairs and ParsePairs.
 
 use super::error::Error;
-use crate::api::Str;
+use orrery_api::Str;
 
 /// What is to be set, and what taken away.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

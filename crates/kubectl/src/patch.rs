@@ -9,9 +9,9 @@ use super::output::{self, Format};
 use super::resources::{self, Finding, Target};
 use super::script::Env;
 use super::task::Task;
-use crate::api::rpc::Patch;
-use crate::api::{Reason, Status, Value, quote};
-use crate::manifest;
+use orrery_api::rpc::Patch;
+use orrery_api::{Reason, Status, Value, quote};
+use orrery_manifest as manifest;
 
 /// The command.
 pub const COMMAND: Command = Command {

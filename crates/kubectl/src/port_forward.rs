@@ -9,7 +9,7 @@ use super::flags::{Flag, Kind};
 use super::logs;
 use super::script::{Ctx, Env, Flow, Next, Serving};
 use super::task::Task;
-use crate::api::{Key, Resource, Value, quote};
+use orrery_api::{Key, Resource, Value, quote};
 
 /// The command.
 pub const COMMAND: Command = Command {

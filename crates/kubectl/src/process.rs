@@ -16,15 +16,15 @@ use super::rediscover::Rediscover;
 use super::script::{Ctx, Env, Heard, Next, Reply, Serving, Stop, Want};
 use super::task::{Local, Task};
 use super::typing::Typing;
-use crate::api::rpc::{Call, ToClient};
-use crate::api::{Connect, List, Served, Str};
-use crate::client::{Client, Identity, Inbound};
-use crate::programs::net::Fetch;
-use crate::sim::{Address, Duration, HostId, Time};
-use crate::terminal::files::Files;
-use crate::terminal::program::{Event, Step};
-use crate::terminal::screen::Piece;
-use crate::terminal::{Out, Timer};
+use orrery_api::rpc::{Call, ToClient};
+use orrery_api::{Connect, List, Served, Str};
+use orrery_cli_runtime::files::Files;
+use orrery_cli_runtime::screen::Piece;
+use orrery_cli_runtime::{Event, Step};
+use orrery_cli_runtime::{Out, Timer};
+use orrery_client::{Client, Identity, Inbound};
+use orrery_programs::net::Fetch;
+use orrery_sim::{Address, Duration, HostId, Time};
 
 /// How many requests a second, and how many at once. Models cli-runtime's defaults.
 const RATE: (u32, u32) = (50, 300);

@@ -11,11 +11,11 @@ use super::create::data;
 use super::error::Error;
 use super::script::{Ctx, Env, Flow, How, Next};
 use super::task::Task;
-use crate::api::rpc::{Answer, Call};
-use crate::api::{HttpRequest, HttpResponse, Status, Str, quote};
-use crate::manifest;
-use crate::programs::net::{Fetch, Heard};
-use crate::programs::{Files as _, Stream};
+use orrery_api::rpc::{Answer, Call};
+use orrery_api::{HttpRequest, HttpResponse, Status, Str, quote};
+use orrery_manifest as manifest;
+use orrery_programs::net::{Fetch, Heard};
+use orrery_programs::{Files as _, Stream};
 
 /// What a raw request still has to do.
 #[derive(Clone, Debug)]

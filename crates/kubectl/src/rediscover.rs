@@ -5,7 +5,7 @@
 //! would from its cache.
 
 use super::script::{Ctx, Flow, How, Next};
-use crate::api::rpc::{Answer, Call};
+use orrery_api::rpc::{Answer, Call};
 
 /// Asks, after which the command begins anew.
 #[derive(Clone, Debug)]

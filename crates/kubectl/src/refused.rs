@@ -10,7 +10,7 @@ use super::flags::{Flag, Kind};
 use super::output;
 use super::script::Env;
 use super::task::Task;
-use crate::api::quote;
+use orrery_api::quote;
 
 /// `completion`.
 pub const COMPLETION: Command = Command {

@@ -16,9 +16,9 @@ use super::script::{self, Ctx, Env, Flow, How, Next};
 use super::task::Task;
 use super::until;
 use super::walk::Walk;
-use crate::api::rpc::{Call, DeleteOptions, FieldValidation, Part, Payload};
-use crate::api::{Value, quote};
-use crate::sim::Duration;
+use orrery_api::rpc::{Call, DeleteOptions, FieldValidation, Part, Payload};
+use orrery_api::{Value, quote};
+use orrery_sim::Duration;
 
 /// The command.
 pub const COMMAND: Command = Command {

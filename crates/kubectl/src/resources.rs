@@ -7,9 +7,9 @@ use super::error::Error;
 use super::manifests::{self, Manifest, Reading};
 use super::options;
 use super::script::{Ctx, Env, Flow};
-use crate::api::labels::{FieldSelector, Selector};
-use crate::api::rpc::{FieldValidation, Selection};
-use crate::api::{Collection, Key, List, Reason, Resource, Status, Str, quote};
+use orrery_api::labels::{FieldSelector, Selector};
+use orrery_api::rpc::{FieldValidation, Selection};
+use orrery_api::{Collection, Key, List, Reason, Resource, Status, Str, quote};
 
 /// Objects by resource and key.
 pub type Keys = Vec<(Resource, Key)>;

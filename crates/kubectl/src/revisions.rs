@@ -6,9 +6,10 @@
 
 use super::error::Error;
 use super::script::{Ctx, Flow};
-use crate::api::rpc::Selection;
-use crate::api::types::LabelSelector;
-use crate::api::{Codec, Object, Resource, Value, labels::Selector};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Selection;
+use orrery_api::types::LabelSelector;
+use orrery_api::{Codec, Object, Resource, Value};
 
 /// The annotation that numbers the revisions.
 pub const REVISION: &str = "deployment.kubernetes.io/revision";

@@ -3,7 +3,7 @@
 //! Models pkg/apis/rbac/v1 evaluation_helpers.go and kubectl/pkg/describe BreakdownRule,
 //! CompactRules and CombineResourceGroup.
 
-use crate::api::Value;
+use orrery_api::Value;
 
 /// What may be done with one resource, or with one path.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -129,7 +129,7 @@ pub fn go_subject(subject: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest;
+    use orrery_manifest as manifest;
 
     #[test]
     fn a_line_for_each_resource() {

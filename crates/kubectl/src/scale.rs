@@ -16,9 +16,9 @@ use super::resources::{self, Finding};
 use super::script::{self, Ctx, Env, Flow, How, Next};
 use super::task::Task;
 use super::walk::Walk;
-use crate::api::rpc::{Call, Part, Patch, Payload};
-use crate::api::{Key, Object, Resource, Str, Value};
-use crate::sim::Duration;
+use orrery_api::rpc::{Call, Part, Patch, Payload};
+use orrery_api::{Key, Object, Resource, Str, Value};
+use orrery_sim::Duration;
 
 /// The command.
 pub const COMMAND: Command = Command {

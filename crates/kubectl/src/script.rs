@@ -14,16 +14,16 @@ use super::error::{Error, Unreachable};
 use super::exec::Exec;
 use super::globals::Globals;
 use super::url;
-use crate::api::rpc::{
+use orrery_api::rpc::{
     Answer, Call, FieldValidation, Part, Request, Response, Selection, Table, WatchEvent,
 };
-use crate::api::{
+use orrery_api::{
     Collection, Connect, HttpResponse, Key, List, Object, Resource, Served, Str, Value, quote,
 };
-use crate::sim::{Duration, Time};
-use crate::terminal::files::Files;
-use crate::terminal::screen::Piece;
-use crate::terminal::text::Text;
+use orrery_cli_runtime::files::Files;
+use orrery_cli_runtime::screen::Piece;
+use orrery_cli_runtime::text::Text;
+use orrery_sim::{Duration, Time};
 
 /// Why a step stops before its end.
 #[derive(Clone, PartialEq, Debug)]
@@ -62,7 +62,7 @@ pub struct Env {
     /// How it reaches its cluster.
     pub config: Arc<KubeConfig>,
     /// What `curl` wants, if that asks: whatever comes is printed, refusals too.
-    pub curls: Option<Arc<crate::programs::net::Fetch>>,
+    pub curls: Option<Arc<orrery_programs::net::Fetch>>,
     /// The ports at which other processes listen.
     pub taken: Vec<u16>,
     /// What its global flags say.

@@ -5,7 +5,7 @@
 
 use super::error::Error;
 use super::flags::Flags;
-use crate::api::Value;
+use orrery_api::Value;
 
 /// The group of roles, and of users and groups as subjects.
 pub const GROUP: &str = "rbac.authorization.k8s.io";
@@ -42,7 +42,7 @@ pub fn named(flags: &Flags, namespace: &str) -> Result<Vec<Value>, Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::terminal::kubectl::command::{self, Found};
+    use crate::command::{self, Found};
 
     #[test]
     fn an_account_has_a_namespace_and_a_name() {

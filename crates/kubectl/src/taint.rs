@@ -10,8 +10,8 @@ use super::output::{self, Format};
 use super::resources::{self, Finding};
 use super::script::Env;
 use super::task::Task;
-use crate::api::rpc::Patch;
-use crate::api::{Resource, Str, Value, quote};
+use orrery_api::rpc::Patch;
+use orrery_api::{Resource, Str, Value, quote};
 
 /// The command.
 pub const COMMAND: Command = Command {

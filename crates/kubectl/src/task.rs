@@ -11,7 +11,7 @@ use super::{
     port_forward, proxy, raw, rediscover, refused, replace, rollout, run, scale, set, taint, top,
     version, wait,
 };
-use crate::terminal::text::Text;
+use orrery_cli_runtime::text::Text;
 
 /// Every command, in the order of its help.
 pub const COMMANDS: &[&Command] = &[

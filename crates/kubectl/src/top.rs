@@ -11,13 +11,13 @@ use super::options;
 use super::raw;
 use super::script::{Ctx, Env, Flow, How, Next};
 use super::task::Task;
-use crate::api::labels::Selector;
-use crate::api::rpc::{Answer, Call, Selection};
-use crate::api::types::Node;
-use crate::api::{HttpRequest, Object, Quantity, Resource, Str, Value};
-use crate::manifest;
-use crate::terminal::printers::tabwriter::TabWriter;
-use crate::terminal::text::Text;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Answer, Call, Selection};
+use orrery_api::types::Node;
+use orrery_api::{HttpRequest, Object, Quantity, Resource, Str, Value};
+use orrery_cli_runtime::printers::tabwriter::TabWriter;
+use orrery_cli_runtime::text::Text;
+use orrery_manifest as manifest;
 
 /// `top node`.
 pub const NODE: Command = Command {

@@ -3,50 +3,20 @@
 //! Models crypto/tls as client-go and curl use it. The certificate of a server is the one in the
 //! files of its machine; one that nobody has logged in to has a good one.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use crate::config::KubeConfig;
+use orrery_api::certificate::Certificate;
+use orrery_api::rpc::BEARER;
+use orrery_api::{Str, base64};
+use orrery_cli_runtime::files::Files;
+use orrery_sim::{HostId, Time};
 
-use super::files::Files;
-use super::host::Host;
-use super::kubectl::config::KubeConfig;
-use crate::api::certificate::Certificate;
-use crate::api::rpc::BEARER;
-use crate::api::{Str, base64};
-use crate::sim::{HostId, Time};
-
-/// The certificate that an API server shows.
-const SERVER: &str = "/etc/kubernetes/pki/apiserver.crt";
 /// Who signs what clients and API servers show.
 const AUTHORITY: &str = "kubernetes";
 /// The user whom every API server takes for an administrator.
 const ADMINISTRATOR: &str = "kubernetes-admin";
 
-/// The certificates that API servers show, where they may be other than kubeadm has made them.
-pub fn certificates(hosts: &BTreeMap<u16, Host>) -> Arc<[(HostId, Str)]> {
-    let certificate = |host: &Host| Some((host.id, host.files.get(SERVER)?.clone()));
-    hosts.values().filter_map(certificate).collect()
-}
-
-/// Why `curl` does not believe the API server of a machine, if it looks.
-pub fn curl(args: &[Str], hosts: &BTreeMap<u16, Host>, now: Time) -> Option<String> {
-    let url = args.iter().find_map(|arg| arg.strip_prefix("https://"))?;
-    let (name, port) = url.split('/').next()?.split_once(':')?;
-    let letters = |arg: &&Str| arg.starts_with('-') && !arg.starts_with("--") && arg.contains('k');
-    let trusts = args.iter().any(|arg| arg == "--insecure" || letters(&arg));
-    let is_it = |host: &&Host| host.place.address == name || host.place.hostname == name;
-    let host = hosts.values().find(is_it).filter(|_| port == "6443" && !trusts)?;
-    let certificate = Certificate::read(host.files.get(SERVER)?)?;
-    (certificate.not_after < now).then(|| {
-        "curl: (60) SSL certificate problem: certificate has expired\nMore details here: \
-         https://curl.se/docs/sslcerts.html\n\ncurl failed to verify the legitimacy of the server \
-         and therefore could not\nestablish a secure connection to it. To learn more about this situation \
-         and\nhow to fix it, please visit the web page mentioned above.\n"
-            .to_owned()
-    })
-}
-
 /// A part of a kubeconfig that is in it, or in a file that it names.
-fn part(config: &super::kubectl::config::Entry, name: &str, files: &Files) -> Option<String> {
+fn part(config: &crate::config::Entry, name: &str, files: &Files) -> Option<String> {
     let data = config.text(&format!("{name}-data"));
     if !data.is_empty() {
         let bytes = base64::decode(data).ok()?;
@@ -93,7 +63,7 @@ pub fn distrust(
     certificates: &[(HostId, Str)],
 ) -> Option<String> {
     let entry = config.cluster(cluster)?;
-    if entry.fields.get("insecure-skip-tls-verify").and_then(crate::api::Value::as_bool)
+    if entry.fields.get("insecure-skip-tls-verify").and_then(orrery_api::Value::as_bool)
         == Some(true)
     {
         return None;

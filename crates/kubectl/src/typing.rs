@@ -4,8 +4,8 @@
 //! line is on the screen as soon as it is typed, behind its prompt, so neither the prompt nor a
 //! shell's echo of the line is shown again.
 
-use crate::api::Str;
-use crate::api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT};
+use orrery_api::Str;
+use orrery_api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT};
 
 /// How far such a program is.
 #[derive(Clone, Debug, Default)]

@@ -5,10 +5,10 @@
 
 use super::error::Error;
 use super::script::{Ctx, Flow, Heard, How};
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Selection, WatchEvent};
-use crate::api::{Key, Object, Resource};
-use crate::sim::Time;
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Selection, WatchEvent};
+use orrery_api::{Key, Object, Resource};
+use orrery_sim::Time;
 
 /// What is asked of an object, or of its absence; an error if it can never be so.
 pub type IsMet<'a> = &'a dyn Fn(Option<&Object>) -> Result<bool, Error>;

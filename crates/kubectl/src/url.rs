@@ -2,7 +2,7 @@
 //!
 //! Models client-go/rest/request.go. The simulation sends no URLs; a person may still be shown one.
 
-use crate::api::rpc::{Call, Part, Review};
+use orrery_api::rpc::{Call, Part, Review};
 
 /// The method, as Go's net/http writes it in errors.
 pub fn verb(call: &Call) -> &'static str {
@@ -68,8 +68,8 @@ pub fn of(server: &str, call: &Call) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::rpc::Selection;
-    use crate::api::{Key, Resource};
+    use orrery_api::rpc::Selection;
+    use orrery_api::{Key, Resource};
 
     #[test]
     fn names_what_is_asked_for() {

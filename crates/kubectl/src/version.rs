@@ -5,9 +5,9 @@ use super::error::Error;
 use super::flags::Flag;
 use super::script::{Ctx, Env, Flow, How, Next};
 use super::task::{Local, Task};
-use crate::api::rpc::{Answer, Call};
-use crate::api::{HttpRequest, Str, Value, discovery};
-use crate::manifest;
+use orrery_api::rpc::{Answer, Call};
+use orrery_api::{HttpRequest, Str, Value, discovery};
+use orrery_manifest as manifest;
 
 /// The command.
 pub const COMMAND: Command = Command {

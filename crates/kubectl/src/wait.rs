@@ -10,10 +10,10 @@ use super::script::{Ctx, Env, Flow, Next, Stop};
 use super::task::Task;
 use super::until;
 use super::walk::Walk;
-use crate::api::{Key, Object, Resource, Value, patch};
-use crate::sim::{Duration, Time};
-use crate::terminal::printers::custom_columns::relaxed;
-use crate::terminal::printers::jsonpath::Template;
+use orrery_api::{Key, Object, Resource, Value, patch};
+use orrery_cli_runtime::printers::custom_columns::relaxed;
+use orrery_cli_runtime::printers::jsonpath::Template;
+use orrery_sim::{Duration, Time};
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -101,7 +101,7 @@ fn wanted(text: &str) -> Result<Wanted, Error> {
         return Ok(Wanted::Condition(kind.to_lowercase(), status.to_lowercase()));
     }
     let Some(spec) = text.strip_prefix("jsonpath=") else {
-        return Err(Error::plain(format!("unrecognized condition: {}", crate::api::quote(text))));
+        return Err(Error::plain(format!("unrecognized condition: {}", orrery_api::quote(text))));
     };
     let parts = parts(spec);
     let (path, value) = match &parts[..] {
@@ -312,7 +312,7 @@ impl Wait {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest;
+    use orrery_manifest as manifest;
 
     #[test]
     fn a_path_and_its_value_are_parted_by_a_single_sign() {

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use super::error::Error;
 use super::resources::{Keys, Target, Targets};
 use super::script::{Ctx, Flow, Stop};
-use crate::api::{Key, Object, Resource};
+use orrery_api::{Key, Object, Resource};
 
 /// The objects a command is about, as far as they have not been dealt with.
 #[derive(Clone, Debug)]

@@ -8,11 +8,11 @@ use super::error::Error;
 use super::output::Format;
 use super::resources::{Target, Targets};
 use super::script::{Ctx, Flow, Heard, How, Next};
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Call, Column, ListMeta, Part, Row, Selection, Table, WatchEvent};
-use crate::api::{Change, Key, List, Object};
-use crate::sim::Map;
-use crate::terminal::printers::table::{Options, TablePrinter};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Call, Column, ListMeta, Part, Row, Selection, Table, WatchEvent};
+use orrery_api::{Change, Key, List, Object};
+use orrery_cli_runtime::printers::table::{Options, TablePrinter};
+use orrery_sim::Map;
 
 /// A watch that is shown.
 #[derive(Clone, Debug)]
@@ -138,7 +138,7 @@ impl Watching {
     }
 }
 
-fn named(resource: crate::api::Resource, key: &Key) -> Selection {
+fn named(resource: orrery_api::Resource, key: &Key) -> Selection {
     Selection {
         namespace: key.namespace().into(),
         fields: FieldSelector::equal("metadata.name", key.name()),

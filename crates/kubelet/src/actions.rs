@@ -8,8 +8,8 @@
 use super::container::{Memory, all, first_ephemeral, is_sidecar, spec_hash};
 use super::cri::{self, PodRuntime};
 use super::probe::ProbeKind;
-use crate::api::restarts::{RESTART_ALL, restarts_after, rule_after};
-use crate::api::types::{Container, PodSpec};
+use orrery_api::restarts::{RESTART_ALL, restarts_after, rule_after};
+use orrery_api::types::{Container, PodSpec};
 
 /// What has to be done, in this order.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -238,11 +238,11 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
-    use crate::api::types::{ContainerSettings, PodSettings};
-    use crate::api::{Str, Uid};
-    use crate::kubelet::cri::{Ending, Reference, Runtime, resolve};
-    use crate::kubelet::workload::Program;
-    use crate::sim::Time;
+    use crate::cri::{Ending, Reference, Runtime, resolve};
+    use orrery_api::types::{ContainerSettings, PodSettings};
+    use orrery_api::{Str, Uid};
+    use orrery_sim::Time;
+    use orrery_workload::Program;
 
     const POD: Uid = Uid(1);
 

@@ -6,8 +6,8 @@
 //! Invariant: pure.
 
 use super::container::{all, is_sidecar};
-use crate::api::Str;
-use crate::api::types::{Container, Node, ObjectMeta, PodSpec, ResourceList, Taint};
+use orrery_api::Str;
+use orrery_api::types::{Container, Node, ObjectMeta, PodSpec, ResourceList, Taint};
 
 /// What a pod asks for as a whole.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -144,10 +144,10 @@ fn host_ports(spec: &PodSpec) -> Vec<(i32, Str)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{
+    use orrery_api::types::{
         ContainerSettings, NodeSpec, NodeStatus, ResourceRequirements, Toleration,
     };
-    use crate::api::{Codec, Quantity, StrMap, Value};
+    use orrery_api::{Codec, Quantity, StrMap, Value};
 
     fn amounts(entries: &[(&str, &str)]) -> ResourceList {
         entries.iter().map(|(name, q)| (Str::from(*name), Quantity::parse(q).unwrap())).collect()

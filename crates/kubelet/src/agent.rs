@@ -17,12 +17,12 @@ use super::server::Server;
 use super::static_pods;
 use super::status;
 use super::worker::{PodWorker, Stage};
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Response, Selection, ToClient};
-use crate::api::types::{Node, Pod, PodSpec, Uid};
-use crate::api::{Key, Resource, Typed};
-use crate::client::{Client, Delta, Inbound, Informer, Progress};
-use crate::sim::{Address, Duration, Map, Rng, Time};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Response, Selection, ToClient};
+use orrery_api::types::{Node, Pod, PodSpec, Uid};
+use orrery_api::{Key, Resource, Typed};
+use orrery_client::{Client, Delta, Inbound, Informer, Progress};
+use orrery_sim::{Address, Duration, Map, Rng, Time};
 
 /// The agent of one node.
 #[derive(Clone, Debug)]
@@ -306,7 +306,7 @@ impl Kubelet {
     fn on_pods(&mut self, deltas: Vec<Delta>, out: &mut Out) {
         for delta in deltas {
             let typed =
-                |object: Option<_>| object.and_then(|o: crate::api::Object| o.typed::<Pod>());
+                |object: Option<_>| object.and_then(|o: orrery_api::Object| o.typed::<Pod>());
             let (before, after) = (typed(delta.before), typed(delta.after));
             let is_mirror = before
                 .as_ref()

@@ -4,7 +4,7 @@
 //! Models client-go/util/flowcontrol/backoff.go with the kubelet's figures (pkg/kubelet/kubelet.go
 //! containerBackOff, imageBackOff).
 
-use crate::sim::{Duration, Time};
+use orrery_sim::{Duration, Time};
 
 /// What has gone well for so long begins anew.
 const MEMORY: Duration = Duration::from_secs(600);

@@ -11,11 +11,11 @@ use super::Kubelet;
 use super::host::Out;
 use super::resolv_conf::resolv_conf;
 use super::worker::PodWorker;
-use super::workload;
-use crate::api::types::{Pod, Uid};
-use crate::api::{Key, Object, Str};
-use crate::dns::Resolver;
-use crate::programs::net::Heard;
+use orrery_api::types::{Pod, Uid};
+use orrery_api::{Key, Object, Str};
+use orrery_dns::Resolver;
+use orrery_programs::net::Heard;
+use orrery_workload as workload;
 
 /// A program that wants something of somebody.
 #[derive(Clone, PartialEq, Debug)]
@@ -117,7 +117,7 @@ impl Kubelet {
         taken
     }
 
-    /// Says what came of a call. Its program learns of it with [`crate::kubelet::Timer::Heard`] of
+    /// Says what came of a call. Its program learns of it with [`crate::Timer::Heard`] of
     /// the same number.
     pub fn hear(&mut self, number: u32, heard: Heard) {
         if let Some(open) = self.host.runtime.calls.open.get_mut(&number) {

@@ -7,9 +7,9 @@ use super::given::Reference;
 use super::host::{Host, Out};
 use super::start::HEAR;
 use super::worker::PodWorker;
-use super::workload::MACHINE;
-use crate::api::{Key, Object, Resource, Status, Str, Value, volumes};
-use crate::sim::{Duration, Time};
+use orrery_api::{Key, Object, Resource, Status, Str, Value, volumes};
+use orrery_sim::{Duration, Time};
+use orrery_workload::MACHINE;
 
 /// How often it is looked whether a disk is there.
 const LOOK: Duration = Duration::from_millis(300);
@@ -213,7 +213,7 @@ impl Search<'_> {
             self.disk((name, spec.at("csi")), disks)?;
         }
         let disk = match spec.at("nfs") {
-            Value::Null => super::workload::disk_of_volume(name).into(),
+            Value::Null => orrery_workload::disk_of_volume(name).into(),
             nfs => format!("pv:{}:{}", nfs.at("server").text(), nfs.at("path").text()),
         };
         Ok(Some((disk.into(), Str::default())))

@@ -2,9 +2,9 @@
 //!
 //! Models pkg/kubelet/apis/config/types.go as far as it matters here.
 
-use crate::api::types::{Pod, ResourceList, Taint};
-use crate::api::{List, Str, StrMap, Typed};
-use crate::sim::Duration;
+use orrery_api::types::{Pod, ResourceList, Taint};
+use orrery_api::{List, Str, StrMap, Typed};
+use orrery_sim::Duration;
 
 /// What a node is.
 #[derive(Clone, PartialEq, Debug)]

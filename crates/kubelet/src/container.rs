@@ -1,14 +1,15 @@
 //! What a pod worker remembers of one container beside what the runtime knows.
 
+pub use orrery_workload::is_sidecar;
 use std::sync::Arc;
 
 use super::backoff::Backoff;
 use super::probe::Prober;
-use crate::api::codec::Rest;
-use crate::api::resources::{pod_limits, pod_requests};
-use crate::api::types::{Container, PodSpec, ResourceRequirements};
-use crate::api::{Codec, Fields, Object, Quantity, Str, Value};
-use crate::sim::{Fingerprint, Time};
+use orrery_api::codec::Rest;
+use orrery_api::resources::{pod_limits, pod_requests};
+use orrery_api::types::{Container, PodSpec, ResourceRequirements};
+use orrery_api::{Codec, Fields, Object, Quantity, Str, Value};
+use orrery_sim::{Fingerprint, Time};
 
 /// What a pod worker remembers of one container.
 #[derive(Clone, Default, Debug)]
@@ -65,12 +66,6 @@ impl Memory {
     pub fn new(spec: &Container) -> Self {
         Self { extras: extras(spec), ..Self::default() }
     }
-}
-
-/// Whether an init container stays beside the others once it has started.
-/// Models pkg/api/v1/pod/util.go IsRestartableInitContainer.
-pub fn is_sidecar(container: &Container) -> bool {
-    container.restart_policy.as_deref() == Some("Always")
 }
 
 /// All containers of a pod, init containers first, those that were added while it ran last: the

@@ -7,8 +7,8 @@
 use super::Kubelet;
 use super::host::{Host, Out, Token};
 use super::worker::Stage;
-use crate::api::rpc::{Call, Part, Patch, Payload, Response};
-use crate::api::{Key, Object, Resource, Str, Value, volumes};
+use orrery_api::rpc::{Call, Part, Patch, Payload, Response};
+use orrery_api::{Key, Object, Resource, Str, Value, volumes};
 
 const CSI_NODES: Resource = Resource::CSINODES;
 

@@ -3,7 +3,7 @@
 //! Models what `kubeadm reset` asks of the container runtime when the kubelet has been stopped.
 
 use super::Kubelet;
-use crate::sim::Map;
+use orrery_sim::Map;
 
 impl Kubelet {
     /// Leaves nothing of any pod on the machine.

@@ -9,11 +9,11 @@ use super::given::{Given, Reference};
 use super::host::{Host, Out};
 use super::surroundings;
 use super::worker::{PodWorker, nth};
-use super::workload::{self, Scene};
-use crate::api::Object;
-use crate::api::types::Uid;
-use crate::programs::Input;
-use crate::sim::{Duration, Time};
+use orrery_api::Object;
+use orrery_api::types::Uid;
+use orrery_programs::Input;
+use orrery_sim::{Duration, Time};
+use orrery_workload::{self as workload, Scene};
 
 impl Kubelet {
     /// Something that pods refer to has changed.

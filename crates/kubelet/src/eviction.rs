@@ -9,10 +9,10 @@ use super::cri::Runtime;
 use super::host::{Host, Out};
 use super::record::PodRecord;
 use super::worker::{PodWorker, Stage};
-use crate::api::resources::pod_limits;
-use crate::api::types::Uid;
-use crate::api::{Quantity, Str};
-use crate::sim::Duration;
+use orrery_api::resources::pod_limits;
+use orrery_api::types::Uid;
+use orrery_api::{Quantity, Str};
+use orrery_sim::Duration;
 
 /// How often volumes are measured. Models volumeStatsAggPeriod.
 const PERIOD: Duration = Duration::from_secs(60);

@@ -12,7 +12,7 @@ use super::backoff::Backoff;
 use super::host::{Host, Out};
 use super::status;
 use super::worker::{PodWorker, Stage};
-use crate::api::types::{PodStatus, Uid};
+use orrery_api::types::{PodStatus, Uid};
 
 /// How many pods are remembered.
 const FORMERS_MAX: usize = 32;

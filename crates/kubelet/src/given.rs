@@ -6,12 +6,12 @@
 use std::sync::Arc;
 
 use super::host::{Out, Token};
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Response, Selection, WatchEvent};
-use crate::api::types::{Container, Pod, PodSpec};
-use crate::api::{Collection, Key, Object, Resource, Str, Typed, Value};
-use crate::client::{Client, Informer};
-use crate::sim::{Map, Rng};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Response, Selection, WatchEvent};
+use orrery_api::types::{Container, Pod, PodSpec};
+use orrery_api::{Collection, Key, Object, Resource, Str, Typed, Value};
+use orrery_client::{Client, Informer};
+use orrery_sim::{Map, Rng};
 
 /// The number of what follows the Services.
 const SERVICES: u32 = 0;
@@ -70,7 +70,7 @@ impl Given {
         let value = found.to_value();
         let plain = |text: &str| match resource {
             Resource::SECRETS => {
-                let bytes = crate::api::base64::decode(text).unwrap_or_default();
+                let bytes = orrery_api::base64::decode(text).unwrap_or_default();
                 String::from_utf8_lossy(&bytes).as_ref().into()
             }
             _ => Str::from(text),

@@ -7,9 +7,9 @@ use super::Kubelet;
 use super::claims::before;
 use super::host::{Out, Token};
 use super::worker::Stage;
-use crate::api::rpc::{Call, Part, Patch};
-use crate::api::{Key, Resource, Value, volumes};
-use crate::sim::Duration;
+use orrery_api::rpc::{Call, Part, Patch};
+use orrery_api::{Key, Resource, Value, volumes};
+use orrery_sim::Duration;
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 /// How old what is known of a claim may be.

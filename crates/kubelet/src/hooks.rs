@@ -8,10 +8,10 @@ use super::host::{Host, Out};
 use super::pass::Retry;
 use super::text::seconds;
 use super::worker::{PodWorker, Step, grace, nth};
-use super::workload::{self, Foreseen, Outcome};
-use crate::api::types::Container;
-use crate::api::{HttpRequest, Value};
-use crate::sim::{Duration, Time};
+use orrery_api::types::Container;
+use orrery_api::{HttpRequest, Value};
+use orrery_sim::{Duration, Time};
+use orrery_workload::{self as workload, Foreseen, Outcome};
 
 /// How long a hook may take that is not bounded by anything else.
 pub(super) const LONGEST: Duration = Duration::from_secs(3600);

@@ -11,11 +11,11 @@ use super::given::{Objects, Reference};
 use super::lookups::Lookups;
 use super::sync::NETWORK_NOT_READY;
 use super::{Config, Message, Record, Timer};
-use crate::api::rpc::Response;
-use crate::api::types::{HostIp, ObjectReference, Uid};
-use crate::api::{List, Str};
-use crate::client::{Client, Identity, Recorder, Source};
-use crate::sim::{Address, Duration, Outbox, Rng, Time};
+use orrery_api::rpc::Response;
+use orrery_api::types::{HostIp, ObjectReference, Uid};
+use orrery_api::{List, Str};
+use orrery_client::{Client, Identity, Recorder, Source};
+use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 
 /// How often the kubelet asks the runtime what has changed. Models genericPlegRelistPeriod.
 const RELIST: Duration = Duration::from_secs(1);

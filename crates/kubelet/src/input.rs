@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::cri::{Failure, Plugins};
 use super::message::Timer;
-use crate::api::rpc::{ToClient, ToNode};
-use crate::api::types::{Pod, Uid};
-use crate::api::{List, Str, Typed, volumes};
-use crate::programs::files::Entry;
-use crate::sim::Address;
+use orrery_api::rpc::{ToClient, ToNode};
+use orrery_api::types::{Pod, Uid};
+use orrery_api::{List, Str, Typed, volumes};
+use orrery_programs::files::Entry;
+use orrery_sim::Address;
 
 /// What a kubelet hears.
 #[derive(Clone, Debug)]

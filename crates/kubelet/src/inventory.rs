@@ -10,12 +10,12 @@ use super::host::Out;
 use super::static_pods::KILLED;
 use super::text::exec_error;
 use super::worker::{PodWorker, Step};
-use super::workload::{Disks, Foreseen};
 use super::{Config, Kubelet, Timer};
-use crate::api::types::{Pod, Uid};
-use crate::api::{Key, Str, Typed};
-use crate::programs::files::Entry;
-use crate::sim::{Duration, Time};
+use orrery_api::types::{Pod, Uid};
+use orrery_api::{Key, Str, Typed};
+use orrery_programs::files::Entry;
+use orrery_sim::{Duration, Time};
+use orrery_workload::{Disks, Foreseen};
 
 /// A pod of which there is something on the machine.
 #[derive(Clone, Copy, Debug)]
@@ -217,7 +217,7 @@ impl Kubelet {
     pub fn log_file(&self, pod: Uid, run: &Container, now: Time) -> Str {
         let lines = self.lines_of(pod, run, now).into_iter();
         let line = |line: super::server::Line| {
-            let time = crate::api::MicroTime::at(line.time).to_string();
+            let time = orrery_api::MicroTime::at(line.time).to_string();
             let stream = if line.is_error { "stderr" } else { "stdout" };
             let end = if line.text.ends_with('\n') { "" } else { "\n" };
             format!("{}000Z {stream} F {}{end}", time.trim_end_matches('Z'), line.text)

@@ -65,9 +65,7 @@ mod sync;
 mod text;
 mod turns;
 mod worker;
-pub mod workload;
 
-pub use crate::api::rpc::Message;
 pub use agent::Kubelet;
 pub use backoff::Waits;
 pub use calling::{Call, Calls};
@@ -75,6 +73,8 @@ pub use config::{Config, Costs};
 pub use input::Input;
 pub use inventory::Seen;
 pub use message::Timer;
+pub use orrery_api::rpc::Message;
+pub use orrery_workload as workload;
 pub use probe::ProbeKind;
 pub use record::{About, ContainerRecord, NodeRecord, PodRecord, Record};
 pub use server::stats::Used;

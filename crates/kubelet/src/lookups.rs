@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 
 use super::given::Reference;
 use super::host::{Host, Out, Token};
-use crate::api::rpc::{Answer, Call, Part, Response};
-use crate::api::{Object, Status};
-use crate::sim::Time;
+use orrery_api::rpc::{Answer, Call, Part, Response};
+use orrery_api::{Object, Status};
+use orrery_sim::Time;
 
 /// How many answers are remembered.
 const ANSWERS_MAX: usize = 256;

@@ -1,6 +1,6 @@
 //! What a kubelet asks to be reminded of.
 
-use crate::api::types::Uid;
+use orrery_api::types::Uid;
 
 /// What a kubelet asks to be reminded of.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

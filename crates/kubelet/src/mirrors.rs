@@ -11,9 +11,9 @@ use super::host::{Host, Out, Token};
 use super::record::PodRecord;
 use super::static_pods;
 use super::worker::PodWorker;
-use crate::api::rpc::{Call, DeleteOptions, Payload};
-use crate::api::types::{Pod, Uid};
-use crate::api::{Key, Object, Resource, Str, Typed};
+use orrery_api::rpc::{Call, DeleteOptions, Payload};
+use orrery_api::types::{Pod, Uid};
+use orrery_api::{Key, Object, Resource, Str, Typed};
 
 impl Kubelet {
     /// Takes the pods of the manifest directory.

@@ -13,11 +13,11 @@ use super::host::{Host, Out, Token};
 use super::node_status::{self, Transition};
 use super::record::{NodeRecord, Record};
 use super::server::UNAVAILABLE;
-use crate::api::rpc::{Answer, Call, Part, Patch, Payload, Response};
-use crate::api::types::{Lease, LeaseSpec, Node, ObjectMeta, ObjectReference, OwnerReference, Uid};
-use crate::api::{Key, List, MicroTime, Object, Resource, Str, Typed};
-use crate::client::{Client, Identity};
-use crate::sim::{Causes, Duration, Fingerprint, Time};
+use orrery_api::rpc::{Answer, Call, Part, Patch, Payload, Response};
+use orrery_api::types::{Lease, LeaseSpec, Node, ObjectMeta, ObjectReference, OwnerReference, Uid};
+use orrery_api::{Key, List, MicroTime, Object, Resource, Str, Typed};
+use orrery_client::{Client, Identity};
+use orrery_sim::{Causes, Duration, Fingerprint, Time};
 
 /// How often the lease is renewed: a quarter of its duration. Models leaseRenewInterval.
 const HEARTBEAT: Duration = Duration::from_secs(10);

@@ -6,12 +6,12 @@
 
 use super::config::Config;
 use super::cri::Runtime;
-use crate::api::types::{
+use orrery_api::types::{
     Node, NodeAddress, NodeCondition, NodeSpec, NodeStatus, NodeSystemInfo, ObjectMeta,
     ResourceList, Taint,
 };
-use crate::api::{Format, Object, Quantity, Str, StrMap, Timestamp, Value};
-use crate::sim::{Fingerprint, Time};
+use orrery_api::{Format, Object, Quantity, Str, StrMap, Timestamp, Value};
+use orrery_sim::{Fingerprint, Time};
 
 /// What is kept free so that the machine itself does not run short: the hard eviction threshold
 /// of memory …
@@ -146,7 +146,7 @@ fn system_info(config: &Config, runtime: &Runtime) -> NodeSystemInfo {
     };
     let uuid = |what: &str| {
         let (high, low) = number(what);
-        crate::api::Uid::random(high, low).to_string().into()
+        orrery_api::Uid::random(high, low).to_string().into()
     };
     let (high, low) = number("machine");
     NodeSystemInfo {
@@ -185,7 +185,7 @@ pub fn conditions(
     (trouble, is_short): (Option<&'static str>, [bool; 2]),
     now: Time,
     transitions: &mut Vec<Transition>,
-) -> crate::api::List<NodeCondition> {
+) -> orrery_api::List<NodeCondition> {
     const WELL: [(&str, &str, &str, &str); 3] = [
         (
             "MemoryPressure",
@@ -263,8 +263,8 @@ fn condition(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kubelet::sync::NETWORK_NOT_READY;
-    use crate::sim::Duration;
+    use crate::sync::NETWORK_NOT_READY;
+    use orrery_sim::Duration;
 
     fn at(secs: u64) -> Time {
         Time::from_secs(1000 + secs)
@@ -308,7 +308,7 @@ mod tests {
 
     #[test]
     fn a_node_boots_under_another_identity_each_time() {
-        let config = crate::kubelet::tests::config("node-1");
+        let config = crate::tests::config("node-1");
         let mut runtime = Runtime::new([10, 244, 1]);
         runtime.set_up_network(at(0) + Duration::from_secs(3));
         let (node, _) = initial(&config, &runtime, at(0));

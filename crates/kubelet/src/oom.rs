@@ -10,9 +10,9 @@ use super::cri::{self, Note};
 use super::host::Out;
 use super::node::reference;
 use super::static_pods::KILLED;
-use super::workload::{self, usage};
 use super::{Config, Used};
-use crate::api::types::{Container, Pod, ResourceList};
+use orrery_api::types::{Container, Pod, ResourceList};
+use orrery_workload::{self as workload, usage};
 
 /// How gladly the kernel ends a container when memory runs out: its `oom_score_adj`.
 pub fn adjustment(pod: &Pod, container: &Container, config: &Config) -> i64 {
@@ -82,11 +82,9 @@ impl Kubelet {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::{
-        Codec,
-        types::{PodSpec, PodStatus},
-    };
-    use crate::manifest::parse_json;
+    use orrery_api::Codec;
+    use orrery_api::types::{PodSpec, PodStatus};
+    use orrery_manifest::parse_json;
 
     #[test]
     fn adjustments_are_the_documented_ones() {
@@ -100,11 +98,11 @@ mod tests {
             ("BestEffort", "0", 2_000_001_000, -997),
         ] {
             let text = format!(r#"{{"resources": {{"requests": {{"memory": "{request}"}}}}}}"#);
-            let spec = PodSpec::load(&crate::api::Value::map([("priority", priority.into())]));
+            let spec = PodSpec::load(&orrery_api::Value::map([("priority", priority.into())]));
             let status = PodStatus { qos_class: class.into(), ..PodStatus::default() };
             let pod = Pod { spec: spec.into(), status: status.into() };
             let container = Container::load(&parse_json(&text).unwrap());
-            let config = crate::kubelet::tests::config("n");
+            let config = crate::tests::config("n");
             assert_eq!(adjustment(&pod, &container, &config), expected, "{class} {request}");
         }
     }

@@ -9,7 +9,7 @@
 //! a container that fails shows how it ended until it is started again, and `CrashLoopBackOff`
 //! where another pass happened to be asked for already.
 
-use crate::sim::{Duration, Time};
+use orrery_sim::{Duration, Time};
 
 /// How long it takes to list one pod.
 const LIST: Duration = Duration::from_millis(20);

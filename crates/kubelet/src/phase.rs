@@ -4,8 +4,8 @@
 
 use super::container::is_sidecar;
 use super::status::{RESTARTING_ALL, has_started};
-use crate::api::restarts::restarts_after;
-use crate::api::types::{Container, ContainerStatus, PodSpec};
+use orrery_api::restarts::restarts_after;
+use orrery_api::types::{Container, ContainerStatus, PodSpec};
 
 /// How many containers are how.
 #[derive(Default)]
@@ -109,7 +109,7 @@ impl Tally {
 mod tests {
     use super::super::status::{state_terminated, state_waiting};
     use super::*;
-    use crate::api::types::{
+    use orrery_api::types::{
         ContainerSettings, ContainerState, ContainerStateRunning, ContainerStateTerminated,
         PodSettings,
     };

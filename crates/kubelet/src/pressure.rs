@@ -11,10 +11,10 @@ use super::container::all;
 use super::host::Out;
 use super::node::reference;
 use super::worker::{PodWorker, Stage};
-use super::workload::{MACHINE, usage};
-use crate::api::types::{Pod, PodCondition, Uid};
-use crate::api::{Format, Key, Quantity, Str, Timestamp};
-use crate::sim::Duration;
+use orrery_api::types::{Pod, PodCondition, Uid};
+use orrery_api::{Format, Key, Quantity, Str, Timestamp};
+use orrery_sim::Duration;
+use orrery_workload::{MACHINE, usage};
 
 /// With less free memory than this, pods have to go. Models memory.available of evictionHard.
 const THRESHOLD: Quantity = Quantity::new(100 << 20, Format::BinarySi);

@@ -9,10 +9,10 @@
 use super::container::port_named;
 use super::cri::ContainerId;
 use super::text::seconds;
-use super::workload;
-use crate::api::types::Container;
-use crate::api::{Codec, Str, Value};
-use crate::sim::{Duration, Time};
+use orrery_api::types::Container;
+use orrery_api::{Codec, Str, Value};
+use orrery_sim::{Duration, Time};
+use orrery_workload as workload;
 
 /// What a probe decides.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -453,8 +453,8 @@ impl Handler {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::ContainerSettings;
-    use crate::kubelet::cri::Runtime;
+    use crate::cri::Runtime;
+    use orrery_api::types::ContainerSettings;
 
     /// A server that answers from some second on, with a code, to its first page.
     struct Server {
@@ -516,7 +516,7 @@ mod tests {
 
     fn prober(container: &Container) -> Prober {
         let mut runtime = Runtime::new([10, 244, 1]);
-        let id = runtime.run_sandbox(crate::api::Uid(1), false).unwrap().id;
+        let id = runtime.run_sandbox(orrery_api::Uid(1), false).unwrap().id;
         Prober::new(container, id, (at(0), at(0), at(0)), false).expect("it has probes")
     }
 

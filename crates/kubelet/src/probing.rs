@@ -11,10 +11,10 @@ use super::probe::{Patient, ProbeKind, Prober, Question, Reply, Round};
 use super::record::ContainerRecord;
 use super::text::exec_error;
 use super::worker::{PodWorker, Stage, nth};
-use super::workload::{self, Foreseen, Program};
-use crate::api::types::Uid;
-use crate::api::{HttpRequest, Str};
-use crate::sim::Time;
+use orrery_api::types::Uid;
+use orrery_api::{HttpRequest, Str};
+use orrery_sim::Time;
+use orrery_workload::{self as workload, Foreseen, Program};
 
 /// A running container that is asked how it is.
 struct Asked<'a> {

@@ -4,9 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::probe::ProbeKind;
-use crate::api::types::Uid;
-use crate::api::{Key, Resource, Str, quote};
-use crate::sim::Fingerprint;
+use orrery_api::types::Uid;
+use orrery_api::{Key, Resource, Str, quote};
+use orrery_sim::Fingerprint;
 
 /// Which pod on which node a record is about.
 #[derive(Clone, PartialEq, Eq, Debug)]

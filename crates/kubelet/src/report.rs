@@ -13,9 +13,9 @@ use super::host::{Host, Out, Token};
 use super::record::PodRecord;
 use super::status::{self, View};
 use super::worker::{PodWorker, Stage};
-use crate::api::rpc::{Answer, Call, DeleteOptions, Part, Patch, Response};
-use crate::api::types::{Pod, PodStatus};
-use crate::api::{Object, Resource, Typed};
+use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Patch, Response};
+use orrery_api::types::{Pod, PodStatus};
+use orrery_api::{Object, Resource, Typed};
 
 /// What the API has been told of a pod, and what it is still to be told.
 #[derive(Clone, Debug)]

@@ -13,11 +13,11 @@ use super::container::{all, amounts, extras};
 use super::host::{Host, Out};
 use super::status;
 use super::worker::PodWorker;
-use crate::api::codec::Codec;
-use crate::api::qos::QosClass;
-use crate::api::types::{Container, Pod, PodCondition, PodSpec, ResourceRequirements, Uid};
-use crate::api::{List, Str, Timestamp, Typed, Value};
-use crate::sim::Time;
+use orrery_api::codec::Codec;
+use orrery_api::qos::QosClass;
+use orrery_api::types::{Container, Pod, PodCondition, PodSpec, ResourceRequirements, Uid};
+use orrery_api::{List, Str, Timestamp, Typed, Value};
+use orrery_sim::Time;
 
 /// What the status says while a wish waits.
 const PENDING: &str = "PodResizePending";

@@ -3,8 +3,8 @@
 //! Models pkg/kubelet/network/dns/dns.go GetPodDNS. Invariant: it follows from the pod alone, as
 //! all nodes have the same file of their own.
 
-use crate::api::types::Pod;
-use crate::api::{Typed, Value};
+use orrery_api::types::Pod;
+use orrery_api::{Typed, Value};
 
 /// What the file of a node says: its search list, its server and its options.
 const NODE: [&str; 3] = ["lan", "192.168.1.1", "edns0 trust-ad"];
@@ -63,8 +63,8 @@ pub fn resolv_conf(pod: &Typed<Pod>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
-    use crate::api::{Object, Resource};
+    use orrery_api::{Object, Resource};
+    use orrery_testkit::document;
 
     /// Pairs of a pod's settings and its file, as recorded on a real node.
     #[test]

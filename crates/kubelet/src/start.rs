@@ -16,10 +16,10 @@ use super::surroundings;
 use super::text::{go_duration, whole_millis};
 use super::turns::Turn;
 use super::worker::{PodWorker, Pulling, Step, nth};
-use super::workload::{self, Program};
-use crate::api::{Str, Value, quote};
-use crate::programs::Input;
-use crate::sim::Duration;
+use orrery_api::{Str, Value, quote};
+use orrery_programs::Input;
+use orrery_sim::Duration;
+use orrery_workload::{self as workload, Program};
 
 /// How long to wait to hear of what pods refer to.
 pub(super) const HEAR: Duration = Duration::from_millis(50);

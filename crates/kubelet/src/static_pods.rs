@@ -2,10 +2,10 @@
 //!
 //! Models pkg/kubelet/config (common.go applyDefaults) and pkg/kubelet/pod/mirror_client.go.
 
-use super::workload::Program;
-use crate::api::types::{ObjectMeta, OwnerReference, Pod, Toleration, Uid};
-use crate::api::{Codec, MicroTime, Object, Str, Typed};
-use crate::sim::{Duration, Fingerprint, Time};
+use orrery_api::types::{ObjectMeta, OwnerReference, Pod, Toleration, Uid};
+use orrery_api::{Codec, MicroTime, Object, Str, Typed};
+use orrery_sim::{Duration, Fingerprint, Time};
+use orrery_workload::Program;
 
 const HASH: &str = "kubernetes.io/config.hash";
 const MIRROR: &str = "kubernetes.io/config.mirror";
@@ -88,7 +88,7 @@ pub fn is_mirror_of(mirror: &ObjectMeta, pod: &ObjectMeta) -> bool {
 }
 
 fn hash(manifest: &Typed<Pod>, node: &Str) -> String {
-    let mut measure = crate::api::codec::Measure::default();
+    let mut measure = orrery_api::codec::Measure::default();
     manifest.meta().measure(&mut measure);
     manifest.spec.measure(&mut measure);
     measure.hash.str(node);

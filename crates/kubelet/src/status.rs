@@ -10,15 +10,15 @@ use super::container::{Memory, first_ephemeral, is_sidecar};
 use super::cri::{self, PodRuntime, Run};
 use super::phase::phase;
 use super::text::go_list;
-use crate::api::codec::Rest;
-use crate::api::restarts::could_restart_all;
-use crate::api::types::{
+use orrery_api::codec::Rest;
+use orrery_api::restarts::could_restart_all;
+use orrery_api::types::{
     Container, ContainerState, ContainerStateRunning, ContainerStateTerminated,
     ContainerStateWaiting, ContainerStatus, HostIp, ObjectMeta, Pod, PodCondition, PodSpec,
     PodStatus,
 };
-use crate::api::{List, Str, Timestamp, quote};
-use crate::sim::Time;
+use orrery_api::{List, Str, Timestamp, quote};
+use orrery_sim::Time;
 
 /// The conditions that are the kubelet's. Models pkg/kubelet/types PodConditionByKubelet.
 const OWN: [&str; 5] =

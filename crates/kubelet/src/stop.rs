@@ -8,8 +8,8 @@ use super::hooks::{Hooked, hook};
 use super::host::{Host, Out};
 use super::record::ContainerRecord;
 use super::worker::{PodWorker, Stage, Step, nth};
-use crate::api::types::Container;
-use crate::sim::{Duration, Time};
+use orrery_api::types::Container;
+use orrery_sim::{Duration, Time};
 
 /// What every container gets between SIGTERM and SIGKILL at least.
 /// Models minimumGracePeriodInSeconds.

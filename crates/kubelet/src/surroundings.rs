@@ -15,11 +15,11 @@ use super::given::{Given, items};
 use super::host::Host;
 use super::resolv_conf::resolv_conf;
 use super::worker::{PodWorker, nth};
-use super::workload::{self, Disks, Scene, expanded};
-use crate::api::types::{Container, Pod, Service};
-use crate::api::{Key, Quantity, Resource, Str, Typed, Value, quote};
-use crate::programs::{Flavour, Place};
-use crate::sim::Time;
+use orrery_api::types::{Container, Pod, Service};
+use orrery_api::{Key, Quantity, Resource, Str, Typed, Value, quote};
+use orrery_programs::{Flavour, Place};
+use orrery_sim::Time;
+use orrery_workload::{self as workload, Disks, Scene, expanded};
 
 /// What every container has in `$PATH`.
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -277,11 +277,11 @@ impl Around<'_> {
     /// A field of the pod. Models pkg/fieldpath/fieldpath.go.
     fn field(&self, path: &str) -> String {
         let meta = self.pod.meta();
-        let all = |map: &crate::api::StrMap| {
+        let all = |map: &orrery_api::StrMap| {
             let lines = map.iter().map(|(name, value)| format!("{name}={}", quote(value)));
             lines.collect::<Vec<_>>().join("\n")
         };
-        let one = |map: &crate::api::StrMap, key: &str| {
+        let one = |map: &orrery_api::StrMap, key: &str| {
             let key = key.trim_start_matches("['").trim_end_matches("']");
             map.iter().find(|(name, _)| *name == key).map(|(_, value)| value.to_string())
         };

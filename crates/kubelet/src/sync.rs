@@ -14,7 +14,7 @@ use super::record::PodRecord;
 use super::start::HEAR;
 use super::status;
 use super::worker::{PodWorker, Stage, Step, Task, grace};
-use crate::sim::Duration;
+use orrery_sim::Duration;
 
 /// What the runtime says while its network plugin is missing.
 pub const NETWORK_NOT_READY: &str = "container runtime network not ready: NetworkReady=false \

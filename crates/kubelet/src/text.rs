@@ -1,8 +1,8 @@
 //! Texts as Go prints them.
 
 use super::cri::digest_text;
-use crate::api::Str;
-use crate::sim::Duration;
+use orrery_api::Str;
+use orrery_sim::Duration;
 
 /// A duration as Go prints it: `812ms`, `1.25s`, `1m20s`, `5m0s`.
 /// Models time.Duration.String, to the microsecond.
@@ -81,7 +81,7 @@ mod tests {
     #[test]
     fn no_number_of_seconds_is_too_great() {
         assert_eq!([-1, 0, 5].map(|n| seconds(n).as_secs()), [0, 0, 5]);
-        let later = crate::sim::Time::from_secs(2_000_000_000) + seconds(i64::MAX);
+        let later = orrery_sim::Time::from_secs(2_000_000_000) + seconds(i64::MAX);
         assert!(later.as_secs() > 5_000_000_000);
     }
 

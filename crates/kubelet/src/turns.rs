@@ -6,9 +6,9 @@
 
 use super::Kubelet;
 use super::cri::Runtime;
-use crate::api::types::Uid;
-use crate::api::{Object, Str};
-use crate::sim::{RecordId, Time};
+use orrery_api::types::Uid;
+use orrery_api::{Object, Str};
+use orrery_sim::{RecordId, Time};
 
 /// A container has started or ended.
 #[derive(Clone, PartialEq, Debug)]

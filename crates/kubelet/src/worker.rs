@@ -25,12 +25,12 @@ use super::report::Report;
 use super::resize::Resizing;
 use super::status;
 use super::text::seconds;
-use super::workload::Program;
-use crate::api::codec::Rest;
-use crate::api::types::{Container, ObjectReference, Pod, PodCondition, Uid};
-use crate::api::{Object, Str, Timestamp, Typed};
-use crate::dns::Resolver;
-use crate::sim::{Causes, Duration, Time};
+use orrery_api::codec::Rest;
+use orrery_api::types::{Container, ObjectReference, Pod, PodCondition, Uid};
+use orrery_api::{Object, Str, Timestamp, Typed};
+use orrery_dns::Resolver;
+use orrery_sim::{Causes, Duration, Time};
+use orrery_workload::Program;
 
 /// One pod on the node.
 #[derive(Clone, Debug)]
@@ -378,7 +378,7 @@ impl PodWorker {
 
     /// Makes the pod's object known to events.
     pub(super) fn reference(&self) -> ObjectReference {
-        crate::api::Object::from(self.pod.clone()).reference()
+        orrery_api::Object::from(self.pod.clone()).reference()
     }
 
     /// Makes one of its containers known to events.
@@ -488,6 +488,6 @@ pub(super) fn grace(given: Option<i64>) -> Duration {
 }
 
 /// The container of this number.
-pub(super) fn nth(spec: &crate::api::types::PodSpec, at: usize) -> &Container {
+pub(super) fn nth(spec: &orrery_api::types::PodSpec, at: usize) -> &Container {
     container::all(spec).nth(at).expect("containers of a pod are not added or removed")
 }

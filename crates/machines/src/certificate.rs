@@ -4,9 +4,9 @@
 //! that `openssl` reads them; the numbers in them are luck, and nobody can encrypt with them.
 
 use super::der::{self, tag};
-use crate::api::Timestamp;
-use crate::api::certificate::{instant, signature};
-use crate::sim::{Duration, Rng, Time};
+use orrery_api::Timestamp;
+use orrery_api::certificate::{instant, signature};
+use orrery_sim::{Duration, Rng, Time};
 
 /// What is signed with the RSA keys of kubeadm: sha256WithRSAEncryption.
 pub const SHA256_RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x0b];

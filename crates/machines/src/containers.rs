@@ -5,12 +5,12 @@
 
 use std::sync::Arc;
 
-use crate::api::types::Container;
-use crate::api::{Codec, Str, Value};
-use crate::kubelet::workload::{self, Disks, Inside, Named, Scene};
-use crate::programs::net::Heard;
-use crate::programs::{Input, Place};
-use crate::sim::{Duration, Time};
+use orrery_api::types::Container;
+use orrery_api::{Codec, Str, Value};
+use orrery_kubelet::workload::{self, Disks, Inside, Named, Scene};
+use orrery_programs::net::Heard;
+use orrery_programs::{Input, Place};
+use orrery_sim::{Duration, Time};
 
 /// How often programs are woken one by one in one look; the rest of the time passes at once.
 const ROUNDS: usize = 1000;

@@ -3,7 +3,7 @@
 //! Models DER (X.690) as far as X.509 and PKCS #1 need it. Bad input ends reading early, and is
 //! never more than what was given.
 
-use crate::api::base64;
+use orrery_api::base64;
 
 /// Tags of the forms that are used.
 pub mod tag {

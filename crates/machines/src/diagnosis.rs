@@ -9,9 +9,9 @@ use super::components::{self, values};
 use super::launch::{Launch, PROGRAMS};
 use super::tools::{Look, Service, Unit};
 use super::{Certificate, kubelet, manifest, network, text_of};
-use crate::api::Str;
-use crate::kubelet::cri::Plugins;
-use crate::programs::files::{Entry, Kind};
+use orrery_api::Str;
+use orrery_kubelet::cri::Plugins;
+use orrery_programs::files::{Entry, Kind};
 
 /// The certificate that the API server shows.
 pub const CERTIFICATE: &str = "/etc/kubernetes/pki/apiserver.crt";

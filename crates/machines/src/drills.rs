@@ -7,7 +7,7 @@ use super::kubelet::{CONFIG, KUBECONFIG};
 use super::launch::Launch;
 use super::tools::{Deed, Look, Unit};
 use super::{Certificate, text_of};
-use crate::sim::Duration;
+use orrery_sim::Duration;
 
 const DROP_IN: &str = "/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf";
 

@@ -7,9 +7,9 @@
 
 use super::components;
 use super::manifest::Visible;
-use crate::api::Typed;
-use crate::api::types::Pod;
-use crate::programs::files::{Entry, Files, Kind};
+use orrery_api::Typed;
+use orrery_api::types::Pod;
+use orrery_programs::files::{Entry, Files, Kind};
 
 /// Where its database is in a data directory.
 const DATABASE: &str = "member/snap/db";

@@ -6,11 +6,11 @@ use super::components::{self, values};
 use super::systemd::{self, Units};
 use super::{Engine, text_of};
 
-use crate::api::gates::Gates;
-use crate::api::{Str, Value, parse_duration, quote};
-use crate::kubelet::Waits;
-use crate::manifest;
-use crate::programs::files::Files;
+use orrery_api::gates::Gates;
+use orrery_api::{Str, Value, parse_duration, quote};
+use orrery_kubelet::Waits;
+use orrery_manifest as manifest;
+use orrery_programs::files::Files;
 
 /// The kubelet's configuration, where kubeadm puts it.
 pub const CONFIG: &str = "/var/lib/kubelet/config.yaml";
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn a_duration_that_is_none_is_refused() {
-        let check = |text: &str| check_types(&crate::api::testkit::document(text));
+        let check = |text: &str| check_types(&orrery_testkit::document(text));
         assert_eq!(check("{syncFrequency: 0s, maxPods: 3}"), Ok(()));
         for (text, expected) in [
             (

@@ -4,10 +4,10 @@ use super::components::{self, Flag};
 use super::manifest;
 use super::systemd::Units;
 use super::text_of;
-use crate::api::types::Pod;
-use crate::api::{Object, Resource, Str, Typed, Value};
-use crate::kubelet::workload::words;
-use crate::programs::files::Files;
+use orrery_api::types::Pod;
+use orrery_api::{Object, Resource, Str, Typed, Value};
+use orrery_kubelet::workload::words;
+use orrery_programs::files::Files;
 
 /// The programs of the control plane.
 pub const PROGRAMS: [&str; 4] =

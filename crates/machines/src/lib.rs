@@ -29,10 +29,10 @@ pub use self::certificate::{Certificate, Name, Usage};
 pub use self::kubeadm::{Authority, MANIFESTS, images, manifests, objects};
 pub use self::logs::Logs;
 pub use self::packages::is_release;
-use crate::api::Str;
-use crate::kubelet::cri::Engine;
-use crate::programs::files::{Entry, Files, Kind};
-use crate::sim::{Map, Rng, Time};
+use orrery_api::Str;
+use orrery_kubelet::cri::Engine;
+use orrery_programs::files::{Entry, Files, Kind};
+use orrery_sim::{Map, Rng, Time};
 
 /// The version of Kubernetes that the packages have which are on every machine.
 pub const VERSION: &str = "1.36.2";
@@ -143,27 +143,23 @@ pub fn files(about: &About) -> impl Iterator<Item = (Str, Entry)> {
     disk.into_entries().into_iter()
 }
 
-#[cfg(test)]
-pub mod tests {
-    use super::*;
-
-    /// The only master of a cluster.
-    pub fn master() -> About {
-        About {
-            name: "master-1".into(),
-            ip: "192.168.1.11".into(),
-            master: Some(0),
-            masters: vec![("master-1".into(), "192.168.1.11".into())],
-            server: "https://192.168.1.11:6443".into(),
-            pods: [10, 244, 0],
-            installed: Time::from_secs(1_767_603_600),
-            version: VERSION.into(),
-            has_joined: true,
-            has_network: true,
-            is_rented: false,
-            installer: Installer::Kubeadm,
-            runtime: Engine::Containerd,
-            luck: Rng::new(1),
-        }
+/// Describes the only control plane node of a cluster, for tests here and in other crates.
+#[doc(hidden)]
+pub fn sample_master() -> About {
+    About {
+        name: "master-1".into(),
+        ip: "192.168.1.11".into(),
+        master: Some(0),
+        masters: vec![("master-1".into(), "192.168.1.11".into())],
+        server: "https://192.168.1.11:6443".into(),
+        pods: [10, 244, 0],
+        installed: Time::from_secs(1_767_603_600),
+        version: VERSION.into(),
+        has_joined: true,
+        has_network: true,
+        is_rented: false,
+        installer: Installer::Kubeadm,
+        runtime: Engine::Containerd,
+        luck: Rng::new(1),
     }
 }

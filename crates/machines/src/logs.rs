@@ -5,11 +5,11 @@
 
 use std::sync::Arc;
 
-use crate::api::Str;
-use crate::kubelet::cri::Container;
-use crate::kubelet::{Kubelet, Seen};
-use crate::programs::files::{Entry, Kind, Shown};
-use crate::sim::Time;
+use orrery_api::Str;
+use orrery_kubelet::cri::Container;
+use orrery_kubelet::{Kubelet, Seen};
+use orrery_programs::files::{Entry, Kind, Shown};
+use orrery_sim::Time;
 
 const PODS: &str = "/var/log/pods";
 const LINKS: &str = "/var/log/containers";
@@ -20,7 +20,7 @@ pub struct Logs {
     /// Who has started its containers, be it running or not.
     pub kubelet: Option<Arc<Kubelet>>,
     /// The path of its API server's audit log, and the lines.
-    pub audit: Option<(Str, crate::sim::Log<Str>)>,
+    pub audit: Option<(Str, orrery_sim::Log<Str>)>,
     /// The moment.
     pub now: Time,
 }

@@ -4,12 +4,13 @@
 //! Models pkg/kubelet/config/file.go: every file in the folder is read, whatever its name, unless
 //! that begins with a dot.
 
-use crate::api::types::Pod;
-use crate::api::validation::validate_create;
-use crate::api::{Object, Resource, Str, Typed, Value, decode, defaults, quote};
-use crate::manifest;
-use crate::programs::files::{Entry, Fault, Files, Kind};
-use crate::sim::Time;
+use orrery_api::types::Pod;
+use orrery_api::{Object, Resource, Str, Typed, Value, decode, quote};
+use orrery_manifest as manifest;
+use orrery_programs::files::{Entry, Fault, Files, Kind};
+use orrery_sim::Time;
+use orrery_validation::defaults;
+use orrery_validation::validate_create;
 
 /// A file that is no manifest of a pod.
 #[derive(Clone, PartialEq, Eq, Debug)]

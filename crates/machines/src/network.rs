@@ -3,10 +3,10 @@
 //! Models containerd's CNI plugin, which takes the first file of /etc/cni/net.d that it can read,
 //! and looks for the plugins that are named there.
 
-use crate::api::{Str, Value};
-use crate::kubelet::cri::Plugins;
-use crate::manifest;
-use crate::programs::files::{Files, Kind};
+use orrery_api::{Str, Value};
+use orrery_kubelet::cri::Plugins;
+use orrery_manifest as manifest;
+use orrery_programs::files::{Files, Kind};
 
 const FOLDER: &str = "/etc/cni/net.d";
 /// How the names of such files end.

@@ -4,7 +4,7 @@
 //! pkgs.k8s.io, which has a repository for each minor version.
 
 use super::VERSION;
-use crate::programs::files::{Files, Kind};
+use orrery_programs::files::{Files, Kind};
 
 /// What dpkg knows of packages.
 pub const STATUS: &str = "/var/lib/dpkg/status";

@@ -4,8 +4,8 @@
 //! `disabled_plugins`. Their other settings change nothing here.
 
 use super::{Engine, text_of};
-use crate::manifest;
-use crate::programs::files::Files;
+use orrery_manifest as manifest;
+use orrery_programs::files::Files;
 
 /// What `containerd config default` prints, as far as it matters here.
 pub const CONTAINERD: &str = "version = 3\n\n\

@@ -2,7 +2,7 @@
 //!
 //! Models ssh(1) of OpenSSH. Everybody who can log in may, with a key that is not asked about.
 
-use crate::api::Str;
+use orrery_api::Str;
 
 /// Flags that have a value.
 const VALUED: &str = "BbcDEeFIiJLlmOoPpQRSWw";
@@ -36,7 +36,7 @@ pub fn read(args: &[Str]) -> Result<(String, Option<Str>), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::programs::words_of;
+    use orrery_programs::words_of;
 
     #[test]
     fn flags_are_passed_over() {

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{About, Disk, manifest, text_of};
-use crate::api::Str;
-use crate::programs::files::{Files, account};
-use crate::programs::words_of;
+use orrery_api::Str;
+use orrery_programs::files::{Files, account};
+use orrery_programs::words_of;
 
 /// Where units are; the first that has one counts.
 const FOLDERS: [&str; 2] = ["/etc/systemd/system", "/usr/lib/systemd/system"];

@@ -16,10 +16,10 @@ mod place;
 mod read;
 mod yaml;
 
-pub use crate::api::schema::descriptions;
 pub use complete::{Completion, CompletionKind, Completions, complete};
 pub use diagnose::{Diagnoser, Diagnostic, Hint, Issue, Severity, diagnose};
 pub use emit::to_yaml;
 pub use json::{JsonError, parse_json};
+pub use orrery_api::schema::descriptions;
 pub use place::{Duplicate, Entry, Pos, Span, Spot};
 pub use read::{BYTES_MAX, Document, SyntaxError, read, read_with_words};

@@ -1,6 +1,6 @@
 //! Numbers as Go prints them.
 
-use crate::api::Value;
+use orrery_api::Value;
 
 /// `number`, which is finite, as it comes back from JSON text: whole numbers that fit are `Int`.
 pub(super) fn value(number: f64) -> Value {

@@ -1,6 +1,6 @@
 //! Where things stand in a text: lines and columns, and the places of everything in a document.
 
-use crate::api::{Fields, Step, Str, Value};
+use orrery_api::{Fields, Step, Str, Value};
 
 /// A place in a text: line and column, both counted from 1, columns in characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]

@@ -12,7 +12,7 @@ mod rule;
 
 use std::sync::Arc;
 
-use crate::sim::{Address, Duration, HostId, Rng, Time};
+use orrery_sim::{Address, Duration, HostId, Rng, Time};
 
 pub use flow::{Cidr, Flow, Protocol};
 pub use packet::{Packet, Transport};
@@ -443,7 +443,7 @@ mod tests {
     }
 
     fn packet(from: Address, to: Address, via: Transport) -> Packet<()> {
-        let cause = crate::sim::RecordId::NONE;
+        let cause = orrery_sim::RecordId::NONE;
         Packet { from, to, via, through: None, sent: Time::default(), cause, payload: () }
     }
 

@@ -1,6 +1,6 @@
 //! A packet on its way.
 
-use crate::sim::{Address, HostId, RecordId, Time};
+use orrery_sim::{Address, HostId, RecordId, Time};
 
 /// A typed message on its way from one address to another.
 #[derive(Clone, Debug)]

@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::sim::{Duration, HostId};
+use orrery_sim::{Duration, HostId};
 
 /// The number of a rule in force.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -2,8 +2,8 @@
 //!
 //! Models what the system calls for files tell and refuse, in the words of the C library.
 
-use crate::api::Str;
-use crate::sim::Time;
+use orrery_api::Str;
+use orrery_sim::Time;
 
 /// What is at a path.
 #[derive(Clone, PartialEq, Debug)]

@@ -25,8 +25,8 @@ pub use self::machine::{End, Input, Machine, Seat};
 use self::shell::Shell;
 pub use self::tools::file::bytes;
 pub use self::tools::{names, words_of};
-use crate::api::Str;
-use crate::sim::{Duration, Time};
+use orrery_api::Str;
+use orrery_sim::{Duration, Time};
 
 /// How many bytes a text may have that is held.
 pub const BYTES_MAX: usize = 4 << 20;

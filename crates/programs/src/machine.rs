@@ -11,8 +11,8 @@ use super::pipe::{OUTSIDE, Pipes};
 use super::process::{Flow, Job, Kernel, Process};
 use super::shell::state::Shell;
 use super::shell::work::Work;
-use crate::api::Str;
-use crate::sim::{Duration, Time};
+use orrery_api::Str;
+use orrery_sim::{Duration, Time};
 
 /// How many processes there may be.
 const PROCESSES_MAX: usize = 100;

@@ -14,9 +14,9 @@ use super::shell::Behind;
 use super::shell::state::Shell;
 use super::shell::work::Work;
 use super::{BYTES_MAX, Stream, World};
-use crate::api::Str;
-use crate::programs::files::{Fault, Kind};
-use crate::sim::{Duration, Time};
+use crate::files::{Fault, Kind};
+use orrery_api::Str;
+use orrery_sim::{Duration, Time};
 
 /// What a process finds around it while it has its turn.
 pub struct Kernel<'a> {

@@ -6,8 +6,8 @@ use super::files::{Entry, Fault, Files, Kind};
 use super::machine::Input;
 use super::shell::{Dialect, Shell};
 use super::{Flavour, Machine, Place, Seat, Start, Stream, World};
-use crate::api::Str;
-use crate::sim::{Duration, Time};
+use orrery_api::Str;
+use orrery_sim::{Duration, Time};
 
 /// A machine with files in memory.
 struct Small {

@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use super::directory::{Directory, owner};
 use super::{Kernel, Mode, Node, Passage, Portal, Rules, health};
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Selection, ToClient, ToServer};
-use crate::api::{Collection, HttpResponse, Key, Object, Resource, Str};
-use crate::client::{Client, Delta, Identity, Inbound, Informer, Progress};
-use crate::network::Flow;
-use crate::sim::{Address, Duration, Outbox, Rng, Time};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Selection, ToClient, ToServer};
+use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
+use orrery_client::{Client, Delta, Identity, Inbound, Informer, Progress};
+use orrery_network::Flow;
+use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 
 /// How long it takes to write rules.
 const WRITING: Duration = Duration::from_millis(30);
@@ -144,7 +144,7 @@ impl Agent {
         let portals = self.portals();
         let port = |service: &Object| {
             service
-                .get::<crate::api::types::Service>()?
+                .get::<orrery_api::types::Service>()?
                 .spec
                 .other("healthCheckNodePort")?
                 .as_int()?

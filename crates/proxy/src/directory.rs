@@ -6,10 +6,10 @@
 use std::net::Ipv4Addr;
 
 use super::ServicePort;
-use crate::api::types::EndpointSlice;
-use crate::api::{Collection, Key, Object};
-use crate::client::Delta;
-use crate::sim::{Map, Set};
+use orrery_api::types::EndpointSlice;
+use orrery_api::{Collection, Key, Object};
+use orrery_client::Delta;
+use orrery_sim::{Map, Set};
 
 const SERVICE_NAME: &str = "kubernetes.io/service-name";
 

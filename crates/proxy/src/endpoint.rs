@@ -7,9 +7,9 @@ use std::fmt;
 use std::net::Ipv4Addr;
 
 use super::{Node, ServicePort};
-use crate::api::types::{self, EndpointSlice};
-use crate::api::{Object, Str, Value};
-use crate::network::Protocol;
+use orrery_api::types::{self, EndpointSlice};
+use orrery_api::{Object, Str, Value};
+use orrery_network::Protocol;
 
 /// One address and port behind the port of a Service.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use super::Portal;
-use crate::api::HttpResponse;
+use orrery_api::HttpResponse;
 
 const JSON: &str = "application/json";
 

@@ -6,9 +6,9 @@
 use std::net::Ipv4Addr;
 
 use super::Endpoint;
-use crate::api::Str;
-use crate::network::Flow;
-use crate::sim::{Duration, Map, Rng, Time};
+use orrery_api::Str;
+use orrery_network::Flow;
+use orrery_sim::{Duration, Map, Rng, Time};
 
 /// How many clients are remembered. Models the size of an affinity set.
 const CLIENTS_MAX: usize = 65_535;

@@ -3,8 +3,8 @@
 use std::net::Ipv4Addr;
 
 use super::{Endpoint, Kernel, Passage, ServicePort, endpoints, iptables, nftables};
-use crate::api::{Object, Str};
-use crate::network::{Cidr, Flow};
+use orrery_api::{Object, Str};
+use orrery_network::{Cidr, Flow};
 
 /// What kube-proxy knows of the node it runs on.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,9 +4,9 @@
 
 use std::net::Ipv4Addr;
 
-use crate::api::types::Service;
-use crate::api::{Key, Object, Str, Value};
-use crate::network::{Cidr, Protocol};
+use orrery_api::types::Service;
+use orrery_api::{Key, Object, Str, Value};
+use orrery_network::{Cidr, Protocol};
 
 /// How long a client keeps its endpoint, unless the Service says otherwise.
 const AFFINITY: u32 = 10_800;
@@ -69,7 +69,7 @@ impl ServicePort {
         let external_ips = spec.external_ips.iter().filter_map(|ip| ip.parse().ok());
         let external_ips: Vec<Ipv4Addr> = external_ips.collect();
         let health_check_port = if is_asked { number(other("healthCheckNodePort")) } else { 0 };
-        let port = |port: &crate::api::types::ServicePort| Self {
+        let port = |port: &orrery_api::types::ServicePort| Self {
             service: object.key(),
             name: port.name.clone(),
             protocol: Protocol::parse(&port.protocol),

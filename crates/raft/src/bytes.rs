@@ -6,7 +6,7 @@ use std::fmt::{self, Write as _};
 use std::sync::Arc;
 
 use super::entry::EntryData;
-use crate::sim::Fingerprint;
+use orrery_sim::Fingerprint;
 
 /// Bytes, shared by their clones. The machine they are applied to keeps no state of its own.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

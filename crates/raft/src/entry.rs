@@ -8,7 +8,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use super::confchange::{ConfChange, ConfChangeV2};
-use crate::sim::Fingerprint;
+use orrery_sim::Fingerprint;
 
 /// What an owner proposes: the data of an ordinary entry. Clones must be cheap.
 pub trait EntryData: Clone + fmt::Debug {

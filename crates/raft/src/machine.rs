@@ -15,7 +15,7 @@ use super::read_only::{PendingRead, ReadOnly, ReadState};
 use super::ready::SoftState;
 use super::storage::{HardState, Storage};
 use super::tracker::Tracker;
-use crate::sim::Rng;
+use orrery_sim::Rng;
 
 /// What a node is in its term.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -17,7 +17,7 @@ use super::machine::{Raft, Role, StepError};
 use super::message::{Context, Message, MessageType, NONE, is_storage};
 use super::ready::{Ready, SoftState};
 use super::storage::{HardState, Snapshot, Storage};
-use crate::sim::Rng;
+use orrery_sim::Rng;
 
 /// A member of a cluster, with what it has stored. Cloning it is cheap and gives a node that goes
 /// on the same.

@@ -13,7 +13,7 @@ use super::progress::ProgressView;
 use super::read_only::PendingRead;
 use super::storage::{HardState, Snapshot};
 use super::tracker;
-use crate::sim::Fingerprint;
+use orrery_sim::Fingerprint;
 
 impl<D: EntryData> RawNode<D> {
     /// Who the node is.

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::confchange::ConfState;
 use super::entry::{Entry, EntryData, EntryId};
-use crate::sim::Log;
+use orrery_sim::Log;
 
 /// What a node must never forget of its elections, and its commit index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

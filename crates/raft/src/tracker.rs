@@ -170,7 +170,7 @@ impl fmt::Display for Config {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::etcd::raft::confchange::restore;
+    use crate::confchange::restore;
 
     fn tracker(voters: &[u64], learners: &[u64]) -> Tracker {
         let state =

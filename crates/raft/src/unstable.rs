@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::entry::{Entry, EntryData, EntryId};
 use super::log_line::{Lines, Store};
 use super::storage::Snapshot;
-use crate::sim::Log;
+use orrery_sim::Log;
 
 /// The entries from some index on, and perhaps a snapshot before them. Those before
 /// `offset_in_progress` were handed out to be stored.

@@ -6,30 +6,33 @@ use std::time::Duration;
 
 use super::words::Word;
 use super::{Action, Problem, Step};
-use crate::cluster::Command;
+use orrery_cluster::Command;
 
 /// The addons, each with its manifests.
 const ADDONS: &[(&str, &[(&str, &str)])] = &[
     (
         "csi-hostpath",
         &[
-            ("csi-hostpath.yaml", include_str!("../../examples/csi-hostpath.yaml")),
-            ("csi-disk.yaml", include_str!("../../examples/csi-disk.yaml")),
+            ("csi-hostpath.yaml", include_str!("../../../examples/csi-hostpath.yaml")),
+            ("csi-disk.yaml", include_str!("../../../examples/csi-disk.yaml")),
         ],
     ),
-    ("csi-snapshots", &[("csi-snapshots.yaml", include_str!("../../examples/csi-snapshots.yaml"))]),
+    (
+        "csi-snapshots",
+        &[("csi-snapshots.yaml", include_str!("../../../examples/csi-snapshots.yaml"))],
+    ),
     (
         "csi-disk",
         &[
-            ("csi-disk.yaml", include_str!("../../examples/csi-disk.yaml")),
-            ("class.yaml", include_str!("../../examples/class.yaml")),
+            ("csi-disk.yaml", include_str!("../../../examples/csi-disk.yaml")),
+            ("class.yaml", include_str!("../../../examples/class.yaml")),
         ],
     ),
-    ("logging", &[("logging.yaml", include_str!("../../examples/logging.yaml"))]),
-    ("flannel", &[("flannel.yaml", include_str!("../../examples/flannel.yaml"))]),
+    ("logging", &[("logging.yaml", include_str!("../../../examples/logging.yaml"))]),
+    ("flannel", &[("flannel.yaml", include_str!("../../../examples/flannel.yaml"))]),
     (
         "metrics-server",
-        &[("metrics-server.yaml", include_str!("../../examples/metrics-server.yaml"))],
+        &[("metrics-server.yaml", include_str!("../../../examples/metrics-server.yaml"))],
     ),
 ];
 

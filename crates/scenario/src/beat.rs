@@ -17,11 +17,12 @@
 use super::document::moment;
 use super::goal::{Goal, resource};
 use super::words::Word;
-use super::{Moment, Problem, escape};
-use crate::cluster::Time;
+use super::{Moment, Problem};
+use orrery_bundle::LANGUAGES;
+use orrery_bundle::escape;
+pub use orrery_bundle::with_words;
+use orrery_cluster::Time;
 
-/// In what words can be.
-const LANGUAGES: [&str; 2] = ["en", "ko"];
 /// Views of the page that can be shown.
 const VIEWS: [&str; 4] = ["placement", "network", "raft", "objects"];
 
@@ -174,34 +175,10 @@ impl Text {
     }
 }
 
-/// A script with the words that stand in files beside it: for `a/spread.case`, in `a/spread.en.md`
-/// or `a/en.md`, and in Korean likewise. `read` gives the text of a file, if there is one.
-pub fn with_words(path: &str, script: &str, read: impl Fn(&str) -> Option<String>) -> String {
-    let folder = path.rfind('/').map_or(0, |slash| slash + 1);
-    let stem = path.rfind('.').filter(|dot| *dot > folder).unwrap_or(path.len());
-    let mut out = script.to_owned();
-    if !script.lines().any(|line| line.split_whitespace().next() == Some("beat")) {
-        return out;
-    }
-    for language in LANGUAGES {
-        let names = [format!("{}.", &path[..stem]), path[..folder].to_owned()];
-        let found = names.into_iter().find_map(|name| {
-            let name = format!("{name}{language}.md");
-            read(&name).map(|text| (name, text))
-        });
-        if let Some((name, text)) = found {
-            let break_before = if out.ends_with('\n') { "" } else { "\n" };
-            let (name, text) = (escape::word(&name[folder..]), escape::text(&text));
-            out += &format!("{break_before}words {language} {name} {text}\n");
-        }
-    }
-    out
-}
-
 #[cfg(test)]
 mod tests {
     use super::with_words;
-    use crate::scenario::{Runner, Script, run};
+    use crate::{Runner, Script, run};
 
     #[test]
     fn mistakes_say_what_would_be_right() {

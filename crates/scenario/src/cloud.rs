@@ -7,8 +7,9 @@ use std::time::Duration;
 
 use super::setup::Setup;
 use super::words::Words;
-use super::{Action, Problem, escape};
-use crate::cluster::Ground;
+use super::{Action, Problem};
+use orrery_bundle::escape;
+use orrery_cluster::Ground;
 
 /// Reads what follows `cloud`. `None` says that the line is typed as it stands; otherwise it
 /// describes the cluster, which needs these steps to be so.

@@ -4,8 +4,9 @@
 //! and not a step that does nothing.
 
 use super::words::{Word, Words};
-use super::{Action, Problem, escape, outside};
-use crate::cluster::{
+use super::{Action, Problem, outside};
+use orrery_bundle::escape;
+use orrery_cluster::{
     Command, Component, Config, Grain, MemberDeed, MessageDeed, Places, Style, Tuning,
 };
 

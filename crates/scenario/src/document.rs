@@ -5,8 +5,9 @@
 
 use super::directive::OTHERS;
 use super::run::WARM_UP;
-use super::{Beat, beat, escape, outside, setup};
-use crate::cluster::{Command, Component, Moment, Places, Session, Time};
+use super::{Beat, beat, outside, setup};
+use orrery_bundle::escape;
+use orrery_cluster::{Command, Component, Moment, Places, Session, Time};
 
 /// What lies on the desk of whoever writes a document.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

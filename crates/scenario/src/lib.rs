@@ -55,7 +55,6 @@ mod beat;
 mod cloud;
 mod directive;
 mod document;
-mod escape;
 mod goal;
 pub mod link;
 mod manifests;
@@ -70,15 +69,15 @@ mod words;
 
 use std::time::Duration;
 
-use crate::cluster::{BranchId, Command, Config, Grain, Moment};
+use orrery_cluster::{BranchId, Command, Config, Grain, Moment};
 
 pub use beat::{Beat, Words, with_words};
 pub use goal::Goal;
 
 pub use document::{Desk, Place, applied, told, write};
-pub use escape::{plain, word};
 pub use manifests::{Manifests, Verdict as ManifestVerdict};
 pub use normalise::{common_lines, first_difference, normalise};
+pub use orrery_bundle::escape::{plain, word};
 pub use parse::Reader;
 pub use run::{Runner, run};
 pub use setup::written as cluster;

@@ -4,10 +4,11 @@
 
 use std::sync::Arc;
 
+use super::Problem;
 use super::words::{Word, Words};
-use super::{Problem, escape};
-use crate::api::{Clock, HttpRequest, Str};
-use crate::cluster::Command;
+use orrery_api::{Clock, HttpRequest, Str};
+use orrery_bundle::escape;
+use orrery_cluster::Command;
 
 /// `http LINE NUMBER USER METHOD TARGET`, of which `http` is taken. Its headers, an empty line and
 /// its body are the text below it.

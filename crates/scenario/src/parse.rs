@@ -9,8 +9,9 @@ use super::addons;
 use super::directive;
 use super::setup::{self, Setup};
 use super::words::{Word, Words};
-use super::{Action, Beat, Desk, Goal, Problem, Script, Step, beat, escape, outside};
-use crate::cluster::{Command, Places};
+use super::{Action, Beat, Desk, Goal, Problem, Script, Step, beat, outside};
+use orrery_bundle::escape;
+use orrery_cluster::{Command, Places};
 
 /// Reads a script, and tells what is wrong with it.
 pub fn parse(text: &str) -> (Script, Vec<Problem>) {
@@ -489,7 +490,7 @@ fn record(words: &mut Words<'_>) -> Result<Option<u64>, Problem> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::{Component, Grain, Style};
+    use orrery_cluster::{Component, Grain, Style};
 
     /// The problems of a script.
     #[track_caller]
@@ -545,7 +546,7 @@ mod tests {
         let (script, problems) = parse(text);
         assert_eq!(problems, []);
         assert_eq!((script.config.style, script.config.seed), (Style::Kubeadm, 7));
-        let places = crate::cluster::Places::new(&script.config);
+        let places = orrery_cluster::Places::new(&script.config);
         let node = Component::Kubelet(places.host("node-3").unwrap());
         let actions: Vec<_> = script.steps.into_iter().skip(2).map(|step| step.action).collect();
         assert_eq!(

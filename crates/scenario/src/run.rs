@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use super::transcript::{Played, Transcript, Verdict};
 use super::{Action, Goal, Script, Step, common_lines, first_difference};
-use crate::cluster::rooms::terminal::Stream;
-use crate::cluster::{Command, Grain, Limit, Moment, Session, Stepped, Time};
+use orrery_cluster::{Command, Grain, Limit, Moment, Session, Stepped, Time};
+use orrery_terminal::Stream;
 
 /// How long a cluster is left alone before the first line is typed: long enough for every node to
 /// be ready, as it was where the recordings were made.

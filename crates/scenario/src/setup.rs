@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::words::{Word, Words};
-use super::{Action, Problem, Step, escape};
-use crate::api::{Quantity, Str};
-use crate::cluster::{Config, Engine, Ground, Installer, Machine, Style, Time, is_release};
+use super::{Action, Problem, Step};
+use orrery_api::{Quantity, Str};
+use orrery_bundle::escape;
+use orrery_cluster::{Config, Engine, Ground, Installer, Machine, Style, Time, is_release};
 
 /// What a cluster is to be made of, as far as it has been read.
 #[derive(Clone, Debug)]

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use super::Problem;
-use crate::cluster::{Moment, Time};
+use orrery_cluster::{Moment, Time};
 
 /// The words of a line that have not been taken yet.
 #[derive(Clone, Debug)]

@@ -8,10 +8,10 @@
 
 use std::sync::Arc;
 
-use crate::api::codec::StrMap;
-use crate::api::types::{Node, Pod};
-use crate::api::{Str, Typed, Uid};
-use crate::sim::{Log, Map};
+use orrery_api::codec::StrMap;
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Str, Typed, Uid};
+use orrery_sim::{Log, Map};
 
 use super::node_info::NodeInfo;
 use super::pod::{LabelSetId, Needs, Placed, PodInfo, asks_the_same};
@@ -319,7 +319,7 @@ fn owned((region, zone): (&str, &str)) -> (Str, Str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::testing::{self, cache, plain_node};
+    use crate::testing::{self, cache, plain_node};
 
     fn names(cache: &Cache) -> Vec<&str> {
         cache.iter().map(|node| node.name.as_str()).collect()
@@ -383,7 +383,7 @@ mod tests {
         let with = |name: &str, size: u32| {
             plain_node(name, "").with(|node| {
                 let images = format!("{{images: [{{names: [i, j], sizeBytes: {size}}}]}}");
-                node.status = crate::api::Codec::load(&testing::yaml(&images));
+                node.status = orrery_api::Codec::load(&testing::yaml(&images));
             })
         };
         let mut cache = cache(&[with("a", 5), with("b", 7)], &[]);
@@ -397,7 +397,7 @@ mod tests {
     /// Whatever happens in whatever order, the cache equals one built from what there is.
     #[test]
     fn equals_a_cache_built_anew() {
-        let mut rng = crate::sim::Rng::new(5);
+        let mut rng = orrery_sim::Rng::new(5);
         let mut built = Cache::default();
         let (mut nodes, mut pods) = (Map::new(), Map::new());
         for _ in 0..3000 {

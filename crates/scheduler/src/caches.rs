@@ -2,10 +2,10 @@
 
 use super::framework::{Budget, Listers};
 use super::{Out, Token};
-use crate::api::rpc::{Response, Selection, WatchEvent};
-use crate::api::{Collection, Resource, Status};
-use crate::client::{Client, Delta, Informer, Progress};
-use crate::sim::Rng;
+use orrery_api::rpc::{Response, Selection, WatchEvent};
+use orrery_api::{Collection, Resource, Status};
+use orrery_client::{Client, Delta, Informer, Progress};
+use orrery_sim::Rng;
 
 /// A resource that the scheduler watches.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

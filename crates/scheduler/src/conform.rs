@@ -13,9 +13,9 @@ use super::framework::{Budget, Ctx, Listers, Preemption};
 use super::nominations::Nominations;
 use super::plugins::DEFAULT;
 use super::pod::PodInfo;
-use crate::api::types::{Node, Pod};
-use crate::api::{Collection, Object, Resource, Str, Typed, Uid, Value};
-use crate::sim::Rng;
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Collection, Object, Resource, Str, Typed, Uid, Value};
+use orrery_sim::Rng;
 
 /// How many differences are described.
 const DIFFERENCES_MAX: usize = 20;
@@ -196,7 +196,7 @@ impl Cluster {
     }
 
     fn evict(&mut self, name: &str) {
-        let key = crate::api::Key::new("default", name);
+        let key = orrery_api::Key::new("default", name);
         if let Some(pod) = self.pods.remove(&key).and_then(|object| object.typed::<Pod>()) {
             self.cache.remove_pod(&pod);
         }

@@ -3,8 +3,8 @@
 //! Models pkg/scheduler/schedule_one.go schedulePod and what it calls. A cycle looks and decides;
 //! it changes nothing but where the next search starts, and its luck.
 
-use crate::api::Str;
-use crate::sim::Rng;
+use orrery_api::Str;
+use orrery_sim::Rng;
 
 use super::cache::Cache;
 use super::framework::{Ctx, Diagnosis, Filters, Framework, Help, Preemption, Scores, Status};
@@ -227,10 +227,10 @@ fn best(totals: &[i64], rng: &mut Rng) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::cache::Cache;
-    use crate::scheduler::plugins::DEFAULT;
-    use crate::scheduler::pod::PodInfo;
-    use crate::scheduler::testing::{cache, plain_node, pod, with_ctx};
+    use crate::cache::Cache;
+    use crate::plugins::DEFAULT;
+    use crate::pod::PodInfo;
+    use crate::testing::{cache, plain_node, pod, with_ctx};
 
     fn schedule(algorithm: &mut Algorithm, text: &str, cache: &Cache) -> (Verdict, String) {
         let nominations = Nominations::default();

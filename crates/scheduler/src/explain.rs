@@ -10,8 +10,8 @@ use std::sync::Arc;
 use super::cycle::{Outcome, Verdict};
 use super::framework::{Code, Ctx, Status};
 use super::plugins::node_resources_fit::shortages;
-use crate::api::{Key, List, Str, Uid};
-use crate::sim::Fingerprint;
+use orrery_api::{Key, List, Str, Uid};
+use orrery_sim::Fingerprint;
 
 /// Up to this many nodes a decision tells of every one.
 const SMALL_CLUSTER: usize = 20;
@@ -306,11 +306,11 @@ fn refusals(outcome: &Outcome<'_>) -> List<Refusal> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::cycle::Algorithm;
-    use crate::scheduler::nominations::Nominations;
-    use crate::scheduler::plugins::DEFAULT;
-    use crate::scheduler::testing::{cache, plain_node, pod, with_ctx};
-    use crate::sim::Rng;
+    use crate::cycle::Algorithm;
+    use crate::nominations::Nominations;
+    use crate::plugins::DEFAULT;
+    use crate::testing::{cache, plain_node, pod, with_ctx};
+    use orrery_sim::Rng;
 
     /// The decision about a pod asking for 1 cpu among `free` nodes, and `full` ones that are
     /// cordoned.

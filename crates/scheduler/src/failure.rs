@@ -9,9 +9,9 @@ use super::pod::PodInfo;
 use super::queue::Queued;
 use super::work::{Desk, Work};
 use super::{NAME, Token, Watched};
-use crate::api::rpc::{Call, DeleteOptions, Part, Patch};
-use crate::api::types::{Pod, PodCondition, PodStatus};
-use crate::api::{Resource, Str, Timestamp, Typed};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Patch};
+use orrery_api::types::{Pod, PodCondition, PodStatus};
+use orrery_api::{Resource, Str, Timestamp, Typed};
 
 /// Events carry texts of so many bytes at most. Models apis/core/validation NoteLengthLimit.
 const NOTE_MAX: usize = 1024;

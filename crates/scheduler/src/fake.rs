@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::{Config, Input, Record, Scheduler, Timer};
-use crate::api::rpc::{
+use orrery_api::rpc::{
     Answer, Call, ListMeta, Patch, Payload, Request, Response, Selection, ToClient, ToServer,
     WatchEvent,
 };
-use crate::api::types::{Event, Pod};
-use crate::api::{Change, Collection, Key, Object, Resource, Status, Str, Typed, Uid};
-use crate::sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
+use orrery_api::types::{Event, Pod};
+use orrery_api::{Change, Collection, Key, Object, Resource, Status, Str, Typed, Uid};
+use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
 
 const LATENCY: Duration = Duration::from_millis(1);
 

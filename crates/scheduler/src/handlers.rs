@@ -7,9 +7,9 @@ use super::framework::Event;
 use super::pod::{PodInfo, asks_the_same};
 use super::work::{Desk, Work};
 use super::{NAME, Out};
-use crate::api::types::{Node, Pod};
-use crate::api::{Object, Typed};
-use crate::client::Delta;
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Object, Typed};
+use orrery_client::Delta;
 
 impl Work {
     /// A cache changed.

@@ -49,12 +49,12 @@ pub use work::Work;
 
 use std::sync::Arc;
 
-use crate::api::rpc::{Response, ToClient, ToServer};
-use crate::api::{Str, Uid};
-use crate::client::{
+use orrery_api::rpc::{Response, ToClient, ToServer};
+use orrery_api::{Str, Uid};
+use orrery_client::{
     Client, Delta, Election, Elector, ElectorStep, Identity, Inbound, Progress, Recorder, Source,
 };
-use crate::sim::{Address, Duration, Outbox, Rng, Time};
+use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 
 use caches::Caches;
 use work::Desk;

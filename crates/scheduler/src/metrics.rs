@@ -1,6 +1,6 @@
 //! What the leader counts, for `/metrics`. Models pkg/scheduler/metrics.
 
-use crate::api::prometheus::{Histogram, Page};
+use orrery_api::prometheus::{Histogram, Page};
 
 /// The bounds of `scheduler_pod_scheduling_attempts`.
 const ATTEMPTS: [f64; 5] = [1.0, 2.0, 4.0, 8.0, 16.0];

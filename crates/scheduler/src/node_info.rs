@@ -4,9 +4,9 @@
 //! summed up here is the sum over `pods`, kept as pods come and go, so that no filter or score
 //! has to walk over the pods of a node unless it asks about their rules.
 
-use crate::api::codec::{List, StrMap};
-use crate::api::types::{Node, Taint};
-use crate::api::{Str, Typed, Uid};
+use orrery_api::codec::{List, StrMap};
+use orrery_api::types::{Node, Taint};
+use orrery_api::{Str, Typed, Uid};
 
 use super::pod::{HostPort, LabelSetId, Placed};
 use super::resources::{CpuMemory, Resources};
@@ -309,8 +309,8 @@ impl TopologyKey {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::pod::PodInfo;
-    use crate::scheduler::testing;
+    use crate::pod::PodInfo;
+    use crate::testing;
 
     fn placed(text: &str) -> Placed {
         PodInfo::new(testing::pod(text)).placed()

@@ -2,8 +2,8 @@
 //!
 //! Models pkg/scheduler/backend/queue/nominator.go.
 
-use crate::api::{Key, Str};
-use crate::sim::Map;
+use orrery_api::{Key, Str};
+use orrery_sim::Map;
 
 use super::pod::{Placed, PodInfo};
 
@@ -53,7 +53,7 @@ impl Nominations {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::testing::pod;
+    use crate::testing::pod;
 
     #[test]
     fn a_pod_waits_on_one_node_at_most() {

@@ -5,11 +5,11 @@
 
 use std::sync::Arc;
 
-use crate::api::codec::{List, StrMap};
-use crate::api::labels::Selector;
-use crate::api::types::{ObjectMeta, Pod, PodAffinity, PodAffinityTerm, PodSpec};
-use crate::api::{Key, Str, Typed, Uid};
-use crate::sim::Fingerprint;
+use orrery_api::codec::{List, StrMap};
+use orrery_api::labels::Selector;
+use orrery_api::types::{ObjectMeta, Pod, PodAffinity, PodAffinityTerm, PodSpec};
+use orrery_api::{Key, Str, Typed, Uid};
+use orrery_sim::Fingerprint;
 
 use super::resources::{CpuMemory, Resources};
 
@@ -276,7 +276,7 @@ fn host_ports(spec: &PodSpec) -> Vec<HostPort> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::testing::pod;
+    use crate::testing::pod;
 
     #[test]
     fn a_bound_pod_asks_what_it_asked_before() {

@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 
 use super::framework::{Event, Framework, PluginSet};
 use super::pod::PodInfo;
-use crate::api::types::Pod;
-use crate::api::{Key, Typed};
-use crate::sim::{Duration, Map, RecordId, Set, Time};
+use orrery_api::types::Pod;
+use orrery_api::{Key, Typed};
+use orrery_sim::{Duration, Map, RecordId, Set, Time};
 
 /// How long a pod waits after its first failure; it doubles with each.
 /// Models scheduling_queue.go DefaultPodInitialBackoffDuration.
@@ -405,8 +405,8 @@ impl Place {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::DEFAULT;
-    use crate::scheduler::testing::{node as node_of, plain_node, pod};
+    use crate::plugins::DEFAULT;
+    use crate::testing::{node as node_of, plain_node, pod};
 
     const WHY: RecordId = RecordId(1);
 
@@ -570,7 +570,7 @@ mod tests {
 
     #[test]
     fn indexes_agree_with_the_pods() {
-        let mut rng = crate::sim::Rng::new(11);
+        let mut rng = orrery_sim::Rng::new(11);
         let mut queue = Queue::new(DEFAULT);
         let mut now = at(0);
         let node = plain_node("n", "");

@@ -4,8 +4,8 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::explain::Decision;
-use crate::api::{Key, Resource, Str};
-use crate::sim::Fingerprint;
+use orrery_api::{Key, Resource, Str};
+use orrery_sim::Fingerprint;
 
 /// One thing the scheduler did or noticed.
 #[derive(Clone, PartialEq, Debug)]

@@ -4,9 +4,9 @@
 //! component-helpers/resource/helpers.go PodRequests. Whole numbers only: thousandths of a cpu,
 //! bytes, and units of everything else.
 
-use crate::api::resources::is_pod_level_resource;
-use crate::api::types::{Container, PodSpec, ResourceList};
-use crate::api::{Quantity, Str};
+use orrery_api::resources::is_pod_level_resource;
+use orrery_api::types::{Container, PodSpec, ResourceList};
+use orrery_api::{Quantity, Str};
 
 /// What a container without a cpu request is taken to use when nodes are scored, in thousandths.
 /// Models pkg/scheduler/util/pod_resources.go DefaultMilliCPURequest.
@@ -188,8 +188,8 @@ fn is_scalar(name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::{Codec, Value};
-    use crate::scheduler::testing::yaml;
+    use crate::testing::yaml;
+    use orrery_api::{Codec, Value};
 
     fn check(spec: &str, requested: (i64, i64), used: (i64, i64)) {
         let spec = PodSpec::load(&yaml(spec));

@@ -1,11 +1,11 @@
 //! Objects for tests, written as people write them.
 
-use crate::api::types::{Node, Pod};
-use crate::api::{Object, Resource, Typed, Uid, Value};
-use crate::scheduler::cache::Cache;
-use crate::scheduler::framework::{Ctx, Listers};
-use crate::scheduler::pod::PodInfo;
-use crate::sim::Fingerprint;
+use crate::cache::Cache;
+use crate::framework::{Ctx, Listers};
+use crate::pod::PodInfo;
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Object, Resource, Typed, Uid, Value};
+use orrery_sim::Fingerprint;
 
 /// The value that `text` means, in YAML.
 pub fn yaml(text: &str) -> Value {
@@ -57,7 +57,7 @@ pub fn cache(nodes: &[Typed<Node>], pods: &[Typed<Pod>]) -> Cache {
 
 /// Runs `look` as a plugin sees `pod` among `cache` when there is nothing else in the cluster.
 pub fn with_ctx<R>(pod: &Typed<Pod>, cache: &Cache, look: impl FnOnce(&Ctx<'_>) -> R) -> R {
-    let nothing = crate::api::Collection::default();
+    let nothing = orrery_api::Collection::default();
     let listers = Listers::of(&nothing);
     let pod = PodInfo::new(pod.clone());
     look(&Ctx { pod: &pod, cache, listers })
@@ -73,7 +73,7 @@ fn convert(value: &serde_yaml::Value) -> Value {
         serde_yaml::Value::String(text) => text.as_str().into(),
         serde_yaml::Value::Sequence(items) => items.iter().map(convert).collect(),
         serde_yaml::Value::Mapping(map) => {
-            let mut fields = crate::api::Fields::new();
+            let mut fields = orrery_api::Fields::new();
             for (key, value) in map {
                 fields.insert(key.as_str().expect("keys are text"), convert(value));
             }

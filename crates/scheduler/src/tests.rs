@@ -3,18 +3,18 @@
 use super::fake::World;
 use super::testing::{plain_node, pod};
 use super::{Record, Scheduler};
-use crate::api::{Key, Resource, Status, Str};
-use crate::sim::Duration;
+use orrery_api::{Key, Resource, Status, Str};
+use orrery_sim::Duration;
 
 const SECOND: Duration = Duration::from_secs(1);
 
 /// A pod of this scheduler with these fields in its spec.
-fn ours(name: &str, spec: &str) -> crate::api::Typed<crate::api::types::Pod> {
+fn ours(name: &str, spec: &str) -> orrery_api::Typed<orrery_api::types::Pod> {
     let spec = format!("schedulerName: default-scheduler, {spec}");
     pod(&format!("{{metadata: {{name: {name}, generation: 1}}, spec: {{{spec}}}}}"))
 }
 
-fn cpu(name: &str, cpu: u32) -> crate::api::Typed<crate::api::types::Pod> {
+fn cpu(name: &str, cpu: u32) -> orrery_api::Typed<orrery_api::types::Pod> {
     ours(name, &format!("containers: [{{resources: {{requests: {{cpu: '{cpu}'}}}}}}]"))
 }
 
@@ -130,7 +130,7 @@ fn leaves_alone_what_is_not_its_to_schedule() {
     world.put(pod("{metadata: {name: other}, spec: {schedulerName: another}}"));
     world.put(ours("gated", "schedulingGates: [{name: x}]"));
     world.put(ours("ended", "").with(|pod| {
-        let status = crate::api::types::PodStatus { phase: "Failed".into(), ..Default::default() };
+        let status = orrery_api::types::PodStatus { phase: "Failed".into(), ..Default::default() };
         pod.status = status.into();
     }));
     world.run(SECOND);

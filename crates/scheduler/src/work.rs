@@ -19,11 +19,11 @@ use super::pod::PodInfo;
 use super::queue::{Place, Queue, Queued};
 use super::record::{Binding, Move};
 use super::{Caches, Costs, Out, Record, Timer, Token, Wake, plugins};
-use crate::api::rpc::Call;
-use crate::api::types::{Node, Pod};
-use crate::api::{Key, Str, Typed, Uid};
-use crate::client::{Client, Recorder};
-use crate::sim::{Causes, Map, RecordId, Rng, Time};
+use orrery_api::rpc::Call;
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Key, Str, Typed, Uid};
+use orrery_client::{Client, Recorder};
+use orrery_sim::{Causes, Map, RecordId, Rng, Time};
 
 /// What the leader works on.
 #[derive(Clone, Debug)]

@@ -13,6 +13,7 @@ mod memo;
 mod outbox;
 mod queue;
 mod rng;
+mod stored_value;
 mod time;
 
 pub use hash::Fingerprint;
@@ -22,4 +23,5 @@ pub use memo::Memo;
 pub use outbox::{Address, Causes, Effect, HostId, Outbox, RecordId};
 pub use queue::Queue;
 pub use rng::Rng;
+pub use stored_value::StoredValue;
 pub use time::{Duration, Time};

@@ -205,7 +205,7 @@ mod tests {
 
     /// Against the plainest model there is; one change in `odds` cuts.
     fn check(odds: u64) {
-        let mut rng = crate::sim::Rng::new(odds);
+        let mut rng = crate::Rng::new(odds);
         let mut log = Log::starting_at(5);
         let (mut model, mut first) = (VecDeque::new(), 5);
         let mut earlier = (log.clone(), model.clone());

@@ -7,21 +7,22 @@
 use std::sync::Arc;
 
 use super::curl;
-use super::etcdctl::snapshot::copies::{self, Copies};
-use super::etcdctl::{self, Hosts};
-use super::files::{Files, HOME};
-use super::kubectl::config::KubeConfig;
-use super::kubectl::process::{self as kubectl, Start};
-use super::program::{Event, Program, Saved, Step};
-use super::screen::{Piece, Stream};
-use super::trust;
+use super::program::Program;
 use super::world::{Begun, World};
 use super::{Out, Record};
-use crate::api::{Str, quote};
-use crate::programs::files::{Files as _, Kind, folder_of, whole};
-use crate::programs::shell::Shell;
-use crate::programs::{self, Input, Machine, Seat, World as _, words_of};
-use crate::sim::{Address, Duration, Map};
+use crate::trust;
+use orrery_api::{Str, quote};
+use orrery_cli_runtime::files::{Files, HOME};
+use orrery_cli_runtime::screen::{Piece, Stream};
+use orrery_cli_runtime::{Event, Saved, Step};
+use orrery_etcdctl::snapshot::copies::{self, Copies};
+use orrery_etcdctl::{self as etcdctl, Hosts};
+use orrery_kubectl::config::KubeConfig;
+use orrery_kubectl::process::{self as kubectl, Start};
+use orrery_programs::files::{Files as _, Kind, folder_of, whole};
+use orrery_programs::shell::Shell;
+use orrery_programs::{self as programs, Input, Machine, Seat, World as _, words_of};
+use orrery_sim::{Address, Duration, Map};
 
 /// How long kubectl takes to begin: reading its configuration and what the server serves. With it
 /// every command takes at least a tenth of a second.

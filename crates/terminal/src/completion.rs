@@ -4,11 +4,11 @@
 //! it. Objects are asked for by kind, as the real completion asks the server. Invariant: what comes
 //! out begins with what was typed.
 
-use super::etcdctl;
-use super::kubectl::help;
 use super::world;
-use crate::api::discovery;
-use crate::api::{Key, Resource, Str};
+use orrery_api::discovery;
+use orrery_api::{Key, Resource, Str};
+use orrery_etcdctl as etcdctl;
+use orrery_kubectl::help;
 
 /// What the terminal may complete with, beside what its programs are made of.
 pub trait Known {
@@ -156,7 +156,7 @@ fn command_of<'w>(words: &[&'w str]) -> (String, Vec<&'w str>) {
 
 /// The name of the flag that `word` is, if it takes the word after it.
 fn flag_name(word: &str, path: &str) -> Option<&'static str> {
-    let takes = super::kubectl::flags::takes_next(help::tables_of(path), word);
+    let takes = orrery_kubectl::flags::takes_next(help::tables_of(path), word);
     let mut all = help::flags_of(path);
     let found = all.find(|flag| match word.strip_prefix("--") {
         Some(name) => flag.name == name,

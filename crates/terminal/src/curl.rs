@@ -1,9 +1,9 @@
 //! `curl` on the person's own machine: it reaches the ports that `kubectl proxy` and `kubectl
 //! port-forward` serve there.
 
-use super::kubectl::script::Serving;
-use crate::api::Str;
-use crate::programs::net::Fetch;
+use orrery_api::Str;
+use orrery_kubectl::script::Serving;
+use orrery_programs::net::Fetch;
 
 /// Where a URL leads.
 pub struct Aim {

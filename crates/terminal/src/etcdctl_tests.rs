@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use super::Hosts;
-use crate::api::Stored;
-use crate::etcd::{self, Disk, Identity, Member, MemberInfo, Settings, Told};
-use crate::sim::{Address, Duration, Effect, HostId, Outbox, Queue, RecordId, Rng, Time};
-use crate::terminal::{Input, Message, Out, Terminal, Timer};
+use crate::{Input, Message, Out, Terminal, Timer};
+use orrery_api::Stored;
+use orrery_etcd::{self as etcd, Disk, Identity, Member, MemberInfo, Settings, Told};
+use orrery_etcdctl::Hosts;
+use orrery_sim::{Address, Duration, Effect, HostId, Outbox, Queue, RecordId, Rng, Time};
 
 /// What can happen in the world of a test.
 enum Happening {
@@ -107,7 +107,7 @@ impl World {
         }
     }
 
-    fn of_terminal(&mut self, effect: Effect<Message, Timer, crate::terminal::Record>) {
+    fn of_terminal(&mut self, effect: Effect<Message, Timer, crate::Record>) {
         let later = self.now + LATENCY;
         match effect {
             Effect::Timer { at, token, .. } => {

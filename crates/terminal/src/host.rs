@@ -6,14 +6,14 @@
 
 use std::sync::Arc;
 
-use super::files::Files;
-use super::kubectl::config::KubeConfig;
 use super::world::World;
-use crate::api::Str;
-use crate::manifest;
-use crate::programs::shell::{Dialect, Shell};
-use crate::programs::{Place, Stream};
-use crate::sim::{Address, HostId, Time};
+use orrery_api::Str;
+use orrery_cli_runtime::files::Files;
+use orrery_kubectl::config::KubeConfig;
+use orrery_manifest as manifest;
+use orrery_programs::shell::{Dialect, Shell};
+use orrery_programs::{Place, Stream};
+use orrery_sim::{Address, HostId, Time};
 
 /// The folder that root begins in.
 pub const HOME: &str = "/root";

@@ -12,44 +12,41 @@
 mod clients;
 mod completion;
 mod curl;
-mod etcdctl;
-mod files;
+#[cfg(test)]
+mod etcdctl_tests;
 mod host;
-mod kubectl;
-mod printers;
 mod program;
-mod record;
-mod screen;
 #[cfg(test)]
 mod tests;
-mod text;
 mod trust;
 mod visits;
 mod world;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 pub use completion::{Completion, Known};
-pub use etcdctl::Hosts;
-pub use files::{Files, ROOT};
 pub use host::{Errand, HOME as ROOT_HOME, Host, Upshot, host_at, place_of};
-pub use record::Record;
-pub use screen::{Command, LINES_MAX, Line, Screen, Stream};
-pub use text::{Link, Text};
+pub use orrery_cli_runtime::files::{Files, ROOT};
+pub use orrery_cli_runtime::record::Record;
+pub use orrery_cli_runtime::screen::{Command, LINES_MAX, Line, Screen, Stream};
+pub use orrery_cli_runtime::text::{Link, Text};
+pub use orrery_cli_runtime::{Message, Timer};
+pub use orrery_etcdctl::Hosts;
 
-use crate::api::rpc::{ToClient, ToServer};
-use crate::api::{Key, Resource, Stored, Str};
-use crate::etcd::Backup;
-use crate::etcd::rpc as store;
-use crate::programs::files::whole;
-use crate::programs::net::{Heard, Want};
-use crate::programs::shell::{Dialect, parse_typed};
-use crate::programs::{Machine, Seat};
-use crate::sim::{Address, HostId, Log, Outbox, Time};
 use clients::{Client, Clients};
-use etcdctl::snapshot::copies::{Content, DATABASE};
-use files::HOME;
-use program::Event;
+use orrery_api::rpc::ToClient;
+use orrery_api::{Key, Resource, Stored, Str};
+use orrery_cli_runtime::files::HOME;
+use orrery_cli_runtime::{Event, Out};
+use orrery_etcd::Backup;
+use orrery_etcd::rpc as store;
+use orrery_etcdctl as etcdctl;
+use orrery_etcdctl::snapshot::copies::{Content, DATABASE};
+use orrery_programs::files::whole;
+use orrery_programs::net::{Heard, Want};
+use orrery_programs::shell::{Dialect, parse_typed};
+use orrery_programs::{Machine, Seat};
+use orrery_sim::{Address, HostId, Log, Map, Time};
 use world::{Asked, World};
 
 /// What stands before a line that is typed.
@@ -60,26 +57,6 @@ const TYPED_MAX: usize = 100;
 const END: &str = "^D";
 /// The URL by which the kubeconfig knows the cluster.
 const SERVER: &str = "https://127.0.0.1:6443";
-
-/// Where effects go.
-pub(crate) type Out = Outbox<Message, Timer, Record>;
-
-/// What the terminal sends.
-#[derive(Clone, Debug)]
-pub enum Message {
-    /// kubectl, to the API server.
-    Server(ToServer),
-    /// etcdctl, to a member of etcd.
-    Store(u32, Arc<store::Request<Stored>>),
-    /// etcdctl wants to hear no more of a request or a watch.
-    CancelStore(u32),
-}
-
-impl From<ToServer> for Message {
-    fn from(message: ToServer) -> Self {
-        Self::Server(message)
-    }
-}
 
 /// What happens to the terminal.
 #[derive(Clone, Debug)]
@@ -111,11 +88,6 @@ pub enum Input {
     Interrupt,
 }
 
-/// A timer of the program with this number, or [of the machine](MACHINE); those of programs that
-/// have ended mean nothing.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Timer(pub u64);
-
 /// The timer of the machine.
 pub const MACHINE: Timer = Timer(0);
 
@@ -139,6 +111,8 @@ pub struct Terminal {
     behind: Vec<u32>,
     /// When the machine goes on by itself.
     alarm: Option<Time>,
+    /// The map that the deprecated `files` lends out, until the next input.
+    home_files: OnceLock<Map<Str, Str>>,
 }
 
 impl Terminal {
@@ -156,6 +130,7 @@ impl Terminal {
             runs: None,
             behind: Vec::new(),
             alarm: None,
+            home_files: OnceLock::new(),
         }
     }
 
@@ -179,6 +154,13 @@ impl Terminal {
     pub fn file(&self, name: &str) -> Option<&Str> {
         let (place, path) = self.world.find(name);
         self.world.files_at(place).get(&whole(HOME, path))
+    }
+
+    /// Returns the text files below the home directory, by their relative paths.
+    #[deprecated(note = "use `Terminal::file`")]
+    pub fn files(&self) -> &Map<Str, Str> {
+        let files = || self.world.files.below(HOME).into_iter();
+        self.home_files.get_or_init(|| files().map(|(path, text)| (path.into(), text)).collect())
     }
 
     /// Whether a command runs that has to end before the next. One that serves something goes on
@@ -287,6 +269,7 @@ impl Terminal {
 
     /// Something happens.
     pub fn handle(&mut self, now: Time, input: Input, out: &mut Out) {
+        self.home_files.take();
         self.world.files.now = now;
         self.world.hosts.values_mut().for_each(|host| host.files.now = now);
         self.learn(now);

@@ -5,37 +5,13 @@
 
 use std::sync::Arc;
 
-use super::kubectl::config::KubeConfig;
-use super::kubectl::exec::Exec;
-use super::kubectl::script::Serving;
-use super::screen::Piece;
-use super::{Out, etcdctl, kubectl};
-use crate::api::rpc::ToClient;
-use crate::api::{Stored, Str};
-use crate::etcd::Backup;
-use crate::etcd::rpc::{Cancelled, Events, Response};
-use crate::sim::{Address, Time};
-
-/// What can happen to a program.
-#[derive(Clone, Debug)]
-pub enum Event {
-    /// The API server says something.
-    Message(ToClient),
-    /// The connection to it is gone.
-    Disconnected,
-    /// A member of etcd answers.
-    Answer(u32, Box<Response<Stored>>),
-    /// A member of etcd tells of changes.
-    Changes(u32, Result<Events<Stored>, Cancelled>),
-    /// The connection to a member of etcd is gone.
-    StoreGone(Address),
-    /// A person has edited the text they were shown.
-    Edited(Str),
-    /// This is wrong with the editor.
-    EditorFailed(Str),
-    /// The timer of this number has gone off.
-    Timer(u64),
-}
+use orrery_api::Str;
+use orrery_cli_runtime::{Event, Out, Step};
+use orrery_etcdctl as etcdctl;
+use orrery_kubectl as kubectl;
+use orrery_kubectl::config::KubeConfig;
+use orrery_kubectl::script::Serving;
+use orrery_sim::Time;
 
 /// A program that runs.
 #[derive(Clone, Debug)]
@@ -46,24 +22,6 @@ pub enum Program {
     Etcdctl(etcdctl::Process),
     /// An editor, in which a person changes this file.
     Editor(Str),
-}
-
-/// A file a program leaves behind: its name, and the copy of etcd's database in it.
-pub type Saved = (Str, Arc<Backup<Stored>>);
-
-/// What a program does.
-#[derive(Clone, Debug, Default)]
-pub struct Step {
-    /// What it prints.
-    pub printed: Vec<Piece>,
-    /// The exit code, if it has ended.
-    pub exit: Option<i32>,
-    /// What goes on in its place, in a container.
-    pub exec: Option<Arc<Exec>>,
-    /// A file that a person is to edit, with its text.
-    pub edits: Option<(Str, Str)>,
-    /// The files it leaves behind.
-    pub saved: Vec<Saved>,
 }
 
 impl Program {

@@ -4,13 +4,15 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 
-use super::kubectl::{flags, task::COMMANDS};
 use super::*;
-use crate::api::Status;
-use crate::api::rpc::Response;
-use crate::programs::Place;
-use crate::programs::files::Entry;
-use crate::sim::{Duration, Effect, HostId, RecordId};
+use orrery_api::Status;
+use orrery_api::rpc::Response;
+use orrery_api::rpc::ToServer;
+use orrery_kubectl::flags;
+use orrery_kubectl::task::COMMANDS;
+use orrery_programs::Place;
+use orrery_programs::files::Entry;
+use orrery_sim::{Duration, Effect, HostId, RecordId};
 
 /// How the server of a test answers.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -65,7 +67,7 @@ impl World {
         }
     }
 
-    fn answer(&self, id: u32, resource: crate::api::Resource) -> Option<Input> {
+    fn answer(&self, id: u32, resource: orrery_api::Resource) -> Option<Input> {
         let refused = || Arc::new(Response::refused(Status::not_found(resource, "x")));
         match self.server {
             Server::Gone => Some(Input::Disconnected),
@@ -315,7 +317,7 @@ fn word() -> impl Strategy<Value = String> {
                 app!=x,y --replicas=-1 --timeout=1s ; && || | > < <<EOF $( ) $(kubectl ' \" \\ 0 \
                 kubectl ls cat grep -n=<namespace> {} --patch={ --type=json [] \u{1b} 파드";
     known.extend(more.split_whitespace().map(str::to_owned));
-    let etcdctl = super::etcdctl::command::COMMANDS;
+    let etcdctl = orrery_etcdctl::command::COMMANDS;
     known.extend(etcdctl.iter().map(|command| format!("; {} {}", command.program, command.path)));
     prop_oneof![4 => proptest::sample::select(known), 1 => "\\PC{0,12}"]
 }
@@ -420,8 +422,10 @@ proptest! {
 
     #[test]
     fn no_template_makes_it_panic_or_hang(text in template()) {
-        use super::printers::{custom_columns::Columns, go_template::GoTemplate, jsonpath::Template};
-        let value = crate::api::testkit::document(
+        use orrery_cli_runtime::printers::custom_columns::Columns;
+        use orrery_cli_runtime::printers::go_template::GoTemplate;
+        use orrery_cli_runtime::printers::jsonpath::Template;
+        let value = orrery_testkit::document(
             "{items: [{a: 1, metadata: {name: x}}, {a: [1, 2]}], kind: List}",
         );
         for text in [text.clone(), format!("{{{text}}}"), format!("{{.items[*]{text}}}")] {

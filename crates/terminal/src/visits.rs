@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::Terminal;
-use super::files::Files;
 use super::host::{self, Errand, Host, Upshot};
-use crate::programs::files::Shown;
-use crate::sim::{HostId, Time};
+use orrery_cli_runtime::files::Files;
+use orrery_programs::files::Shown;
+use orrery_sim::{HostId, Time};
 
 impl Terminal {
     /// Whether a program wants something of a machine.

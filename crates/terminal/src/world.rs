@@ -8,18 +8,18 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 use super::curl;
-use super::files::{Files, USER};
 use super::host::{self, Errand, Errands, Host};
-use super::kubectl::script::Serving;
-use super::screen::{Piece, Screen, Stream};
-use super::text::Text;
-use super::trust;
-use crate::api::Str;
-use crate::programs::files::{Entry, Fault, Kind};
-use crate::programs::net::{Heard, Want};
-use crate::programs::shell::{Dialect, Shell};
-use crate::programs::{self, Flavour, Place, Seat, Start};
-use crate::sim::{HostId, Time};
+use crate::trust;
+use orrery_api::Str;
+use orrery_cli_runtime::files::{Files, USER};
+use orrery_cli_runtime::screen::{Piece, Screen, Stream};
+use orrery_cli_runtime::text::Text;
+use orrery_kubectl::script::Serving;
+use orrery_programs::files::{Entry, Fault, Kind};
+use orrery_programs::net::{Heard, Want};
+use orrery_programs::shell::{Dialect, Shell};
+use orrery_programs::{self as programs, Flavour, Place, Seat, Start};
+use orrery_sim::{HostId, Time};
 
 /// What only this machine has.
 const OWN: [&str; 15] = [
@@ -363,13 +363,13 @@ pub fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> Shell 
     let mut shell = Shell {
         dialect: Dialect::Typed,
         name: "bash".into(),
-        here: super::files::HOME.into(),
+        here: orrery_cli_runtime::files::HOME.into(),
         ..Default::default()
     };
     let known = [
-        ("HOME", super::files::HOME),
+        ("HOME", orrery_cli_runtime::files::HOME),
         ("PATH", "/usr/local/bin:/usr/bin:/bin"),
-        ("PWD", super::files::HOME),
+        ("PWD", orrery_cli_runtime::files::HOME),
         ("SHELL", "/bin/bash"),
         ("TERM", "xterm-256color"),
         ("USER", "user"),

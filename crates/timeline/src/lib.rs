@@ -12,7 +12,7 @@ mod run;
 mod segment;
 mod steps;
 
-use crate::sim::{Causes, Log, RecordId, Time};
+use orrery_sim::{Causes, Log, RecordId, Time};
 use run::Run;
 use steps::Steps;
 
@@ -246,7 +246,7 @@ pub struct Moment {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::Fingerprint;
+    use orrery_sim::Fingerprint;
 
     #[derive(Clone, Debug, PartialEq)]
     enum Sample {

@@ -1,7 +1,7 @@
 //! One entry of what happened.
 
 use super::Timeline;
-use crate::sim::{Causes, Fingerprint, Time};
+use orrery_sim::{Causes, Fingerprint, Time};
 
 /// One entry of what happened: when, why and what.
 #[derive(Clone, PartialEq, Debug)]

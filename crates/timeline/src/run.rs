@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::segment::Segment;
 use super::{Payload, Record};
-use crate::sim::RecordId;
+use orrery_sim::RecordId;
 
 /// Consecutive records.
 #[derive(Clone, Debug)]

@@ -1,7 +1,7 @@
 //! A stretch of consecutive records, shared by the branches that have it in common.
 
 use super::{Payload, Record};
-use crate::sim::RecordId;
+use orrery_sim::RecordId;
 
 /// Records a segment holds: few enough that a branch that cuts one copies little.
 const CAPACITY: usize = 2048;

@@ -1,6 +1,6 @@
 //! Where something of one grain happened.
 
-use crate::sim::Log;
+use orrery_sim::Log;
 
 /// Positions in ascending order. There may be dozens for every pod, and none is ever forgotten, so
 /// each takes two bytes: how far it lies behind the start of its stretch.

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 
 use super::admissionregistration::{conditions, rule};
 use super::common::{distinct, one_of, one_of_if_set};
-use super::{Errors, Field, Rules, meta, selector, text};
+use super::{Errors, Field, Rules, meta, selector};
+use orrery_api::formats as text;
 
 /// Rules of policies.
 pub(super) const RULES: Rules =
@@ -16,30 +17,6 @@ pub(super) const BINDING_RULES: Rules =
 
 const ANNOTATIONS_MAX: usize = 20;
 const ANNOTATION_BYTES_MAX: usize = 5 * 1024;
-/// Words that expressions keep for themselves, so that no name may be one of them.
-pub const RESERVED: [&str; 21] = [
-    "as",
-    "break",
-    "const",
-    "continue",
-    "else",
-    "false",
-    "for",
-    "function",
-    "if",
-    "import",
-    "in",
-    "let",
-    "loop",
-    "namespace",
-    "null",
-    "package",
-    "return",
-    "true",
-    "var",
-    "void",
-    "while",
-];
 
 /// Models validateValidatingAdmissionPolicySpec and validateMutatingAdmissionPolicySpec.
 fn policy(policy: &Field, errors: &mut Errors) {
@@ -157,7 +134,7 @@ fn variable(variable: &Field, errors: &mut Errors) {
     };
     match name.text() {
         text if text.trim().is_empty() => errors.required(&name, "name is not specified"),
-        text if !is_word(text) || RESERVED.contains(&text) => {
+        text if !is_word(text) || crate::RESERVED_IN_CEL.contains(&text) => {
             errors.invalid(&name, text, "must be a valid CEL identifier");
         }
         _ => {}

@@ -4,8 +4,9 @@
 use std::collections::BTreeSet;
 
 use super::common::{all_or_some, distinct, one_of, one_of_if_set};
-use super::{Errors, Field, Rules, meta, selector, text, webhook};
-use crate::api::Value;
+use super::{Errors, Field, Rules, meta, selector, webhook};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 /// Rules of configurations of webhooks.
 pub(super) const WEBHOOK_RULES: Rules =

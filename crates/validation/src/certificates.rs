@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 
 use super::common::{distinct, one_of, path_segment};
-use super::text::{self, Messages};
 use super::{Errors, Field, Rules, meta};
-use crate::api::{base64, quote};
+use orrery_api::formats::{self as text, Messages};
+use orrery_api::{base64, quote};
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

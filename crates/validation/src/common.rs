@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use super::errors::Json;
 use super::meta::not_negative;
-use super::{Errors, Field, go, text};
-use crate::api::{Quantity, Value};
+use super::{Errors, Field, go};
+use orrery_api::formats as text;
+use orrery_api::{Quantity, Value};
 
 /// Requires one of a few values.
 pub fn one_of(field: &Field, values: &[&str], errors: &mut Errors) {

@@ -1,6 +1,7 @@
 //! Rules of ConfigMaps. Models pkg/apis/core/validation/validation.go ValidateConfigMap.
 
-use super::{Errors, Field, Rules, meta, semantically_equal, text};
+use super::{Errors, Field, Rules, meta, semantically_equal};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

@@ -2,8 +2,9 @@
 
 use super::common::one_of;
 use super::meta::not_negative;
-use super::{Errors, Field, Rules, job, meta, text};
-use crate::api::cron::{Schedule, Zone};
+use super::{Errors, Field, Rules, job, meta};
+use orrery_api::cron::{Schedule, Zone};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

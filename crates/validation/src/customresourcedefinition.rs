@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 use super::admissionpolicy::kind_name;
 use super::common::{distinct, fixed, needs, one_of};
 use super::errors::Json;
-use super::{Errors, Field, Rules, go, meta, schema, semantically_equal, text, webhook};
-use crate::api::Value;
+use super::{Errors, Field, Rules, go, meta, schema, semantically_equal, webhook};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

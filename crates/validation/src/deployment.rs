@@ -3,7 +3,8 @@
 use super::common::{at_most_all, count_or_percent, number};
 use super::errors::Json;
 use super::meta::not_negative;
-use super::{Errors, Field, Rules, go, meta, replicaset, selector, text};
+use super::{Errors, Field, Rules, go, meta, replicaset, selector};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

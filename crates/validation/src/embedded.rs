@@ -1,7 +1,8 @@
 //! Rules of objects that lie in custom resources, whatever they are.
 //! Models apiextensions-apiserver/pkg/apiserver/schema/objectmeta/validation.go.
 
-use super::{Errors, Field, admissionpolicy, meta, text};
+use super::{Errors, Field, admissionpolicy, meta};
+use orrery_api::formats as text;
 
 /// An object within another: it says what it is, and its metadata are like those of any object.
 pub fn embedded(object: &Field, errors: &mut Errors) {

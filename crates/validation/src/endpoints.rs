@@ -1,6 +1,7 @@
 //! Rules of Endpoints. Models pkg/apis/core/validation/validation.go ValidateEndpoints.
 
-use super::{Errors, Field, Rules, ip, meta, pod, text};
+use super::{Errors, Field, Rules, ip, meta, pod};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

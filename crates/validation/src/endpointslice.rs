@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::common::distinct;
-use super::{Errors, Field, Rules, ip, meta, text};
-use crate::api::Value;
+use super::{Errors, Field, Rules, ip, meta};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use super::Field;
-use crate::api::{Cause, Quantity, Str, Value, quote};
+use orrery_api::{Cause, Quantity, Str, Value, quote};
 
 /// Complaints that are longer together are kept no more: nobody reads them, and some name every
 /// item of one list for every item of another.
@@ -94,12 +94,12 @@ impl Errors {
     }
 
     /// One complaint of [`Errors::invalid`] for every message about the field's own text.
-    pub fn each(&mut self, field: &Field, messages: super::text::Messages) {
+    pub fn each(&mut self, field: &Field, messages: orrery_api::formats::Messages) {
         self.each_of(field, field.text(), messages);
     }
 
     /// One complaint of [`Errors::invalid`] for every message about `value`.
-    pub fn each_of(&mut self, field: &Field, value: &str, messages: super::text::Messages) {
+    pub fn each_of(&mut self, field: &Field, value: &str, messages: orrery_api::formats::Messages) {
         for message in messages {
             self.invalid(field, value, message);
         }

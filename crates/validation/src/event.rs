@@ -1,7 +1,8 @@
 //! Rules of Events, as core/v1 has them.
 //! Models pkg/apis/core/validation/events.go legacyValidateEvent.
 
-use super::{Errors, Field, Rules, meta, text};
+use super::{Errors, Field, Rules, meta};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

@@ -6,7 +6,7 @@
 
 use std::fmt;
 
-use crate::api::{Fields, Str, Value};
+use orrery_api::{Fields, Str, Value};
 
 /// A value and where it was found.
 #[derive(Clone, Copy)]

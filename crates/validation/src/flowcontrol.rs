@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 
 use super::common::{all_or_some, distinct, needs, one_of};
 use super::errors::Json;
-use super::{Errors, Field, Rules, go, meta, semantically_equal, text};
-use crate::api::Value;
+use super::{Errors, Field, Rules, go, meta, semantically_equal};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 /// Rules of schemas.
 pub(super) const SCHEMA_RULES: Rules =

@@ -3,7 +3,8 @@
 
 use super::common::{one_of, path_segment, positive_amount};
 use super::meta::not_negative;
-use super::{Errors, Field, Rules, meta, quantity, text};
+use super::{Errors, Field, Rules, meta, quantity};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

@@ -2,7 +2,8 @@
 //! Models pkg/apis/networking/validation/validation.go ValidateIngress and ValidateIngressClass.
 
 use super::common::{domain_prefixed_path, fixed, one_of, path_segment};
-use super::{Errors, Field, Rules, ip, meta, text};
+use super::{Errors, Field, Rules, ip, meta};
+use orrery_api::formats as text;
 
 /// Rules of Ingresses.
 pub(super) const RULES: Rules = Rules { create, update, status };

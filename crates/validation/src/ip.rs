@@ -100,7 +100,7 @@ fn range_problem(text: &str) -> Option<&'static str> {
 fn written_otherwise(text: &str, canonical: impl ToString) -> Option<Cow<'static, str>> {
     let canonical = canonical.to_string();
     (canonical != text)
-        .then(|| format!("must be in canonical form ({})", crate::api::quote(&canonical)).into())
+        .then(|| format!("must be in canonical form ({})", orrery_api::quote(&canonical)).into())
 }
 
 /// Whether some programs would read a number of an IPv4 address as octal.

@@ -1,6 +1,7 @@
 //! Rules of Leases. Models pkg/apis/coordination/validation/validation.go ValidateLease.
 
-use super::{Errors, Field, Rules, meta, text};
+use super::{Errors, Field, Rules, meta};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

@@ -16,8 +16,8 @@ mod configmap;
 mod cronjob;
 mod customresourcedefinition;
 mod daemonset;
+pub mod defaults;
 mod deployment;
-mod diff;
 mod embedded;
 mod endpoints;
 mod endpointslice;
@@ -56,19 +56,23 @@ mod statefulset;
 mod storage;
 mod storageclass;
 mod structural;
-mod text;
+#[cfg(test)]
+mod testkit;
+pub mod warnings;
 mod webhook;
 
-pub use admissionpolicy::RESERVED as RESERVED_IN_CEL;
 pub use customresourcedefinition::{schemas, shown_rule};
-pub use diff::unified as unified_diff;
 pub use embedded::embedded;
 pub use errors::{Errors, Json, Shown};
 pub use field::{Field, semantically_equal};
+pub use orrery_api::diff::unified as unified_diff;
+pub use orrery_api::formats::RESERVED_IN_CEL;
+pub use orrery_api::formats::{
+    config_map_key, dns1123_label, dns1123_subdomain, label_value, qualified_name,
+};
 pub use priorityclass::SYSTEM as SYSTEM_PRIORITY_CLASSES;
-pub use text::{config_map_key, dns1123_label, dns1123_subdomain, label_value, qualified_name};
 
-use super::{Cause, Resource, Value};
+use orrery_api::{Cause, Resource, Value};
 
 /// The rules of a kind.
 struct Rules {

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::common::distinct;
-use super::{Errors, Field, Rules, meta, quantity, text};
-use crate::api::{Quantity, Str};
+use super::{Errors, Field, Rules, meta, quantity};
+use orrery_api::formats as text;
+use orrery_api::{Quantity, Str};
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 
 use super::errors::Json;
-use super::text::{self, NameCheck};
 use super::{Errors, Field, go};
-use crate::api::Value;
+use orrery_api::Value;
+use orrery_api::formats::{self as text, NameCheck};
 
 /// How many bytes all annotations together may take.
 const ANNOTATIONS_BYTES_MAX: usize = 256 * 1024;
@@ -156,7 +156,7 @@ fn no_new_finalizers(new: &Field, old: &Field, errors: &mut Errors) {
     let (new_names, old_names) = (names(new), names(old));
     let mut added = new_names.difference(&old_names).peekable();
     if added.peek().is_some() {
-        let names: Vec<_> = added.map(|name| crate::api::quote(name)).collect();
+        let names: Vec<_> = added.map(|name| orrery_api::quote(name)).collect();
         let detail = format!(
             "no new finalizers can be added if the object is being deleted, found new finalizers \
              []string{{{}}}",

@@ -1,6 +1,7 @@
 //! Rules of Namespaces. Models pkg/apis/core/validation/validation.go ValidateNamespace.
 
-use super::{Errors, Field, Rules, meta, text};
+use super::{Errors, Field, Rules, meta};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

@@ -2,8 +2,9 @@
 //! Models pkg/apis/networking/validation/validation.go ValidateNetworkPolicy.
 
 use super::common::{one_of, one_of_if_set};
-use super::{Errors, Field, Rules, ip, meta, selector, text};
-use crate::api::Value;
+use super::{Errors, Field, Rules, ip, meta, selector};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::errors::Json;
-use super::{Errors, Field, Rules, go, ip, meta, pod, quantity, text};
+use super::{Errors, Field, Rules, go, ip, meta, pod, quantity};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

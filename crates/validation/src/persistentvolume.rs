@@ -4,10 +4,10 @@
 
 use super::common::{csi_driver_name, needs, one_of, one_of_if_set, positive_amount};
 use super::errors::Json;
-use super::{
-    Errors, Field, Rules, go, meta, pod, quantity, selector, semantically_equal, text, unified_diff,
-};
-use crate::api::{Fields, Quantity, Value, volumes};
+use super::{Errors, Field, Rules, go, meta, pod, quantity, selector, semantically_equal};
+use orrery_api::diff::unified as unified_diff;
+use orrery_api::formats as text;
+use orrery_api::{Fields, Quantity, Value, volumes};
 
 /// Rules of volumes.
 pub(super) const RULES: Rules = Rules { create, update, status };
@@ -343,9 +343,9 @@ pub(super) fn claim_spec(spec: &Field, errors: &mut Errors) {
 
 #[cfg(test)]
 mod tests {
-    use crate::api::Resource;
-    use crate::api::testkit::document;
-    use crate::api::validation::validate_update;
+    use crate::validate_update;
+    use orrery_api::Resource;
+    use orrery_testkit::document;
 
     #[test]
     fn a_bound_claim_grows_and_gives_up_growing_but_does_not_shrink() {

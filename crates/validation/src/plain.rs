@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use super::common::needs;
 use super::errors::Json;
 use super::meta::not_negative;
-use super::{Errors, Field, Rules, go, meta, pod, text};
-use crate::api::{base64, quote};
+use super::{Errors, Field, Rules, go, meta, pod};
+use orrery_api::formats as text;
+use orrery_api::{base64, quote};
 
 /// Rules of metadata alone. Models rest.BeforeCreate and BeforeUpdate.
 pub(super) const RULES: Rules = Rules { create, update, status: update };

@@ -4,7 +4,8 @@
 use super::common::{at_most_all, count_or_percent, one_of_if_set};
 use super::errors::Json;
 use super::meta::not_negative;
-use super::{Errors, Field, Rules, go, meta, selector, text};
+use super::{Errors, Field, Rules, go, meta, selector};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

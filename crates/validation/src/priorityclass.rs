@@ -1,7 +1,8 @@
 //! Rules of PriorityClasses. Models pkg/apis/scheduling/validation/validation.go.
 
 use super::common::{fixed, one_of};
-use super::{Errors, Field, Rules, meta, text};
+use super::{Errors, Field, Rules, meta};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 

@@ -3,8 +3,9 @@
 //! Models pkg/apis/core/validation/validation.go and pkg/apis/core/helper/helpers.go.
 
 use super::meta::NEGATIVE;
-use super::{Errors, Field, text};
-use crate::api::Quantity;
+use super::{Errors, Field};
+use orrery_api::Quantity;
+use orrery_api::formats as text;
 
 /// How a resource may be called in one place or another.
 pub type ResourceNameCheck = fn(field: &Field, name: &str, errors: &mut Errors);
@@ -86,7 +87,7 @@ pub fn container_resource_name(field: &Field, name: &str, errors: &mut Errors) {
 pub fn pod_resource_name(field: &Field, name: &str, errors: &mut Errors) {
     let before = errors.len();
     resource_name(field, name, errors);
-    if errors.len() == before && !crate::api::resources::is_pod_level_resource(name) {
+    if errors.len() == before && !orrery_api::resources::is_pod_level_resource(name) {
         errors.not_supported(field, name, &["cpu", "hugepages-", "memory"]);
     }
 }

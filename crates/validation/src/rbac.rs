@@ -2,7 +2,8 @@
 
 use super::common::path_segment;
 use super::errors::Json;
-use super::{Errors, Field, Rules, go, meta, selector, text};
+use super::{Errors, Field, Rules, go, meta, selector};
+use orrery_api::formats as text;
 
 /// Rules of Roles.
 pub(super) const ROLE_RULES: Rules =

@@ -2,7 +2,8 @@
 //! Models pkg/apis/apps/validation/validation.go ValidateReplicaSet.
 
 use super::meta::not_negative;
-use super::{Errors, Field, Rules, meta, pod, selector, semantically_equal, text};
+use super::{Errors, Field, Rules, meta, pod, selector, semantically_equal};
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

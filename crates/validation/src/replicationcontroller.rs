@@ -2,8 +2,9 @@
 //! Models pkg/apis/core/validation/validation.go ValidateReplicationController.
 
 use super::meta::not_negative;
-use super::{Errors, Field, Rules, meta, pod, replicaset, text};
-use crate::api::Value;
+use super::{Errors, Field, Rules, meta, pod, replicaset};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: replicaset::status };
 
@@ -30,7 +31,7 @@ fn spec(spec: &Field, errors: &mut Errors) {
     }
     let metadata = template.at("metadata");
     let labels = metadata.at("labels");
-    let selects = |(key, value): (&crate::api::Str, Field)| {
+    let selects = |(key, value): (&orrery_api::Str, Field)| {
         let label: &Value = labels.value.at(key);
         label.as_str() == Some(value.text())
     };

@@ -1,8 +1,9 @@
 //! Rules of ResourceQuotas. Models pkg/apis/core/validation/validation.go ValidateResourceQuota.
 
 use super::errors::Json;
-use super::{Errors, Field, Rules, go, meta, quantity, text};
-use crate::api::Value;
+use super::{Errors, Field, Rules, go, meta, quantity};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

@@ -10,7 +10,7 @@ use super::common::{one_of, one_of_if_set};
 use super::customresourcedefinition::property;
 use super::errors::Json;
 use super::{Errors, Field, go, structural};
-use crate::api::Value;
+use orrery_api::Value;
 
 /// Schemas within schemas that are looked at.
 pub const DEPTH_MAX: usize = 100;

@@ -1,7 +1,8 @@
 //! Rules of Secrets. Models pkg/apis/core/validation/validation.go ValidateSecret.
 
-use super::{Errors, Field, Rules, meta, semantically_equal, text};
-use crate::api::base64;
+use super::{Errors, Field, Rules, meta, semantically_equal};
+use orrery_api::base64;
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
@@ -58,7 +59,7 @@ fn json(field: &Field, errors: &mut Errors) {
         return errors.required(field, "");
     }
     let bytes = base64::decode(field.text()).unwrap_or_default();
-    if let Err(why) = crate::api::json::check(&bytes) {
+    if let Err(why) = orrery_api::json::check(&bytes) {
         errors.invalid(field, "<secret contents redacted>", why);
     }
 }

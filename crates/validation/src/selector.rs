@@ -1,10 +1,11 @@
 //! Rules of label selectors. Models apimachinery/pkg/apis/meta/v1/validation/validation.go.
 
 use super::errors::Json;
-use super::{Errors, Field, go, meta, text};
-use crate::api::codec::{Codec, StrMap};
-use crate::api::labels::Selector;
-use crate::api::types::LabelSelector;
+use super::{Errors, Field, go, meta};
+use orrery_api::codec::{Codec, StrMap};
+use orrery_api::formats as text;
+use orrery_api::labels::Selector;
+use orrery_api::types::LabelSelector;
 
 /// A label selector that may be absent. Models ValidateLabelSelector.
 pub fn label_selector(selector: &Field, errors: &mut Errors) {

@@ -4,8 +4,9 @@
 use super::common::path_segment;
 use super::errors::Json;
 use super::meta::IMMUTABLE;
-use super::text::Messages;
-use super::{Errors, Field, Rules, go, ip, meta, semantically_equal, text};
+use super::{Errors, Field, Rules, go, ip, meta, semantically_equal};
+use orrery_api::formats as text;
+use orrery_api::formats::Messages;
 
 /// Rules of address ranges.
 pub(super) const RULES: Rules = Rules { create, update, status: update_metadata };

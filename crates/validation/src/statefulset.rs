@@ -4,10 +4,10 @@ use super::common::{at_most_all, count_or_percent, number, one_of};
 use super::errors::Json;
 use super::meta::not_negative;
 use super::{
-    Errors, Field, Rules, go, meta, persistentvolume, pod, replicaset, selector,
-    semantically_equal, text,
+    Errors, Field, Rules, go, meta, persistentvolume, pod, replicaset, selector, semantically_equal,
 };
-use crate::api::{Fields, Value};
+use orrery_api::formats as text;
+use orrery_api::{Fields, Value};
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

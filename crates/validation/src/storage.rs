@@ -7,9 +7,10 @@ use super::common::{csi_driver_name, distinct, fixed, one_of};
 use super::errors::Json;
 use super::meta::{IMMUTABLE, not_negative};
 use super::{
-    Errors, Field, Rules, go, meta, persistentvolume, quantity, selector, semantically_equal, text,
+    Errors, Field, Rules, go, meta, persistentvolume, quantity, selector, semantically_equal,
 };
-use crate::api::Value;
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 /// Rules of drivers.
 pub(super) const DRIVER_RULES: Rules =

@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::common::{distinct, fixed, one_of};
-use super::{Errors, Field, Rules, meta, semantically_equal, text};
+use super::{Errors, Field, Rules, meta, semantically_equal};
+use orrery_api::formats as text;
 
 /// Rules of classes of volumes.
 pub(super) const RULES: Rules = Rules { create, update, status: update };

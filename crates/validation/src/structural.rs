@@ -4,7 +4,7 @@
 
 use super::schema::{COMBINED, DEPTH_MAX, UNKNOWN};
 use super::{Errors, Field, pattern};
-use crate::api::{Fields, Str, Value};
+use orrery_api::{Fields, Str, Value};
 
 const EMBEDDED: &str = "x-kubernetes-embedded-resource";
 const OPEN: &str = "x-kubernetes-preserve-unknown-fields";

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{Errors, Field, text};
-use crate::api::{Value, quote};
+use super::{Errors, Field};
+use orrery_api::formats as text;
+use orrery_api::{Value, quote};
 
 const VERSIONS: [&str; 2] = ["v1", "v1beta1"];
 const FORM: &str = "; desired format: https://host[/path]";

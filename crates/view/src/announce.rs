@@ -3,7 +3,7 @@
 //! Invariant: at most one sentence in a second, none that repeats the last one, and none while a
 //! person drags through time.
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::order;
 use super::pod::{PodLook, PodView};
@@ -66,7 +66,7 @@ impl Announcer {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::sample;
+    use crate::sample;
 
     #[test]
     fn pods_are_counted_in_kubernetes_words() {

@@ -2,14 +2,15 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::telling::Stand;
 
 /// How fast simulated time runs, in thousandths of real time.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct Speed {
     /// Simulated time for a thousand times as much real time.
     pub thousandths: u32,
@@ -81,7 +82,7 @@ impl fmt::Display for Speed {
 }
 
 /// What one press of the step button moves over.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Grain {
     /// One message delivered or one timer fired.
     #[default]
@@ -123,11 +124,11 @@ impl Grain {
 }
 
 /// The number of a branch.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct BranchId(pub u32);
 
 /// One of the futures the person has made.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct BranchView {
     /// Its number.
     pub id: BranchId,
@@ -138,7 +139,7 @@ pub struct BranchView {
 }
 
 /// Where the page is in time. All times count from the start of the simulation.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct ClockView {
     /// Events handled so far.
     pub position: u64,

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::clock::BranchId;
 use super::node::{Duty, MasterView, Power, RaftRole};
@@ -12,7 +13,7 @@ use super::picture::Picture;
 use super::subject::{ObjectId, Part, Place, Subject};
 
 /// What there is on either branch.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Comparison {
     /// When.
     pub at: Duration,
@@ -29,7 +30,7 @@ pub struct Comparison {
 }
 
 /// Something that differs.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Row {
     /// What.
     pub what: Subject,
@@ -38,7 +39,7 @@ pub struct Row {
 }
 
 /// How something is.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum State {
     /// In Kubernetes' own words.
     Said(SmolStr),
@@ -141,7 +142,7 @@ pub fn part_state(master: &MasterView, part: Part) -> State {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::sample;
+    use crate::sample;
 
     #[test]
     fn what_differs_is_marked_on_the_map_where_it_is() {

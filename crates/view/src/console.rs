@@ -1,5 +1,6 @@
 //! The terminal's output: lines of text in which names lead to what they name.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::subject::Subject;
@@ -8,7 +9,7 @@ use super::subject::Subject;
 pub const LINES_MAX: usize = 1000;
 
 /// What a line is.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum LineKind {
     /// What the person typed.
     Prompt,
@@ -19,7 +20,7 @@ pub enum LineKind {
 }
 
 /// A piece of a line.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Piece {
     /// Its letters.
     pub text: SmolStr,
@@ -28,7 +29,7 @@ pub struct Piece {
 }
 
 /// One line.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Line {
     /// What it is.
     pub kind: LineKind,
@@ -91,7 +92,7 @@ fn stands_alone(text: &str, at: usize, len: usize) -> bool {
 }
 
 /// What Tab makes of a line.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Completion {
     /// The line it was asked for.
     pub typed: String,
@@ -102,7 +103,7 @@ pub struct Completion {
 }
 
 /// What happened in the terminal.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum ConsoleChange {
     /// New lines at the end.
     Lines(Vec<Line>),

@@ -4,13 +4,15 @@
 //! never reads one itself: it hands texts over and gets plain values back. Invariant: whatever a
 //! person had stays until what is opened has been read to its end.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::manuscript::{Caret, FileView};
 use super::subject::Subject;
+use crate::interned::Label;
 
 /// What the page adds to what the engine knows.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Desk {
     /// The files in the editor, in order.
     pub drafts: Vec<FileView>,
@@ -21,7 +23,7 @@ pub struct Desk {
 }
 
 /// Where whoever opens it will stand.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Stand {
     /// At the moment that is shown.
     #[default]
@@ -34,7 +36,7 @@ pub enum Stand {
 }
 
 /// A session as a document.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Kept {
     /// As text, to be saved as a file or read.
     pub script: String,
@@ -49,7 +51,7 @@ pub struct Kept {
 }
 
 /// Another cluster to begin with.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Make {
     /// How many masters: 1, 3 or 5.
     pub masters: u8,
@@ -68,11 +70,12 @@ pub struct Make {
     /// What its machines are.
     pub machines: Machines,
     /// What runs the containers of its workers: one of [`Make::RUNTIMES`].
-    pub runtime: &'static str,
+    #[serde(deserialize_with = "crate::interned::label")]
+    pub runtime: Label,
 }
 
 /// What the machines of a new cluster are.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Machines {
     /// The person's own, as kubeadm leaves them.
     Kubeadm,
@@ -111,7 +114,7 @@ impl Default for Make {
 }
 
 /// What came of opening a document.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Opened {
     /// Whether the cluster is now that of the document. If not it is what it was, and so should be
     /// what the person wrote.
@@ -125,7 +128,7 @@ pub struct Opened {
 }
 
 /// What can go wrong when a document is opened.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Trouble {
     /// The script has mistakes; the first of them, in order.
     Mistakes(Vec<Mistake>),
@@ -148,7 +151,7 @@ pub enum Trouble {
 }
 
 /// A mistake in a script.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Mistake {
     /// The file beside the script in which it is; empty for the script itself.
     pub file: SmolStr,
@@ -156,4 +159,10 @@ pub struct Mistake {
     pub at: Caret,
     /// What is wrong, and what would be right.
     pub message: SmolStr,
+}
+
+impl From<Trouble> for Opened {
+    fn from(trouble: Trouble) -> Self {
+        Self { trouble: Some(trouble), ..Self::default() }
+    }
 }

@@ -1,8 +1,9 @@
 //! Messages on their way, and what a step did.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::story::Deed;
 use super::subject::{MessageId, Part, Place, Subject};
@@ -11,7 +12,7 @@ use super::subject::{MessageId, Part, Place, Subject};
 pub const SEEN: Duration = Duration::from_millis(600);
 
 /// How a message is drawn: its colour family on the stage.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum FlightKind {
     /// A Raft message.
     Raft,
@@ -24,7 +25,7 @@ pub enum FlightKind {
 }
 
 /// One message in flight.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Flight {
     /// Which one it is, the same for as long as it is drawn.
     pub id: MessageId,
@@ -43,7 +44,7 @@ pub struct Flight {
 }
 
 /// What the last step did.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct StepView {
     /// What happened, to be told above the stage; none before the first event.
     pub deed: Option<Deed>,

@@ -1,6 +1,6 @@
 //! Times and numbers as the page writes them; the same in every language.
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 /// `4.288 s`, `3:04.288`, `1:02:03`: an instant counted from the start.
 pub fn instant(at: Duration) -> String {

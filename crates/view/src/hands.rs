@@ -262,7 +262,7 @@ fn link(picture: &Picture, one: &SmolStr, other: &SmolStr, lang: Lang) -> Hand {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::sample;
+    use crate::sample;
 
     fn commands(groups: &[HandGroup]) -> Vec<&str> {
         let hands = groups.iter().flat_map(|group| &group.hands);

@@ -6,9 +6,10 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::clock::{BranchId, BranchView, ClockView, Speed};
 use super::compare::Comparison;
@@ -28,7 +29,7 @@ use super::subject::Subject;
 use super::words::Lang;
 
 /// What one slice of work did.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Slice {
     /// Simulated time that passed.
     pub simulated: Duration,
@@ -85,7 +86,7 @@ pub trait Host {
 }
 
 /// Something the page must show differently.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Change {
     /// One difference of the picture.
     Picture(PictureChange),
@@ -126,7 +127,7 @@ pub enum Change {
 }
 
 /// What was read of a real cluster, and what was left out.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Imported {
     /// How many nodes there are now, if they were among it.
     pub nodes: usize,
@@ -139,7 +140,7 @@ pub struct Imported {
 }
 
 /// A short message.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Notice {
     /// A change in the past started this branch.
     Branched(BranchId),

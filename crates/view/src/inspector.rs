@@ -1,8 +1,9 @@
 //! What the inspector shows of the selected subject: why, summary, YAML, events.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::order;
 use super::pod::PodLook;
@@ -12,7 +13,7 @@ use super::subject::Subject;
 use super::telling::{Made, Step};
 
 /// What became of one node in the scheduler's comparison.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum NodeVerdict {
     /// It passed every filter: its weighted scores, in the order of [`Decision::plugins`].
     Scored(Vec<i64>),
@@ -22,7 +23,7 @@ pub enum NodeVerdict {
 }
 
 /// One node in the scheduler's comparison.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct NodeScore {
     /// The node.
     pub node: SmolStr,
@@ -43,7 +44,7 @@ impl NodeScore {
 }
 
 /// One cycle of the scheduler for one pod.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Decision {
     /// The score plugins, by their own names.
     pub plugins: Vec<SmolStr>,
@@ -66,7 +67,7 @@ impl Decision {
 }
 
 /// What a value in the summary leads to, or how it is set.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Value {
     /// A text of Kubernetes.
     Text(SmolStr),
@@ -79,7 +80,7 @@ pub enum Value {
 }
 
 /// One line of the summary. The key is Kubernetes' field name, in every language.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Field {
     /// `restartPolicy`, `QoS class`, …
     pub key: SmolStr,
@@ -88,7 +89,7 @@ pub struct Field {
 }
 
 /// A group of fields. The title is Kubernetes' own word, in every language.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Section {
     /// `Containers`, `Conditions`, …; empty for the first.
     pub title: SmolStr,
@@ -97,7 +98,7 @@ pub struct Section {
 }
 
 /// What a scheduler or a controller manager is at.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Doing {
     /// Its queues.
     pub queues: Vec<Queue>,
@@ -106,7 +107,7 @@ pub struct Doing {
 }
 
 /// A queue of work.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Queue {
     /// Kubernetes' own name for it.
     pub name: SmolStr,
@@ -117,7 +118,7 @@ pub struct Queue {
 }
 
 /// An Event object, or several alike.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct EventView {
     /// Whether its type is `Warning`.
     pub warning: bool,
@@ -162,7 +163,7 @@ impl StageView {
 }
 
 /// The request that created an object, and what the stages did to it.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct WriteView {
     /// Who asked.
     pub user: SmolStr,
@@ -188,7 +189,7 @@ impl WriteView {
 }
 
 /// What is told step by step: what came of a command, or what a script says.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct StoryView {
     /// What it is called, in English and in Korean.
     pub title: [SmolStr; 2],
@@ -201,7 +202,7 @@ pub struct StoryView {
 }
 
 /// Everything about one subject.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct InspectorView {
     /// What is inspected.
     pub subject: Subject,

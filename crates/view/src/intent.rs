@@ -3,9 +3,10 @@
 //! The page never changes the cluster. It sends one of these and waits for the changes that come
 //! back, so that a remote engine (in a worker, behind an embed) could answer just as well.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::clock::{BranchId, Grain, Speed};
 use super::document::Make;
@@ -15,7 +16,7 @@ use super::stream::StreamQuery;
 use super::subject::Subject;
 
 /// Where to seek.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum SeekTo {
     /// Before the first event.
     Start,
@@ -32,7 +33,7 @@ pub enum SeekTo {
 }
 
 /// Something a person wants.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Intent {
     /// Let time run.
     Play,

@@ -3,7 +3,7 @@
 //! Models the conventions of video players: comma and full stop step, J K L shuttle, digits jump
 //! to tenths. Keys with a modifier belong to the browser and are left alone.
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::clock::{ClockView, Grain};
 use super::intent::{Intent, SeekTo};
@@ -140,7 +140,7 @@ fn letter(key: &str, area: Area, clock: &ClockView, lanes: &LanesView) -> Option
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::clock::Speed;
+    use crate::clock::Speed;
 
     fn clock() -> ClockView {
         ClockView {

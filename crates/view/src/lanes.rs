@@ -7,15 +7,16 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::format;
 use super::story::Deed;
 
 /// A stretch of time with one Raft term.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct TermBand {
     /// When it began.
     pub from: Duration,
@@ -26,7 +27,7 @@ pub struct TermBand {
 }
 
 /// How many pods were ready from an instant on.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ReadyPoint {
     /// From when.
     pub at: Duration,
@@ -37,7 +38,7 @@ pub struct ReadyPoint {
 }
 
 /// What a marker stands for.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum MarkerKind {
     /// The person did something.
     Command,
@@ -62,7 +63,7 @@ impl MarkerKind {
 }
 
 /// An instant worth jumping to.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Marker {
     /// When.
     pub at: Duration,
@@ -75,7 +76,7 @@ pub struct Marker {
 }
 
 /// The whole history, in what lanes need of it. Every list is in the order of time.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct LanesView {
     /// The last known instant.
     pub end: Duration,

@@ -1,6 +1,6 @@
 //! Plain view models: everything the page shows, computed and tested without a browser.
 //!
-//! The page (`ui`) only places what is here. An engine fills these values through
+//! The page only places what is here. An engine fills these values through
 //! [`host::Host`]: it takes [`intent::Intent`]s and gives back [`host::Change`]s, and nothing else
 //! crosses that border. Reading order:
 //!
@@ -15,11 +15,11 @@
 //!   one; `hands`, `keys`: what a person can do.
 //! - `stage`, `float`: geometry. `announce`: what is spoken. `format`, `order`: numbers, times
 //!   and names.
-//! - `relay`: what stands for an engine until it has been loaded.
+//! - `remote`: the protocol to the engine's module. `relay`: the queue used while that downloads.
 //! - `share`, `embed`, `drawing`: links, the page within another, pictures that stand alone.
-//! - `engine`: all of that, made from the simulated cluster. `sample`: a cluster drawn by hand.
+//! - `sample`: a cluster drawn by hand.
 //!
-//! Invariant: no Leptos and no browser here, and no arithmetic in `ui`.
+//! Invariant: no Leptos and no browser here, and no arithmetic in the page.
 
 pub mod announce;
 pub mod clock;
@@ -28,7 +28,6 @@ pub mod console;
 pub mod document;
 pub mod drawing;
 pub mod embed;
-pub mod engine;
 pub mod flight;
 pub mod float;
 pub mod format;
@@ -37,6 +36,7 @@ pub mod highlight;
 pub mod host;
 pub mod inspector;
 pub mod intent;
+mod interned;
 pub mod keys;
 pub mod lanes;
 pub mod library;
@@ -51,6 +51,7 @@ pub mod picture;
 pub mod pod;
 pub mod raft;
 pub mod relay;
+pub mod remote;
 #[cfg(test)]
 mod sample;
 pub mod share;

@@ -1,9 +1,12 @@
 //! The person's text: files, what is wrong with them, and the examples to start from.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::interned::Label;
+
 /// How bad a diagnostic is.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Severity {
     /// The text cannot be applied.
     Error,
@@ -25,7 +28,7 @@ impl Severity {
 }
 
 /// A place in a text: line from 1, column in characters from 1.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
 pub struct Caret {
     /// Line, from 1.
     pub line: u32,
@@ -34,7 +37,7 @@ pub struct Caret {
 }
 
 /// Something wrong at a place.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Diagnostic {
     /// Where it begins.
     pub from: Caret,
@@ -54,7 +57,7 @@ pub fn worst(diagnostics: &[Diagnostic]) -> Option<(Severity, usize)> {
 }
 
 /// What may be written at a place.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Suggestions {
     /// The column where what they take the place of begins.
     pub column: u32,
@@ -63,7 +66,7 @@ pub struct Suggestions {
 }
 
 /// One thing that may be written.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Suggestion {
     /// The word.
     pub label: SmolStr,
@@ -74,7 +77,7 @@ pub struct Suggestion {
 }
 
 /// One open file.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct FileView {
     /// Its name: `deployment.yaml`.
     pub name: SmolStr,
@@ -83,7 +86,7 @@ pub struct FileView {
 }
 
 /// One example.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ExampleView {
     /// A stable name for links.
     pub id: SmolStr,
@@ -98,10 +101,11 @@ pub struct ExampleView {
 }
 
 /// Examples that belong together.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ExampleGroup {
     /// Its name, which no other has.
-    pub id: &'static str,
+    #[serde(deserialize_with = "crate::interned::label")]
+    pub id: Label,
     /// The title of the group, in English and in Korean.
     pub title: [SmolStr; 2],
     /// Its examples.

@@ -3,12 +3,13 @@
 //! What a machine is (`power`) and what the cluster believes of it (`condition`) are two things:
 //! for fifty seconds a dead node still reads Ready, and that is worth seeing.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::pod::{OwnerSlot, PodLook};
 
 /// Whether the machine runs.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Power {
     /// It runs.
     On,
@@ -19,7 +20,7 @@ pub enum Power {
 }
 
 /// What the API says of a node: the status of its Ready condition.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum NodeCondition {
     /// `True`.
     Ready,
@@ -49,7 +50,7 @@ impl NodeCondition {
 }
 
 /// One owner's part of a [`Bar`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Share {
     /// Whose colour.
     pub slot: OwnerSlot,
@@ -58,7 +59,7 @@ pub struct Share {
 }
 
 /// Requests against what is there.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Bar {
     /// What can be given out: millicores or bytes.
     pub capacity: u64,
@@ -106,7 +107,7 @@ impl Bar {
 }
 
 /// A worker.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct WorkerView {
     /// Its name.
     pub name: SmolStr,
@@ -138,7 +139,7 @@ impl WorkerView {
 }
 
 /// What an etcd member is in Raft.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum RaftRole {
     /// It follows.
     #[default]
@@ -152,7 +153,7 @@ pub enum RaftRole {
 }
 
 /// The etcd member of a master.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct EtcdView {
     /// Its role.
     pub role: RaftRole,
@@ -163,7 +164,7 @@ pub struct EtcdView {
 }
 
 /// Whether a replica of a leader-elected component works or waits.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Duty {
     /// It holds the lease.
     Active,
@@ -172,7 +173,7 @@ pub enum Duty {
 }
 
 /// A master. A component that is down is `None`.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct MasterView {
     /// Its name.
     pub name: SmolStr,
@@ -198,7 +199,7 @@ impl MasterView {
 }
 
 /// The load balancer before the apiservers.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct BalancerView {
     /// Each master and whether the last health check found its apiserver well.
     pub backends: Vec<(SmolStr, bool)>,

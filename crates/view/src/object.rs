@@ -3,6 +3,7 @@
 //! Deployments, ReplicaSets, Services and the rest live in the store and nowhere else; the page
 //! shows them as a tree by owner, with their pods as leaves.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::order;
@@ -11,7 +12,7 @@ use super::subject::ObjectId;
 use super::treegrid::Row;
 
 /// One object that is neither a pod nor a node.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ObjectView {
     /// Which one.
     pub id: ObjectId,

@@ -5,7 +5,7 @@
 //! what would take longer than that is dropped, so that a slow machine runs slower instead of
 //! falling ever further behind.
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::clock::Speed;
 

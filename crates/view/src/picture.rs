@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::node::{BalancerView, MasterView, WorkerView};
@@ -13,7 +14,7 @@ use super::pod::{PodId, PodView};
 use super::subject::ObjectId;
 
 /// A cut between two hosts, the smaller name first.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Cut {
     /// One end.
     pub a: SmolStr,
@@ -30,7 +31,7 @@ impl Cut {
 }
 
 /// Everything on the stage and in the tree of objects.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Picture {
     /// The masters by name.
     pub masters: BTreeMap<SmolStr, MasterView>,
@@ -47,7 +48,7 @@ pub struct Picture {
 }
 
 /// One difference between two pictures.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum PictureChange {
     /// A master came or changed.
     Master(MasterView),
@@ -152,7 +153,7 @@ fn diff_map<K: Ord + Clone, V: PartialEq + Clone>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::sample;
+    use crate::sample;
 
     #[test]
     fn a_difference_applied_gives_the_new_picture() {

@@ -3,17 +3,18 @@
 //! Models the STATUS column of `kubectl get pods` (pkg/printers/internalversion/printers.go
 //! printPod): `status` is that column's word, `look` the shape and colour the page gives it.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::order;
 use super::subject::{ObjectId, Subject};
 
 /// A pod's uid: two pods that bore the same name one after the other are two pods.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct PodId(pub SmolStr);
 
 /// The seven ways a pod can look. Each has a shape of its own, so that colour is never alone.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum PodLook {
     /// Running and ready: a full disc.
     Ready,
@@ -79,7 +80,7 @@ impl PodLook {
 pub type OwnerSlot = u8;
 
 /// What a pod belongs to, as a person thinks of it: the Deployment, not its ReplicaSet.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Owner {
     /// The workload on top of the chain of owners, or the pod itself when nothing owns it.
     pub id: ObjectId,
@@ -88,7 +89,7 @@ pub struct Owner {
 }
 
 /// One pod.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PodView {
     /// Its uid.
     pub id: PodId,

@@ -1,173 +1,152 @@
-//! What stands between the page and an engine that is loaded after it.
+//! The queue between the page and an engine that is still downloading or booting.
 //!
-//! A person can write, look around and give commands at once. Invariant: what is asked before the
-//! cluster is up is kept, in order, and done first; nobody is told that a server cannot be reached
+//! A user can edit, look around and type commands at once. Invariant: intents sent before the
+//! cluster is up are kept and run first, in order, so kubectl never reports an unreachable server
 //! that nobody has stopped.
 
 use std::mem::{discriminant, take};
-
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::clock::{ClockView, Speed};
 use super::document::{Desk, Kept, Stand};
 use super::host::{Change, Host, Slice};
 use super::intent::Intent;
-use super::library;
-use super::manuscript::{Caret, FileView, Suggestions};
+use super::library::Library;
+use super::manuscript::{Caret, Suggestions};
+use super::picture::PictureChange;
 use super::sheet::{Sheet, Topic};
 use super::subject::Subject;
 use super::words::Lang;
 
-/// So many intents are kept; nobody gives more in the seconds that it takes.
-const ASKED_MAX: usize = 1000;
-/// How much faster time runs until what was missed is made up for.
+/// Maximum number of queued intents.
+const QUEUE_MAX: usize = 1000;
+/// How much faster time runs until the time lost to loading is made up.
 const HURRY: u32 = 4;
-/// More than this is not made up for.
+/// Maximum time that is made up.
 const MISSED_MAX: Duration = Duration::from_secs(10);
 
-/// An engine, or the wait for it.
+/// A [`Host`] that queues intents until its engine is ready for them.
 pub struct Relay {
     engine: Option<Box<dyn Host>>,
-    /// Whether the engine can do all that is asked, and not only bring a cluster up.
-    is_whole: bool,
-    /// Whether its cluster has come up and does what is asked.
+    /// Whether the cluster has booted and takes commands.
     is_up: bool,
-    /// Whether there has been a cluster that was up.
+    /// Whether any cluster has been up yet.
     has_begun: bool,
     /// Whether a document is being opened.
     opens: bool,
-    asked: Vec<Intent>,
-    /// The clock as the engine shows it, or would.
+    queue: Vec<Intent>,
+    /// The clock as the engine last reported it.
     clock: ClockView,
     /// The simulated time that should have passed while there was no cluster.
     missed: Duration,
+    /// The changes that take the preview off the map again; empty when none is shown.
+    preview_removals: Vec<PictureChange>,
     out: Vec<Change>,
 }
 
 impl Relay {
-    /// The wait for the engine of this seed. The manifests of the library are there already.
+    /// Creates a relay without examples that waits for the engine of this seed.
     pub fn new(seed: u64) -> Self {
+        Self::with_library(seed, &Library::default())
+    }
+
+    /// Creates a relay that offers the manifests of `library` at once and opens the first.
+    pub fn with_library(seed: u64, library: &Library) -> Self {
         let clock = ClockView { booting: true, ..ClockView::default() };
-        let out = vec![
+        let mut out = vec![
             Change::Seed(seed),
             Change::Clock(clock.clone()),
-            Change::Examples(library::manifests()),
-            Change::Open(library::first()),
+            Change::Examples(library.manifests()),
         ];
+        out.extend(library.first().map(Change::Open));
         Self {
             engine: None,
-            is_whole: false,
             is_up: false,
             has_begun: false,
             opens: false,
-            asked: Vec::new(),
+            queue: Vec::new(),
             clock,
             missed: Duration::ZERO,
+            preview_removals: Vec::new(),
             out,
         }
     }
 
-    /// Puts the engine in its place. It brings a cluster up, and does all that was asked once it is
-    /// [complete](Self::complete).
+    /// Shows a recorded picture of the cluster until the engine has booted it. Does nothing once
+    /// an engine is connected.
+    pub fn show_preview(&mut self, picture: Vec<PictureChange>) {
+        if self.engine.is_none() {
+            self.preview_removals.extend(picture.iter().filter_map(removal));
+            self.out.extend(picture.into_iter().map(Change::Picture));
+        }
+    }
+
+    /// Returns whether the map shows the preview.
+    pub fn shows_preview(&self) -> bool {
+        !self.preview_removals.is_empty()
+    }
+
+    /// Returns the command lines that wait for the cluster, in order.
+    pub fn queued_lines(&self) -> Vec<String> {
+        let line = |intent: &Intent| match intent {
+            Intent::Run(line) => Some(line.clone()),
+            Intent::Apply { file, .. } => Some(format!("kubectl apply -f {file}")),
+            _ => None,
+        };
+        self.queue.iter().filter_map(line).collect()
+    }
+
+    /// Connects the engine. Intents that choose the cluster go to it now, the others once that
+    /// cluster is up.
     pub fn connect(&mut self, engine: Box<dyn Host>) {
         self.engine = Some(engine);
-        self.cast();
+        let (setup, others): (Vec<_>, _) = take(&mut self.queue).into_iter().partition(casts);
+        self.queue = others;
+        setup.into_iter().for_each(|intent| self.send(intent));
     }
 
-    /// The engine can do all that is asked from now on.
-    pub fn complete(&mut self) {
-        self.is_whole = true;
-        self.cast();
-        self.do_asked();
-    }
-
-    /// Does what was asked, as far as it can be done now.
-    fn do_asked(&mut self) {
-        take(&mut self.asked).into_iter().for_each(|intent| self.send(intent));
-    }
-
-    /// Tells the engine who is to come up: that must be known before.
-    fn cast(&mut self) {
-        if self.whole().is_some() {
-            let (cast, asked): (Vec<_>, _) = take(&mut self.asked).into_iter().partition(casts);
-            self.asked = asked;
-            cast.into_iter().for_each(|intent| self.send(intent));
-        }
-    }
-
-    /// The engine, if it can answer whatever is asked.
-    fn whole(&self) -> Option<&dyn Host> {
-        self.engine.as_deref().filter(|_| self.is_whole)
-    }
-
-    /// Does what is done first: what the rehearsal of a build watches, with an engine that has just
-    /// been connected.
-    pub fn rehearse(&mut self) {
-        const FRAME: Duration = Duration::from_millis(16);
-        /// A minute of them.
-        const FRAMES: usize = 3_750;
-        while !self.is_up {
-            self.run(FRAME);
-            self.changes();
-        }
-        // The cluster rests until the visitor does something.
-        self.run(FRAME);
-        self.changes();
-        let FileView { name, text } = library::first();
-        self.send(Intent::Apply { file: name, text });
-        self.send(Intent::Play);
-        for _ in 0..FRAMES {
-            self.run(FRAME);
-            self.changes();
-        }
-    }
-
-    /// Whether the engine can do this now.
-    fn can_do(&self, intent: &Intent) -> bool {
-        self.is_up && (self.is_whole || (is_rehearsed(intent) && self.asked.iter().all(looks)))
-            || self.is_whole && casts(intent)
-    }
-
-    fn put_by(&mut self, intent: Intent) {
+    fn enqueue(&mut self, intent: Intent) {
         if looks(&intent) {
-            // Asked again and again; only the last answer would be read.
-            self.asked.retain(|old| discriminant(old) != discriminant(&intent));
+            // Only the response to the last one would be read.
+            self.queue.retain(|old| discriminant(old) != discriminant(&intent));
         }
-        if self.asked.len() < ASKED_MAX {
+        if self.queue.len() < QUEUE_MAX {
             let turns = turn(&mut self.clock.clone(), &intent);
-            self.asked.push(intent);
+            self.queue.push(intent);
             if turns {
                 self.out.push(Change::Clock(self.turned()));
             }
         }
     }
 
-    /// The clock as it will be when all is done that was asked of it.
+    /// Returns the clock as it will be once the queue has run.
     fn turned(&self) -> ClockView {
         let mut clock = self.clock.clone();
-        for intent in &self.asked {
+        for intent in &self.queue {
             turn(&mut clock, intent);
         }
         clock
     }
 }
 
-/// Whether an intent only looks at things: it can be done before or after others.
+/// Returns the change that removes what `change` puts on the map.
+fn removal(change: &PictureChange) -> Option<PictureChange> {
+    match change {
+        PictureChange::Master(view) => Some(PictureChange::MasterGone(view.name.clone())),
+        PictureChange::Worker(view) => Some(PictureChange::WorkerGone(view.name.clone())),
+        PictureChange::Pod(view) => Some(PictureChange::PodGone(view.id.clone())),
+        PictureChange::Object(view) => Some(PictureChange::ObjectGone(view.id.clone())),
+        PictureChange::Balancer(_) => Some(PictureChange::Balancer(Default::default())),
+        _ => None,
+    }
+}
+
+/// Returns whether an intent only reads, so that its place in the queue does not matter.
 const fn looks(intent: &Intent) -> bool {
     matches!(
         intent,
         Intent::Check { .. } | Intent::Complete(_) | Intent::Select(_) | Intent::Stream(_)
     )
-}
-
-/// Whether an intent is among what most people do first. That can be done before the engine is
-/// whole, for it was [rehearsed](Relay::rehearse).
-fn is_rehearsed(intent: &Intent) -> bool {
-    match intent {
-        Intent::Apply { text, .. } => *text == library::first().text,
-        Intent::Play | Intent::Pause => true,
-        _ => false,
-    }
 }
 
 /// Turns a clock as an intent asks; tells whether it asks for that.
@@ -194,17 +173,16 @@ const fn casts(intent: &Intent) -> bool {
 
 impl Host for Relay {
     fn send(&mut self, intent: Intent) {
-        let can_do = self.can_do(&intent);
         match &mut self.engine {
-            Some(engine) if can_do => {
-                // Another cluster has to come up as well.
+            Some(engine) if self.is_up || casts(&intent) => {
+                // Another cluster has to boot as well.
                 self.is_up &= !founds(&intent) && !matches!(intent, Intent::Import(_));
                 self.opens |= matches!(intent, Intent::Open(_));
                 engine.send(intent);
             }
-            // It may take long, and can be stopped.
+            // Opening may take long, and can be stopped.
             Some(engine) if self.opens && intent == Intent::Interrupt => engine.send(intent),
-            _ => self.put_by(intent),
+            _ => self.enqueue(intent),
         }
     }
 
@@ -235,8 +213,7 @@ impl Host for Relay {
         let simulated = if self.has_begun { Duration::ZERO } else { owed };
         self.missed = (self.missed + simulated).min(MISSED_MAX);
         let waits = Slice { simulated, ..Slice::default() };
-        let is_cast = self.is_whole || !self.asked.iter().any(casts);
-        let Some(engine) = self.engine.as_mut().filter(|_| is_cast) else { return waits };
+        let Some(engine) = self.engine.as_mut() else { return waits };
         let slice = engine.run(owed - simulated);
         if slice.busy {
             return Slice { simulated: simulated + slice.simulated, loads: true, ..slice };
@@ -247,157 +224,67 @@ impl Host for Relay {
             self.missed = Duration::ZERO;
         }
         (self.is_up, self.has_begun) = (true, true);
-        self.do_asked();
+        take(&mut self.queue).into_iter().for_each(|intent| self.send(intent));
         Slice { busy: true, ..waits }
     }
 
     fn changes(&mut self) -> Vec<Change> {
         let mut changes = take(&mut self.out);
-        let news = self.engine.iter_mut().flat_map(|engine| engine.changes()).collect::<Vec<_>>();
-        changes.extend(news.into_iter().map(|change| match change {
-            Change::Clock(clock) => {
-                self.clock = clock;
-                Change::Clock(self.turned())
+        // The stages of booting would flicker over the preview.
+        let is_covered = self.shows_preview() && !self.has_begun && !self.opens;
+        let Some(engine) = self.engine.as_mut().filter(|_| !is_covered) else { return changes };
+        let news = engine.changes();
+        // An engine's first changes hold its whole picture; the rest of the preview goes.
+        for gone in take(&mut self.preview_removals) {
+            let is_replaced = |change: &Change| matches!(change, Change::Picture(new) if removal(new).as_ref() == Some(&gone));
+            if !news.iter().any(is_replaced) {
+                changes.push(Change::Picture(gone));
             }
-            other => other,
-        }));
+        }
+        for change in news {
+            changes.push(match change {
+                Change::Clock(clock) => {
+                    self.clock = clock;
+                    Change::Clock(self.turned())
+                }
+                other => other,
+            });
+        }
         changes
     }
 
     fn suggest(&self, text: &str, at: Caret) -> Option<Suggestions> {
-        self.whole()?.suggest(text, at)
+        self.engine.as_deref()?.suggest(text, at)
     }
 
     fn logs(&self, subject: &Subject) -> String {
-        self.whole().map_or_else(String::new, |engine| engine.logs(subject))
+        self.engine.as_deref().map_or_else(String::new, |engine| engine.logs(subject))
     }
 
     fn sheet(&mut self, topic: &Topic, lang: Lang) -> Sheet {
-        let engine = self.engine.as_mut().filter(|_| self.is_whole);
-        engine.map(|engine| engine.sheet(topic, lang)).unwrap_or_default()
+        self.engine.as_mut().map(|engine| engine.sheet(topic, lang)).unwrap_or_default()
     }
 
     fn export(&self) -> String {
-        self.whole().map_or_else(String::new, Host::export)
+        self.engine.as_deref().map_or_else(String::new, Host::export)
     }
 
     fn keep(&self, desk: &Desk, stand: Stand) -> Kept {
-        self.whole().map_or_else(Kept::default, |engine| engine.keep(desk, stand))
+        self.engine.as_deref().map_or_else(Kept::default, |engine| engine.keep(desk, stand))
     }
 
     fn report(&self) -> String {
-        self.whole().map_or_else(String::new, Host::report)
+        self.engine.as_deref().map_or_else(String::new, Host::report)
     }
 
     fn told(&self) -> String {
-        self.whole().map_or_else(String::new, Host::told)
+        self.engine.as_deref().map_or_else(String::new, Host::told)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::Config;
-    use crate::view::engine::EngineHost;
-    use crate::view::picture::PictureChange;
-    use crate::view::raft::Troupe;
-
-    /// What `relay` says of the clock, last.
-    fn clock(relay: &mut Relay) -> ClockView {
-        let clocks = relay.changes().into_iter().filter_map(|change| match change {
-            Change::Clock(clock) => Some(clock),
-            _ => None,
-        });
-        clocks.last().expect("a clock")
-    }
-
-    /// One with the whole engine behind it.
-    fn connected(mut relay: Relay) -> Relay {
-        relay.connect(Box::new(EngineHost::new(Config::teaching(7))));
-        relay.complete();
-        relay
-    }
-
-    /// Lets the engine work until it rests.
-    fn work(relay: &mut Relay) {
-        while relay.run(Duration::ZERO).busy {}
-    }
-
-    #[test]
-    fn commands_of_the_first_moment_are_carried_out_when_the_cluster_is_up() {
-        let mut relay = Relay::new(7);
-        relay.send(Intent::Run("kubectl get nodes".into()));
-        relay.send(Intent::Play);
-        assert!(clock(&mut relay).playing, "the button answers at once");
-        assert!(!relay.run(Duration::ZERO).busy, "but there is nothing to do");
-
-        let mut relay = connected(relay);
-        assert!(!relay.report().contains("kubectl"), "nobody would answer yet");
-        assert!(clock(&mut relay).playing, "the button stays as it was left");
-        work(&mut relay);
-        assert!(relay.report().contains("kubectl get nodes"), "{}", relay.report());
-        assert!(!clock(&mut relay).booting);
-    }
-
-    #[test]
-    fn a_cluster_comes_up_before_the_engine_is_whole_and_does_as_told_after() {
-        let mut relay = Relay::new(7);
-        relay.connect(Box::new(EngineHost::new(Config::teaching(7))));
-        relay.send(Intent::Run("kubectl get nodes".into()));
-        work(&mut relay);
-        assert!(!clock(&mut relay).booting);
-        assert_eq!(relay.report(), "", "it could not answer");
-        relay.complete();
-        work(&mut relay);
-        assert!(relay.report().contains("kubectl get nodes"), "{}", relay.report());
-    }
-
-    #[test]
-    fn a_document_that_was_asked_for_meanwhile_is_opened_before_anything_is_done() {
-        let mut relay = Relay::new(7);
-        relay.connect(Box::new(EngineHost::new(Config::teaching(7))));
-        work(&mut relay);
-        relay.send(Intent::Open("cluster teaching\nseed 9\n$ kubectl get pods\n".into()));
-        relay.send(Intent::Run("kubectl get nodes".into()));
-        relay.complete();
-        work(&mut relay);
-        let report = relay.report();
-        assert!(report.contains("seed 9") && report.contains("kubectl get nodes"), "{report}");
-    }
-
-    #[test]
-    fn time_that_was_missed_is_made_up_for() {
-        const FRAME: Duration = Duration::from_millis(16);
-        let mut relay = Relay::new(7);
-        relay.send(Intent::Play);
-        assert_eq!(relay.speed(), Some(Speed::REAL));
-        assert_eq!(relay.run(Duration::from_secs(1)).simulated, Duration::from_secs(1));
-        let mut relay = connected(relay);
-        work(&mut relay);
-        let start = clock(&mut relay).time;
-        for _ in 0..100 {
-            let mut owed = relay.speed().expect("it plays").simulated(FRAME);
-            while !owed.is_zero() {
-                owed = owed.saturating_sub(relay.run(owed).simulated);
-            }
-        }
-        relay.send(Intent::Pause);
-        let passed = clock(&mut relay).time - start;
-        let late = (FRAME * 100 + Duration::from_secs(1)).saturating_sub(passed);
-        assert!(late < FRAME, "{passed:?}");
-    }
-
-    #[test]
-    fn who_is_to_come_up_is_known_before() {
-        let mut relay = Relay::new(7);
-        relay.send(Intent::Troupe(Troupe::Alone(5)));
-        let mut relay = connected(relay);
-        let masters = relay
-            .changes()
-            .into_iter()
-            .filter(|change| matches!(change, Change::Picture(PictureChange::Master(_))));
-        assert_eq!(masters.count(), usize::from(Troupe::MEMBERS_MAX), "with their spares");
-    }
 
     #[test]
     fn of_a_text_that_is_typed_only_the_last_state_is_kept() {
@@ -405,8 +292,8 @@ mod tests {
         for text in ["a", "ab", "abc"] {
             relay.send(Intent::Check { file: "a.yaml".into(), text: text.into() });
         }
-        assert_eq!(relay.asked, [Intent::Check { file: "a.yaml".into(), text: "abc".into() }]);
-        (0..2 * ASKED_MAX).for_each(|_| relay.send(Intent::Interrupt));
-        assert_eq!(relay.asked.len(), ASKED_MAX);
+        assert_eq!(relay.queue, [Intent::Check { file: "a.yaml".into(), text: "abc".into() }]);
+        (0..2 * QUEUE_MAX).for_each(|_| relay.send(Intent::Interrupt));
+        assert_eq!(relay.queue.len(), QUEUE_MAX);
     }
 }

@@ -2,14 +2,14 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::view::node::{
+use crate::node::{
     Bar, Duty, EtcdView, MasterView, NodeCondition, Power, RaftRole, Share, WorkerView,
 };
-use crate::view::object::ObjectView;
-use crate::view::owners::Owners;
-use crate::view::picture::Picture;
-use crate::view::pod::{Owner, PodId, PodLook, PodView};
-use crate::view::subject::ObjectId;
+use crate::object::ObjectView;
+use crate::owners::Owners;
+use crate::picture::Picture;
+use crate::pod::{Owner, PodId, PodLook, PodView};
+use crate::subject::ObjectId;
 
 /// Masters `master-1` to `master-N`; the one numbered `leader` leads.
 fn masters(picture: &mut Picture, count: usize, leader: Option<usize>, term: u64, commit: u64) {

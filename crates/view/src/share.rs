@@ -144,7 +144,7 @@ fn address(page: &str, query: &str, document: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::sample;
+    use crate::sample;
 
     const PAGE: &str = "https://host.example/k8s/";
 

@@ -4,15 +4,17 @@
 //! ready to be placed. Invariant: a sheet is worked out from the moment that is shown, so it steps
 //! back with time, and it costs nothing while nobody asks.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::intent::Intent;
 use super::manuscript::FileView;
 use super::pod::PodLook;
 use super::subject::Subject;
+use crate::interned::Label;
 
 /// What a sheet is about.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Topic {
     /// The drill that is under way.
     Drill,
@@ -33,7 +35,7 @@ pub enum Topic {
 }
 
 /// What a person has chosen above a sheet.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Filter {
     /// The values of the sheet's [`Choice`]s; empty for the first of each.
     pub chosen: [SmolStr; 2],
@@ -42,16 +44,17 @@ pub struct Filter {
 }
 
 /// A list to choose from.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Choice {
     /// What is chosen there.
-    pub label: &'static str,
+    #[serde(deserialize_with = "crate::interned::label")]
+    pub label: Label,
     /// Each value with its words.
     pub options: Vec<(SmolStr, String)>,
 }
 
 /// What is shown.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Sheet {
     /// What can be chosen above it.
     pub choices: Vec<Choice>,
@@ -60,7 +63,7 @@ pub struct Sheet {
 }
 
 /// A part of a sheet.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Block {
     /// What matters most.
     Head(Head),
@@ -83,7 +86,7 @@ pub enum Block {
 }
 
 /// A headline.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Head {
     /// How things stand.
     pub look: Option<PodLook>,
@@ -98,7 +101,7 @@ pub struct Head {
 }
 
 /// What stands in a table.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Cell {
     /// A text.
     Text(String),
@@ -113,7 +116,7 @@ pub enum Cell {
 }
 
 /// What a button or a link does.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Press {
     /// Asks something of the engine.
     Send(Intent),
@@ -122,12 +125,13 @@ pub enum Press {
 }
 
 /// Processor or memory, now and over time.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Gauge {
     /// Of what.
     pub title: String,
     /// Bars: what each is, its amount, and its length in percent.
-    pub bars: Vec<(&'static str, String, u8)>,
+    #[serde(deserialize_with = "crate::interned::bars")]
+    pub bars: Vec<(Label, String, u8)>,
     /// The use over time as the points of an SVG polyline, 100 wide and 100 high.
     pub line: String,
     /// When the line begins, how high it comes, and when it ends.
@@ -166,4 +170,29 @@ pub fn runs(label: &str, line: impl Into<String>) -> (String, Press) {
 /// Whether the name of a file in the editor is that of a file on a machine: `node-1:/etc/hosts`.
 pub fn is_on_machine(file: &str) -> bool {
     file.contains(":/")
+}
+
+/// A kind of fault on a machine, as `orrery_machines::diagnosis` reports it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Ailment {
+    /// The machine is in no cluster.
+    NotJoined,
+    /// Its service has been stopped.
+    Stopped,
+    /// It ends as soon as it is started.
+    Fails,
+    /// The kubelet cannot read its manifest.
+    Unreadable,
+    /// It has no manifest.
+    NoManifest,
+    /// It looks for the API server where none is.
+    WrongServer,
+    /// Its certificate has expired.
+    Expired,
+    /// The pod network is not configured.
+    NoNetwork,
+    /// The disk is nearly full.
+    FullDisk,
+    /// It has a flag that is right, and changes nothing in the simulation.
+    NoEffect,
 }

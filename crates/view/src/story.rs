@@ -3,12 +3,13 @@
 //! Kubernetes' own texts travel inside as they are; everything we say ourselves is a variant here
 //! and gets its words in `view::words`, in every language at once.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::subject::{ObjectId, Place, Subject};
 
 /// Who did something.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Actor {
     /// The person at the page.
     Person,
@@ -29,7 +30,7 @@ pub enum Actor {
 }
 
 /// Something that happened.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Deed {
     /// The person applied a file.
     Applied(SmolStr),
@@ -88,7 +89,7 @@ pub enum Deed {
 }
 
 /// What a component wakes up for: a timer of it has gone off.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[allow(missing_docs)] // Their sentences say what they are.
 pub enum Errand {
     Tick,
@@ -123,7 +124,7 @@ pub enum Errand {
 }
 
 /// What a person can break or mend with their hands.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Fault {
     /// Pulls the plug of a host.
     StopHost(SmolStr),
@@ -146,7 +147,7 @@ pub enum Fault {
 }
 
 /// Why a node won the scheduler's comparison.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Deciding {
     /// It had the most free room.
     Emptiest,
@@ -163,7 +164,7 @@ pub enum Deciding {
 }
 
 /// The one sentence that answers "why?".
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Answer {
     /// A pod stands where it stands: node, nodes that could take it, what decided.
     Placed(SmolStr, u32, Deciding),

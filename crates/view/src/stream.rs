@@ -5,13 +5,15 @@
 
 use std::ops::Range;
 
-use crate::sim::Duration;
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
 
 use super::story::Deed;
 use super::subject::{Place, Subject};
 
 /// What a record is about: the second filter of the list.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum RecordKind {
     /// Something the person did.
     Command,
@@ -43,7 +45,7 @@ impl RecordKind {
 }
 
 /// One row of the list.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct StreamRow {
     /// The position a click seeks to.
     pub position: u64,
@@ -60,7 +62,7 @@ pub struct StreamRow {
 }
 
 /// Which rows are wanted. Empty means all.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StreamFilter {
     /// Letters the row must contain, in any case.
     pub text: String,
@@ -85,7 +87,7 @@ impl StreamFilter {
 }
 
 /// Which part of the filtered list the page wants.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StreamQuery {
     /// Which rows.
     pub filter: StreamFilter,
@@ -96,7 +98,7 @@ pub struct StreamQuery {
 }
 
 /// The part of the list that was asked for.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StreamWindow {
     /// Rows the filter lets through, in all.
     pub total: usize,
@@ -152,7 +154,7 @@ impl Viewport {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::subject::Part;
+    use crate::subject::Part;
 
     #[test]
     fn filters_combine() {

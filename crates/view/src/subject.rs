@@ -5,10 +5,11 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 /// An object of the API, named the way `kubectl` names it.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct ObjectId {
     /// The kind, as in a manifest: `Deployment`.
     pub kind: SmolStr,
@@ -55,7 +56,7 @@ impl fmt::Display for ObjectId {
 }
 
 /// A component of a host.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Part {
     /// The etcd member.
     Etcd,
@@ -97,7 +98,7 @@ impl Part {
 }
 
 /// Where a message starts or ends.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Place {
     /// A component of a host.
     Part(SmolStr, Part),
@@ -126,7 +127,7 @@ impl Place {
 
 /// Which message is meant. What is under way is counted otherwise than what arrived, so that a bare
 /// number would mean two messages.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum MessageId {
     /// One under way, by its number in the queue.
     UnderWay(u64),
@@ -135,7 +136,7 @@ pub enum MessageId {
 }
 
 /// Anything a person can select.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Subject {
     /// An object of the API; nodes are objects too.
     Object(ObjectId),

@@ -3,9 +3,10 @@
 //! Both are made from the record alone. Invariant: a step says where to stand to see it, so that
 //! one can walk through either, forwards and backwards.
 
+use serde::{Deserialize, Serialize};
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::clock::BranchId;
 use super::flight::FlightKind;
@@ -14,7 +15,7 @@ use super::story::{Actor, Deed};
 use super::subject::{MessageId, ObjectId, Place, Subject};
 
 /// One step.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Step {
     /// When.
     pub at: Duration,
@@ -33,7 +34,7 @@ pub struct Step {
 }
 
 /// What a step tells.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Told {
     /// One thing that happened.
     Deed(Deed),
@@ -44,7 +45,7 @@ pub enum Told {
 }
 
 /// What a script says of a moment, in English and in Korean.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Words {
     /// A few words.
     pub heading: [SmolStr; 2],
@@ -58,7 +59,7 @@ pub struct Words {
 }
 
 /// What somebody contributed to what came of a command, in one go or in many.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Beat {
     /// A program in the terminal asks an apiserver.
     Asks(SmolStr),
@@ -120,7 +121,7 @@ impl Beat {
 }
 
 /// What was done to objects of one kind.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Work {
     /// What.
     pub verb: Verb,
@@ -131,7 +132,7 @@ pub struct Work {
 }
 
 /// What can be done to an object.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[allow(missing_docs)] // Their names say it.
 pub enum Verb {
     Creates,
@@ -140,7 +141,7 @@ pub enum Verb {
 }
 
 /// A request, or what came back.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Request {
     /// Which message it was.
     pub id: MessageId,
@@ -161,7 +162,7 @@ pub struct Request {
 }
 
 /// Objects that have come of a command.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Made {
     /// How many.
     pub count: u32,

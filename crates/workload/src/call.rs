@@ -9,9 +9,9 @@ use super::databases::Client;
 use super::load::Load;
 use super::pages;
 use super::view::View;
-use crate::programs::files::{Files, Kind};
-use crate::programs::net::{Heard, Want, in_hosts};
-use crate::programs::{Seat, Start};
+use orrery_programs::files::{Files, Kind};
+use orrery_programs::net::{Heard, Want, in_hosts};
+use orrery_programs::{Seat, Start};
 
 /// A program that waits for somebody.
 #[derive(Clone, PartialEq, Debug)]

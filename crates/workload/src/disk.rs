@@ -6,9 +6,9 @@
 use std::fmt;
 use std::sync::Arc;
 
-use crate::api::Str;
-use crate::programs::files::{Entry, Fault, Kind, followed};
-use crate::sim::{Map, Time};
+use orrery_api::Str;
+use orrery_programs::files::{Entry, Fault, Kind, followed};
+use orrery_sim::{Map, Time};
 
 /// How many files a disk holds.
 const FILES_MAX: usize = 5000;
@@ -224,7 +224,7 @@ impl Disk {
     /// is replaced as a whole, with a link to each. Models pkg/volume/util/atomic_writer.go.
     pub fn of_texts(texts: &[(String, Str)], mode: u16, now: Time) -> Self {
         let mut disk = Self { is_fixed: true, ..Self::new(0o1777, 0, now) };
-        let time = crate::api::Timestamp::at(now).to_string();
+        let time = orrery_api::Timestamp::at(now).to_string();
         let digits: String = time.trim_end_matches('Z').replace(['-', 'T', ':'], "_");
         let folder = format!("..{digits}.{:010}", now.as_micros() % 10_000_000_000);
         let mut put = |path: &str, entry: Entry| {

@@ -6,11 +6,11 @@
 
 use super::known::{Serves, behind, failed};
 use super::view::View;
-use crate::api::{Str, klog};
-use crate::manifest;
-use crate::programs::files::{Files, Kind};
-use crate::programs::{Start, Stream};
-use crate::sim::Duration;
+use orrery_api::{Str, klog};
+use orrery_manifest as manifest;
+use orrery_programs::files::{Files, Kind};
+use orrery_programs::{Start, Stream};
+use orrery_sim::Duration;
 
 /// What its plugin reads.
 const SUBNET: &str = "/run/flannel/subnet.env";

@@ -5,9 +5,9 @@
 //! there.
 
 use super::{Reference, pages, short_name};
-use crate::api::Str;
-use crate::programs::{self, Flavour};
-use crate::sim::Duration;
+use orrery_api::Str;
+use orrery_programs::{self as programs, Flavour};
+use orrery_sim::Duration;
 
 /// What an image is built on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

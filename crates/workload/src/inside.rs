@@ -22,11 +22,11 @@ use super::scene::Scene;
 use super::usage::{self, Meter};
 use super::view;
 use super::view::View;
-use crate::api::Str;
-use crate::programs::files::{Entry, Files, Kind};
-use crate::programs::shell::{Dialect, Shell};
-use crate::programs::{End, Input, Machine, Seat};
-use crate::sim::{Duration, Log, Map, Time};
+use orrery_api::Str;
+use orrery_programs::files::{Entry, Files, Kind};
+use orrery_programs::shell::{Dialect, Shell};
+use orrery_programs::{End, Input, Machine, Seat};
+use orrery_sim::{Duration, Log, Map, Time};
 
 /// How often something may happen in the time that is looked ahead.
 const LOOKS: u32 = 100;

@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 
 use super::known::{done, failed, not_simulated};
 use super::view::View;
-use crate::programs::{Start, World};
+use orrery_programs::{Start, World};
 
 const LOOPBACK: &str = "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue qlen 1000\n    \
                         link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00\n";

@@ -11,12 +11,12 @@ use super::nginx::{self, Site};
 use super::servers::Server;
 use super::view::View;
 use super::{flannel, interfaces, names, pages, processes, proxies, startup};
-use crate::api::Str;
-use crate::programs::files::{Files, whole};
-use crate::programs::net::Want;
-use crate::programs::shell::Shell;
-use crate::programs::{Start, Stream, World};
-use crate::sim::{Duration, Time};
+use orrery_api::Str;
+use orrery_programs::files::{Files, whole};
+use orrery_programs::net::Want;
+use orrery_programs::shell::Shell;
+use orrery_programs::{Start, Stream, World};
+use orrery_sim::{Duration, Time};
 
 /// Somebody who answers at a port.
 #[derive(Clone, PartialEq, Debug)]
@@ -285,8 +285,8 @@ fn start_nginx(view: &mut View<'_>, args: &[&str]) -> Start {
     };
     if let Err(fault) = view.make_folder("/var/cache/nginx/client_temp") {
         let number = match fault {
-            crate::programs::files::Fault::ReadOnly => 30,
-            crate::programs::files::Fault::Exists => 0,
+            orrery_programs::files::Fault::ReadOnly => 30,
+            orrery_programs::files::Fault::Exists => 0,
             _ => 13,
         };
         if number != 0 {
@@ -331,7 +331,7 @@ fn stress(view: &View<'_>, args: &[&str]) -> Start {
     let value = |flag| behind(args, flag);
     let asked = super::usage::Stress::read(args).bytes;
     let ends = value("--timeout").or(value("-t"));
-    let ends = ends.and_then(crate::programs::shell::duration).map(|after| (after, 0));
+    let ends = ends.and_then(orrery_programs::shell::duration).map(|after| (after, 0));
     match view.room().scene.memory {
         Some(limit) if asked > limit => Start::Starves,
         _ => Start::Runs { end: ends, on_term: Some((TERM, 143)) },

@@ -18,6 +18,7 @@ mod nginx;
 mod pages;
 mod processes;
 pub mod proxies;
+mod reference;
 mod room;
 mod scene;
 mod servers;
@@ -31,17 +32,17 @@ pub use images::{Named, flavour};
 pub use inside::{Ended, Foreseen, Inside, Outcome, is_shell};
 pub use names::server as name_server;
 pub use pages::visit;
+pub use reference::Reference;
 pub use room::Said;
 pub use scene::{Mount, Scene};
 pub use view::View;
 
 use self::images::Image;
 use self::servers::Server;
-use super::cri::Reference;
-use crate::api::types::{Container, PodSpec};
-use crate::api::{Codec, Str, Value};
-use crate::programs::shell;
-use crate::sim::Duration;
+use orrery_api::types::{Container, PodSpec};
+use orrery_api::{Codec, Str, Value};
+use orrery_programs::shell;
+use orrery_sim::Duration;
 
 /// What is known of a program from its start on.
 #[derive(Clone, PartialEq, Debug)]
@@ -123,7 +124,7 @@ impl Program {
         let is_plain = |mount: &Value| {
             !mount.at("mountPath").text().starts_with("/etc") && mount.at("subPath").is_null()
         };
-        let all = pod.init_containers.iter().filter(|it| super::container::is_sidecar(it));
+        let all = pod.init_containers.iter().filter(|it| is_sidecar(it));
         let mut all = all.chain(pod.containers.iter());
         let is_alone = all.all(|it| it.image != container.image || it.name == container.name);
         let is_usual = container.volume_mounts.iter().all(is_plain)
@@ -267,6 +268,12 @@ fn short_name(reference: &Reference) -> &str {
 /// Reads a list of words from a manifest.
 pub fn listed(value: &Value) -> Vec<Str> {
     value.items().iter().map(Str::load).collect()
+}
+
+/// Whether an init container stays beside the others once it has started.
+/// Models pkg/api/v1/pod/util.go IsRestartableInitContainer.
+pub fn is_sidecar(container: &Container) -> bool {
+    container.restart_policy.as_deref() == Some("Always")
 }
 
 #[cfg(test)]

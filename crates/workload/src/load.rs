@@ -10,9 +10,9 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::known::failed;
-use crate::programs::net::{Fetch, Heard, Said, phrase};
-use crate::programs::{Start, Stream};
-use crate::sim::{Duration, Log, Time};
+use orrery_programs::net::{Fetch, Heard, Said, phrase};
+use orrery_programs::{Start, Stream};
+use orrery_sim::{Duration, Log, Time};
 
 /// How many requests there may be, and how many at a time.
 const REQUESTS_MAX: u32 = 1_000_000;
@@ -278,7 +278,7 @@ impl Load {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::HttpResponse;
+    use orrery_api::HttpResponse;
 
     fn read(line: &str) -> Result<Load, Start> {
         Load::read(&line.split(' ').collect::<Vec<_>>(), Time::default())

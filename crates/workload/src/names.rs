@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use super::known::{Serves, behind, failed};
 use super::view::View;
-use crate::api::Str;
-use crate::dns::{Corefile, Server};
-use crate::programs::files::{Files, Kind};
-use crate::programs::{Start, Stream};
-use crate::sim::Duration;
+use orrery_api::Str;
+use orrery_dns::{Corefile, Server};
+use orrery_programs::files::{Files, Kind};
+use orrery_programs::{Start, Stream};
+use orrery_sim::Duration;
 
 /// Where names are asked for.
 const PORT: u16 = 53;
@@ -35,7 +35,7 @@ pub struct Names {
     seen: u64,
 }
 
-fn text_of(view: &View<'_>, path: &str) -> Option<(Str, crate::sim::Time)> {
+fn text_of(view: &View<'_>, path: &str) -> Option<(Str, orrery_sim::Time)> {
     let entry = view.entry(path).ok()?;
     match entry.kind {
         Kind::Text(text) => Some((text, entry.changed)),

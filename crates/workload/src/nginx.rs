@@ -2,9 +2,9 @@
 //!
 //! Models the grammar of nginx's files and the directives that people write in config maps.
 
-use crate::api::Str;
-use crate::programs::files::{Files, Kind};
-use crate::programs::glob;
+use orrery_api::Str;
+use orrery_programs::files::{Files, Kind};
+use orrery_programs::glob;
 
 /// A server that listens at a port.
 #[derive(Clone, PartialEq, Debug, Default)]

@@ -9,10 +9,10 @@ use super::images::Named;
 use super::known::Serves;
 use super::view::View;
 use super::{Reference, short_name};
-use crate::api::{HttpRequest, HttpResponse, Timestamp};
-use crate::programs::files::{Files, Kind};
-use crate::programs::net::phrase;
-use crate::programs::{Place, Stream};
+use orrery_api::{HttpRequest, HttpResponse, Timestamp};
+use orrery_programs::files::{Files, Kind};
+use orrery_programs::net::phrase;
+use orrery_programs::{Place, Stream};
 
 /// Where the pages of nginx are.
 const NGINX_PAGES: &str = "/usr/share/nginx/html";
@@ -203,7 +203,7 @@ fn log_line(
     answer: &HttpResponse,
     client: &str,
     has_agent: bool,
-    now: crate::sim::Time,
+    now: orrery_sim::Time,
 ) -> String {
     let time = Timestamp::at(now).common_log();
     let (method, path, agent) = (&request.method, &request.path, request.header("user-agent"));

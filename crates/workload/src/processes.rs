@@ -5,8 +5,8 @@
 use super::interfaces::program_of;
 use super::known::done;
 use super::view::View;
-use crate::programs::{Start, Stream, World};
-use crate::sim::Duration;
+use orrery_programs::{Start, Stream, World};
+use orrery_sim::Duration;
 
 /// `top [-b] [-n COUNT]`; without a count it runs until it is stopped.
 pub fn top(view: &mut View<'_>, args: &[&str]) -> Start {

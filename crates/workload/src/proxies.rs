@@ -5,9 +5,9 @@
 
 use super::known::{failed, runs};
 use super::view::View;
-use crate::api::{Str, klog, quote};
-use crate::programs::files::Kind;
-use crate::programs::{Files as _, Start, World as _};
+use orrery_api::{Str, klog, quote};
+use orrery_programs::files::Kind;
+use orrery_programs::{Files as _, Start, World as _};
 
 const CONFIG: &str = "/var/lib/kube-proxy/config.conf";
 const MODES: [&str; 4] = ["", "iptables", "ipvs", "nftables"];

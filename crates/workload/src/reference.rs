@@ -4,7 +4,7 @@
 //! Models github.com/distribution/reference (normalize.go, regexp.go) and
 //! pkg/util/parsers/parsers.go ParseImageName.
 
-use crate::api::{Str, quote};
+use orrery_api::{Str, quote};
 
 /// The registry that names without one mean.
 const DEFAULT_DOMAIN: &str = "docker.io";

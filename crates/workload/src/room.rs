@@ -7,11 +7,11 @@ use std::sync::Arc;
 use super::known;
 use super::scene::Scene;
 use super::usage::Meter;
-use crate::api::Str;
-use crate::programs::files::Entry;
-use crate::programs::shell::{Dialect, Shell, Var};
-use crate::programs::{Flavour, Place, Stream};
-use crate::sim::{Log, Map, Time};
+use orrery_api::Str;
+use orrery_programs::files::Entry;
+use orrery_programs::shell::{Dialect, Shell, Var};
+use orrery_programs::{Flavour, Place, Stream};
+use orrery_sim::{Log, Map, Time};
 
 /// How many bytes of a log are kept, the newest. A kubelet keeps ten million.
 const LOG_MAX: usize = 256 << 10;

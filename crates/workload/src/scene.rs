@@ -3,9 +3,9 @@
 //! Models what pkg/kubelet/kubelet_pods.go and the runtime put there.
 
 use super::images::Named;
-use crate::api::Str;
-use crate::programs::Place;
-use crate::sim::Time;
+use orrery_api::Str;
+use orrery_programs::Place;
+use orrery_sim::Time;
 
 /// What a program finds around it.
 #[derive(Clone, PartialEq, Debug, Default)]

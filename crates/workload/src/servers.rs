@@ -4,7 +4,7 @@
 //! (EXPOSE, STOPSIGNAL) tell; how long they take to answer are typical figures.
 
 use super::{Reference, short_name};
-use crate::api::Str;
+use orrery_api::Str;
 
 /// An image that serves.
 pub struct Server {

@@ -2,9 +2,9 @@
 //!
 //! Facts of those programs, each in its own format.
 
-use crate::api::{MicroTime, Str, Timestamp};
-use crate::programs::Stream;
-use crate::sim::{Duration, Time};
+use orrery_api::{MicroTime, Str, Timestamp};
+use orrery_programs::Stream;
+use orrery_sim::{Duration, Time};
 
 /// Something that is printed so long after the start.
 pub type Said = (Duration, Stream, String);

@@ -2,9 +2,9 @@
 
 use super::databases::sql;
 use super::*;
-use crate::api::types::ContainerSettings;
-use crate::programs::Input;
-use crate::sim::Time;
+use orrery_api::types::ContainerSettings;
+use orrery_programs::Input;
+use orrery_sim::Time;
 
 fn at(secs: u64) -> Time {
     Time::from_secs(1000 + secs)
@@ -48,7 +48,7 @@ fn scene(name: &str, image: &str, started: Time) -> Scene {
         name: name.into(),
         image: Named::new(image),
         started,
-        place: crate::programs::Place { flavour: flavour(image), ..Default::default() },
+        place: orrery_programs::Place { flavour: flavour(image), ..Default::default() },
         directory: "/".into(),
         mounts: vec![mount],
         memory: Some(64 << 20),

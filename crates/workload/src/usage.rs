@@ -7,8 +7,8 @@
 use super::Disks;
 use super::images::tag;
 use super::room::Room;
-use crate::kubelet::cri::Reference;
-use crate::sim::{Duration, Time};
+use crate::Reference;
+use orrery_sim::{Duration, Time};
 
 /// How much processor time a container has used.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -60,13 +60,13 @@ impl Stress {
         };
         let count = |names| value(names).and_then(|it| it.parse::<u16>().ok()).map_or(0, u32::from);
         let (cpu, vm) = (count(&["--cpu", "-c"]), count(&["--vm", "-m"]));
-        let each = value(&["--vm-bytes"]).and_then(crate::programs::bytes).unwrap_or(256 << 20);
+        let each = value(&["--vm-bytes"]).and_then(orrery_programs::bytes).unwrap_or(256 << 20);
         let busy = if args.contains(&"--vm-hang") { cpu } else { cpu + vm };
         Self { busy, bytes: each.saturating_mul(vm.into()).min(1 << 50) }
     }
 
     /// What a container takes whose command is `stress`.
-    pub fn of(container: &crate::api::types::Container) -> Option<Self> {
+    pub fn of(container: &orrery_api::types::Container) -> Option<Self> {
         let words = container.command.iter().chain(container.args.iter()).map(|word| word.as_str());
         (words.clone().next()? == "stress").then(|| Self::read(&words.collect::<Vec<_>>()))
     }

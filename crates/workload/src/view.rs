@@ -8,11 +8,11 @@ use super::images;
 use super::known;
 use super::room::{Room, Told};
 use super::scene::Mount;
-use crate::api::Str;
-use crate::programs::files::{Entry, Fault, Files, Kind, folder_of, followed, whole};
-use crate::programs::shell::Shell;
-use crate::programs::{self, Place, Seat, Start, Stream, World};
-use crate::sim::Time;
+use orrery_api::Str;
+use orrery_programs::files::{Entry, Fault, Files, Kind, folder_of, followed, whole};
+use orrery_programs::shell::Shell;
+use orrery_programs::{self as programs, Place, Seat, Start, Stream, World};
+use orrery_sim::Time;
 
 /// The folders of every image.
 const FOLDERS: [&str; 26] = [

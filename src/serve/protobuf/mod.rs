@@ -17,8 +17,8 @@ mod messages;
 pub mod swagger;
 mod wire;
 
-use crate::api::Value;
 use messages::{Kind, Many, Shape, Slot, Slots};
+use orrery_api::Value;
 use wire::{Content, Reader};
 
 /// What stands before every object.
@@ -119,7 +119,7 @@ fn one(kind: Kind, content: &Content<'_>, depth: usize) -> Result<Value, Error> 
         Kind::Bool => Value::Bool(content.number()? != 0),
         Kind::Int => Value::Int(content.number()?),
         Kind::Double => wire::double(content)?,
-        Kind::Bytes => crate::api::base64::encode(content.bytes()?).into(),
+        Kind::Bytes => orrery_api::base64::encode(content.bytes()?).into(),
         Kind::Time => wire::time(content.bytes()?, false)?,
         Kind::MicroTime => wire::time(content.bytes()?, true)?,
         Kind::Quantity => wire::quantity(content.bytes()?)?,

@@ -4,7 +4,7 @@
 //! Models openapiv2/OpenAPIv2.proto of gnostic, as far as the document says anything: types and
 //! their fields. Paths are left out, which kubectl reads from `/openapi/v3`.
 
-use crate::api::{Fields, HttpRequest, Str, Value};
+use orrery_api::{Fields, HttpRequest, Str, Value};
 
 /// What a client asks for that wants the document in this form, …
 const ASKED: &str = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
@@ -105,8 +105,8 @@ fn varint(out: &mut Vec<u8>, mut number: u64) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest::parse_json;
     use crate::serve::protobuf::wire::{Content, Reader};
+    use orrery_manifest::parse_json;
 
     /// The fields of a message with these numbers, one in the other.
     fn find<'a>(bytes: &'a [u8], path: &[u32]) -> Vec<&'a [u8]> {

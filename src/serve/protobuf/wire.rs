@@ -1,8 +1,8 @@
 //! The wire format of protobuf, and the messages that JSON has as plain values.
 
 use super::Error;
-use crate::api::{MicroTime, Timestamp, Value};
-use crate::manifest;
+use orrery_api::{MicroTime, Timestamp, Value};
+use orrery_manifest as manifest;
 
 /// What a field carries.
 #[derive(Clone, Copy, Debug)]

@@ -23,7 +23,7 @@ use self::frame::{Frame, Reader};
 use super::carrier::{Ask, PIECES_MAX, Piece};
 use super::connection::Caller;
 use super::listener::Line;
-use crate::api::HttpRequest;
+use orrery_api::HttpRequest;
 
 /// The protocol that clients offer who speak this.
 pub const PROTOCOL: &str = "SPDY/3.1+portforward.k8s.io";

@@ -12,7 +12,7 @@ mod rules;
 use life::Life;
 use orrery::cluster::Style;
 
-use crate::engine::seeds::seeds;
+use crate::seeds::seeds;
 
 /// How many clusters of each style live, unless `ORRERY_CLUSTER_RUNS` says otherwise.
 const RUNS: u64 = 4;

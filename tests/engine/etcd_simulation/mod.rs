@@ -17,7 +17,7 @@ mod world;
 
 use world::World;
 
-use crate::engine::seeds::seeds;
+use crate::seeds::seeds;
 
 /// How many clusters run, unless `ORRERY_ETCD_RUNS` says otherwise.
 const RUNS: u64 = 2000;

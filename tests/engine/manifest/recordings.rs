@@ -7,7 +7,7 @@ use orrery::api::decode::{cannot_be_handled, decode};
 use orrery::api::{Resource, Value};
 use orrery::manifest::{parse_json, read, to_yaml};
 
-use crate::api::testkit::{outside, recordings};
+use orrery_testkit::{outside, recordings};
 
 fn file(folder: &Path, name: &str) -> String {
     let path = folder.join(name);

@@ -19,9 +19,9 @@ mod recording;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use orrery::api::testkit::recordings;
 use orrery::etcd::raft::{ConfChangeType, ConfState, EntryData};
 use orrery::sim::Fingerprint;
+use orrery_testkit::recordings;
 use ours::Ours;
 use recording::Line;
 

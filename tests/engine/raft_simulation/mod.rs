@@ -13,7 +13,7 @@ mod setup;
 use cluster::Cluster;
 use orrery::sim::Rng;
 
-use crate::engine::seeds::seeds;
+use crate::seeds::seeds;
 
 /// How many clusters each of the four tests runs, unless `ORRERY_RAFT_RUNS` says otherwise.
 const RUNS: u64 = 2500;

@@ -23,7 +23,7 @@ const COLOUR_NAMES: [&str; 20] = [
 /// What a written file opens with when a program wrote it: its lengths are that program's affair.
 const GENERATED: &str = "//! @generated";
 
-/// All findings of this room's rules.
+/// Returns all findings of this module's rules.
 pub fn check(path: &str, text: &str) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut report = |line: usize, advice: String| {
@@ -141,17 +141,17 @@ mod tests {
 
     #[test]
     fn a_file_opens_with_its_header() {
-        expect("src/sim/a.rs", "//! What it is.\n", &[]);
-        expect("src/sim/a.rs", "\n//! What it is.\n", &[(1, "open the file")]);
+        expect("crates/sim/src/a.rs", "//! What it is.\n", &[]);
+        expect("crates/sim/src/a.rs", "\n//! What it is.\n", &[(1, "open the file")]);
         expect("xtask/src/a.rs", "fn main() {}\n", &[(1, "open the file")]);
     }
 
     #[test]
     fn a_file_has_500_lines_before_its_tests() {
         let full = format!("//! x\n{}", "// x\n".repeat(499));
-        expect("src/sim/a.rs", &full, &[]);
-        expect("src/sim/a.rs", &format!("{full}#[cfg(test)]\n{full}"), &[]);
-        expect("src/sim/a.rs", &format!("{full}// x\n"), &[(501, "split the file")]);
+        expect("crates/sim/src/a.rs", &full, &[]);
+        expect("crates/sim/src/a.rs", &format!("{full}#[cfg(test)]\n{full}"), &[]);
+        expect("crates/sim/src/a.rs", &format!("{full}// x\n"), &[(501, "split the file")]);
     }
 
     #[test]

@@ -7,13 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::snapshot::{Snapshot, WATCHED, is_movable, stays_with_its_node};
 use super::{LEAVING, UNINITIALIZED, everything, has_taint, taints_without, update, with_taints};
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, DeleteOptions, Selection};
-use crate::api::types::{Node, Pod, Taint};
-use crate::api::{Key, Resource, Str, Typed};
-use crate::client::Delta;
-use crate::cloud::{Delivery, Group, Order};
-use crate::sim::{Duration, Rng, Time};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, DeleteOptions, Selection};
+use orrery_api::types::{Node, Pod, Taint};
+use orrery_api::{Key, Resource, Str, Typed};
+use orrery_client::Delta;
+use orrery_cloud::{Delivery, Group, Order};
+use orrery_sim::{Duration, Rng, Time};
 
 /// `--scan-interval`.
 const SCAN: Duration = Duration::from_secs(10);

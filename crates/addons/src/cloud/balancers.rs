@@ -5,14 +5,14 @@
 use std::collections::BTreeMap;
 
 use super::{LEAVING, has_taint};
-use crate::addons::csi::without_finalizer;
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, Part, Patch, Selection};
-use crate::api::types::{Node, Service, ServicePort};
-use crate::api::{Key, Object, Resource, Str, StrMap, Typed, Uid, Value};
-use crate::client::Delta;
-use crate::cloud::{Delivery, Order, Port, Wanted};
-use crate::sim::{Duration, Rng};
+use crate::csi::without_finalizer;
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, Part, Patch, Selection};
+use orrery_api::types::{Node, Service, ServicePort};
+use orrery_api::{Key, Object, Resource, Str, StrMap, Typed, Uid, Value};
+use orrery_client::Delta;
+use orrery_cloud::{Delivery, Order, Port, Wanted};
+use orrery_sim::{Duration, Rng};
 
 /// By which a Service waits for its balancer before it goes.
 const FINALIZER: &str = "service.kubernetes.io/load-balancer-cleanup";

@@ -4,13 +4,13 @@
 //! Models nodelifecycle/node_lifecycle_controller.go.
 
 use super::{SHUTDOWN, everything, find, has_taint, taints_without, update, with_taints};
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, DeleteOptions, Selection};
-use crate::api::types::{Node, Taint};
-use crate::api::{Resource, Str};
-use crate::client::Delta;
-use crate::cloud::Delivery;
-use crate::sim::{Duration, Rng};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, DeleteOptions, Selection};
+use orrery_api::types::{Node, Taint};
+use orrery_api::{Resource, Str};
+use orrery_client::Delta;
+use orrery_cloud::Delivery;
+use orrery_sim::{Duration, Rng};
 
 /// How often all nodes are gone over.
 const PERIOD: Duration = Duration::from_secs(5);

@@ -17,10 +17,10 @@ pub use lifecycle::Lifecycle;
 pub use nodes::Nodes;
 pub use routes::Routes;
 
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::types::{Node, Taint};
-use crate::api::{Key, List, Resource, Typed};
-use crate::cloud::Order;
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::types::{Node, Taint};
+use orrery_api::{Key, List, Resource, Typed};
+use orrery_cloud::Order;
 
 /// Keeps pods away from a node until the cloud has said what it is.
 const UNINITIALIZED: &str = "node.cloudprovider.kubernetes.io/uninitialized";

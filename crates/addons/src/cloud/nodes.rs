@@ -5,13 +5,13 @@
 use std::collections::BTreeSet;
 
 use super::{UNINITIALIZED, find, has_taint, taints_without, update};
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, Part, Patch, Selection};
-use crate::api::types::Node;
-use crate::api::{Key, Object, Resource, Str, StrMap, Typed, Value};
-use crate::client::Delta;
-use crate::cloud::{Delivery, Instance, REGION};
-use crate::sim::{Duration, Rng};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, Part, Patch, Selection};
+use orrery_api::types::Node;
+use orrery_api::{Key, Object, Resource, Str, StrMap, Typed, Value};
+use orrery_client::Delta;
+use orrery_cloud::{Delivery, Instance, REGION};
+use orrery_sim::{Duration, Rng};
 
 /// How often the addresses of a node are compared with those that the cloud has.
 const ADDRESSES: Duration = Duration::from_secs(300);

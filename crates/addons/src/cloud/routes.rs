@@ -5,13 +5,13 @@
 use std::collections::BTreeMap;
 
 use super::everything;
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, Part, Patch, Selection};
-use crate::api::types::Node;
-use crate::api::{Key, Resource, Str, Timestamp, Typed, Value};
-use crate::client::Delta;
-use crate::cloud::{Delivery, Order};
-use crate::sim::{Duration, Rng, Time};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, Part, Patch, Selection};
+use orrery_api::types::Node;
+use orrery_api::{Key, Resource, Str, Timestamp, Typed, Value};
+use orrery_client::Delta;
+use orrery_cloud::{Delivery, Order};
+use orrery_sim::{Duration, Rng, Time};
 
 /// How often routes are compared with nodes.
 const PERIOD: Duration = Duration::from_secs(10);

@@ -5,15 +5,15 @@
 
 use std::sync::Arc;
 
-use crate::addons::Caches;
-use crate::api::types::{Node, NodeStatus, ObjectMeta, Pod};
-use crate::api::{Format, Quantity, Resource, Str, StrMap, Typed};
-use crate::cloud::{REGION, Rented};
-use crate::scheduler::cache::Cache;
-use crate::scheduler::framework::{Ctx, Diagnosis, Listers};
-use crate::scheduler::node_info::HOSTNAME;
-use crate::scheduler::plugins;
-use crate::scheduler::pod::PodInfo;
+use crate::Caches;
+use orrery_api::types::{Node, NodeStatus, ObjectMeta, Pod};
+use orrery_api::{Format, Quantity, Resource, Str, StrMap, Typed};
+use orrery_cloud::{REGION, Rented};
+use orrery_scheduler::cache::Cache;
+use orrery_scheduler::framework::{Ctx, Diagnosis, Listers};
+use orrery_scheduler::node_info::HOSTNAME;
+use orrery_scheduler::plugins;
+use orrery_scheduler::pod::PodInfo;
 
 /// What the filters read.
 pub const WATCHED: [Resource; 7] = [

@@ -4,11 +4,11 @@
 
 use super::Driver;
 use super::provisioner::without_finalizer;
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, Part, Patch, Selection};
-use crate::api::{Resource, Str, Value};
-use crate::client::Delta;
-use crate::sim::Rng;
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, Part, Patch, Selection};
+use orrery_api::{Resource, Str, Value};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 const ATTACHMENTS: Resource = Resource::VOLUMEATTACHMENTS;
 

@@ -18,9 +18,9 @@ pub use resizer::Resizer;
 pub use snapshots::{Snapshots, Snapshotter};
 
 use super::program::Place;
-use crate::api::types::Pod;
-use crate::api::{Object, Str};
-use crate::sim::Fingerprint;
+use orrery_api::types::Pod;
+use orrery_api::{Object, Str};
+use orrery_sim::Fingerprint;
 
 /// What a driver says of itself.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -79,5 +79,5 @@ fn identity(pod: &Object) -> String {
     hash.str(&pod.uid().to_string());
     let high = hash.finish();
     hash.str("identity");
-    crate::api::types::Uid::random(high, hash.finish()).to_string()
+    orrery_api::types::Uid::random(high, hash.finish()).to_string()
 }

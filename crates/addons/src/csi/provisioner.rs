@@ -6,13 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::snapshots::snapshots;
 use super::{Driver, identity};
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Answer, Call, DeleteOptions, Part, Patch, Payload, Selection};
-use crate::api::volumes::{self, SELECTED_NODE};
-use crate::api::{Key, Object, Quantity, Resource, Str, Value};
-use crate::client::Delta;
-use crate::cloud::{Blank, Order};
-use crate::sim::{Duration, Rng};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Patch, Payload, Selection};
+use orrery_api::volumes::{self, SELECTED_NODE};
+use orrery_api::{Key, Object, Quantity, Resource, Str, Value};
+use orrery_client::Delta;
+use orrery_cloud::{Blank, Order};
+use orrery_sim::{Duration, Rng};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;

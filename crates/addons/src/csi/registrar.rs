@@ -3,11 +3,11 @@
 //! Models node-driver-registrar, whose socket the kubelet finds in its folder of plugins.
 
 use super::Driver;
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::Selection;
-use crate::api::{Resource, Str, volumes};
-use crate::client::Delta;
-use crate::sim::Rng;
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::Selection;
+use orrery_api::{Resource, Str, volumes};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 /// The sidecar.
 #[derive(Clone, Debug)]

@@ -4,12 +4,12 @@
 //! which is the kubelet's part.
 
 use super::Driver;
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, Part, Patch, Selection};
-use crate::api::{Key, Quantity, Resource, Str, Timestamp, Value, volumes};
-use crate::client::Delta;
-use crate::cloud::Order;
-use crate::sim::{Duration, Rng};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, Part, Patch, Selection};
+use orrery_api::{Key, Quantity, Resource, Str, Timestamp, Value, volumes};
+use orrery_client::Delta;
+use orrery_cloud::Order;
+use orrery_sim::{Duration, Rng};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;

@@ -5,12 +5,12 @@
 //! snapshots of groups are left out.
 
 use super::{Driver, without_finalizer};
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, DeleteOptions, Part, Patch, Payload, Selection};
-use crate::api::{Format, Key, Object, Quantity, Resource, Str, Timestamp, Value};
-use crate::client::Delta;
-use crate::cloud::{Blank, Order};
-use crate::sim::{Duration, Rng};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload, Selection};
+use orrery_api::{Format, Key, Object, Quantity, Resource, Str, Timestamp, Value};
+use orrery_client::Delta;
+use orrery_cloud::{Blank, Order};
+use orrery_sim::{Duration, Rng};
 
 const GROUP: (&str, &str) = ("snapshot.storage.k8s.io", "v1");
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;

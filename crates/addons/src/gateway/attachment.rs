@@ -5,10 +5,10 @@
 
 use super::conditions::{Condition, plain};
 use super::grants;
-use crate::addons::Caches;
-use crate::api::labels::Selector;
-use crate::api::types::{LabelSelector, Service};
-use crate::api::{Codec, Key, Object, Resource, Str, Value, quote};
+use crate::Caches;
+use orrery_api::labels::Selector;
+use orrery_api::types::{LabelSelector, Service};
+use orrery_api::{Codec, Key, Object, Resource, Str, Value, quote};
 
 /// The Gateway that a reference of a route means.
 pub fn parent(route: &Object, reference: &Value) -> Option<Key> {

@@ -2,8 +2,8 @@
 //!
 //! The words are those of internal/mode/static/state/conditions.
 
-use crate::api::{Object, Str, Timestamp, Value};
-use crate::sim::Time;
+use orrery_api::{Object, Str, Timestamp, Value};
+use orrery_sim::Time;
 
 /// A condition: its type, whether it holds, its reason and its message.
 #[derive(Clone, PartialEq, Debug)]

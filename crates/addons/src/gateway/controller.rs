@@ -6,14 +6,14 @@ use super::attachment::{backend, fault, hosts, listeners, overlap, parent};
 use super::conditions::{self, CLASS, CONFLICT, Condition, GATEWAY, LISTENER, ROUTE, plain, with};
 use super::route::Found;
 use super::{classes, gateways, grants, routes};
-use crate::addons::hosts::{Hosts, named};
-use crate::addons::http::error_page;
-use crate::addons::{Caches, Place, Program, Reply, Subject, Tasks, Verdict, Work};
-use crate::api::rpc::{Call, Part, Payload, Selection};
-use crate::api::types::{Pod, Service};
-use crate::api::{HttpRequest, Key, Object, Resource, Str, Value};
-use crate::client::Delta;
-use crate::sim::{Map, Rng, Set};
+use crate::hosts::{Hosts, named};
+use crate::http::error_page;
+use crate::{Caches, Place, Program, Reply, Subject, Tasks, Verdict, Work};
+use orrery_api::rpc::{Call, Part, Payload, Selection};
+use orrery_api::types::{Pod, Service};
+use orrery_api::{HttpRequest, Key, Object, Resource, Str, Value};
+use orrery_client::Delta;
+use orrery_sim::{Map, Rng, Set};
 
 /// Where the nginx beside it serves without and with TLS.
 const PORTS: [u16; 2] = [80, 443];

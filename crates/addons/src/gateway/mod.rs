@@ -11,7 +11,7 @@ mod route;
 
 pub use controller::Gateways;
 
-use crate::api::Resource;
+use orrery_api::Resource;
 
 const GROUP: (&str, &str) = ("gateway.networking.k8s.io", "v1");
 

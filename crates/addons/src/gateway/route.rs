@@ -3,9 +3,9 @@
 //! Models the order of HTTPRouteMatch in the Gateway API: an exact path before a prefix, a longer
 //! one before a shorter, then a method, more headers, more parameters, the older route.
 
-use crate::addons::http::page;
-use crate::addons::{Reply, Verdict};
-use crate::api::{HttpRequest, HttpResponse, Object, Str, Value};
+use crate::http::page;
+use crate::{Reply, Verdict};
+use orrery_api::{HttpRequest, HttpResponse, Object, Str, Value};
 
 /// How closely a match fits; what is greater is taken.
 type Rank = (bool, usize, bool, usize, usize);
@@ -171,7 +171,7 @@ fn rank<'a>(one: &'a Value, request: &HttpRequest) -> Option<(Rank, &'a str)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     const ROUTE: &str = r#"
 metadata: {name: r, namespace: n}

@@ -6,9 +6,9 @@
 use std::net::Ipv4Addr;
 
 use super::pools::Pool;
-use crate::api::types::Service;
-use crate::api::{Key, Str, Typed};
-use crate::sim::Map;
+use orrery_api::types::Service;
+use orrery_api::{Key, Str, Typed};
+use orrery_sim::Map;
 
 /// What Services have been given.
 #[derive(Clone, Default, Debug)]
@@ -129,8 +129,8 @@ impl Allocations {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
-    use crate::api::{Object, Resource};
+    use orrery_api::{Object, Resource};
+    use orrery_testkit::document;
 
     /// A Service with one port that may share its address by this word.
     fn service(name: &str, port: u16, sharing: &str) -> Typed<Service> {

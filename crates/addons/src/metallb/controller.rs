@@ -8,12 +8,12 @@ use std::net::Ipv4Addr;
 use super::allocation::{Allocations, Needs};
 use super::pools::Pool;
 use super::{given, is_ours, own, pools};
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::{Call, Part, Payload, Selection};
-use crate::api::types::{LoadBalancerStatus, Service, ServiceStatus};
-use crate::api::{Key, Object, Resource, Str, Typed, Value, base64};
-use crate::client::Delta;
-use crate::sim::{Rng, Set};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::{Call, Part, Payload, Selection};
+use orrery_api::types::{LoadBalancerStatus, Service, ServiceStatus};
+use orrery_api::{Key, Object, Resource, Str, Typed, Value, base64};
+use orrery_client::Delta;
+use orrery_sim::{Rng, Set};
 
 /// What speakers need to trust one another.
 const MEMBERLIST: &str = "memberlist";

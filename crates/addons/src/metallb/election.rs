@@ -8,10 +8,10 @@ use std::net::Ipv4Addr;
 use sha2::{Digest, Sha256};
 
 use super::pools::{Pool, selectors};
-use crate::addons::Caches;
-use crate::api::labels::Selector;
-use crate::api::types::{EndpointSlice, Node, Pod, Service};
-use crate::api::{Key, Object, Resource, Str, Typed, Uid};
+use crate::Caches;
+use orrery_api::labels::Selector;
+use orrery_api::types::{EndpointSlice, Node, Pod, Service};
+use orrery_api::{Key, Object, Resource, Str, Typed, Uid};
 
 /// An L2Advertisement: which pools are announced, from which nodes, for which Services.
 #[derive(Clone, Debug)]

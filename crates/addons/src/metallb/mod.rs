@@ -15,9 +15,9 @@ pub use speaker::Speaker;
 
 use std::net::Ipv4Addr;
 
-use crate::api::rpc::Selection;
-use crate::api::types::Service;
-use crate::api::{Object, Resource};
+use orrery_api::rpc::Selection;
+use orrery_api::types::Service;
+use orrery_api::{Object, Resource};
 
 /// The IPAddressPools.
 fn pools() -> Resource {

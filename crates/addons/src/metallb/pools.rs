@@ -4,10 +4,10 @@
 
 use std::net::Ipv4Addr;
 
-use crate::addons::Caches;
-use crate::api::labels::Selector;
-use crate::api::types::{LabelSelector, Service};
-use crate::api::{Codec, Key, Object, Resource, Str, StrMap, Typed, Value};
+use crate::Caches;
+use orrery_api::labels::Selector;
+use orrery_api::types::{LabelSelector, Service};
+use orrery_api::{Codec, Key, Object, Resource, Str, StrMap, Typed, Value};
 
 /// A pool of addresses.
 #[derive(Clone, Debug)]

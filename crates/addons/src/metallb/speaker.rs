@@ -8,12 +8,12 @@ use std::net::Ipv4Addr;
 use super::election::{Advertisement, elected};
 use super::pools::Pool;
 use super::{advertisements, given, is_ours, own, pools};
-use crate::addons::{Caches, Place, Program, Subject, Tasks, Work};
-use crate::api::rpc::Selection;
-use crate::api::types::{Node, Pod, Service};
-use crate::api::{Key, Object, Resource, Str, Uid};
-use crate::client::Delta;
-use crate::sim::{Map, Rng};
+use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use orrery_api::rpc::Selection;
+use orrery_api::types::{Node, Pod, Service};
+use orrery_api::{Key, Object, Resource, Str, Uid};
+use orrery_client::Delta;
+use orrery_sim::{Map, Rng};
 
 /// The speaker of a node.
 #[derive(Clone, Debug)]

@@ -5,15 +5,15 @@
 use std::net::Ipv4Addr;
 
 use super::locations::{Location, annotation, hosts};
-use crate::addons::hosts::{Hosts, named};
-use crate::addons::http::{error_page, page};
-use crate::addons::{Caches, Place, Program, Reply, Subject, Tasks, Verdict, Work};
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Call, Part, Payload, Selection};
-use crate::api::types::{Node, Service};
-use crate::api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, Typed, Value};
-use crate::client::Delta;
-use crate::sim::{Duration, Map, Rng, Time};
+use crate::hosts::{Hosts, named};
+use crate::http::{error_page, page};
+use crate::{Caches, Place, Program, Reply, Subject, Tasks, Verdict, Work};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Call, Part, Payload, Selection};
+use orrery_api::types::{Node, Service};
+use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, Typed, Value};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Map, Rng, Time};
 
 /// How often addresses are filled in. Models status.go UpdateInterval.
 const PERIOD: Duration = Duration::from_secs(60);
@@ -163,7 +163,7 @@ impl Ingress {
 /// Who is ready behind a port of a Service, which is given by name or number.
 pub fn endpoints(service: &Typed<Service>, port: &Value, caches: &Caches) -> Vec<(Ipv4Addr, u16)> {
     let (name, number) = (port.at("name").text(), port.at("number").as_int());
-    let is_it = |port: &&crate::api::types::ServicePort| match name {
+    let is_it = |port: &&orrery_api::types::ServicePort| match name {
         "" => Some(i64::from(port.port)) == number,
         name => port.name == name,
     };

@@ -6,7 +6,7 @@
 
 use regex_lite::Regex;
 
-use crate::api::{Key, Object, Str, Value};
+use orrery_api::{Key, Object, Str, Value};
 
 /// A path of a host, and where it leads.
 #[derive(Clone, PartialEq, Debug)]
@@ -134,8 +134,8 @@ fn braced(target: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Resource;
-    use crate::api::types::ObjectMeta;
+    use orrery_api::Resource;
+    use orrery_api::types::ObjectMeta;
 
     /// An Ingress with these paths (path, type, Service) for `a.b`, and a target.
     fn ingress(paths: &[(&str, &str, &str)], target: &str) -> Object {

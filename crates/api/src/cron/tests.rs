@@ -1,7 +1,7 @@
 //! What schedules mean and when they come round, as github.com/robfig/cron has it.
 
 use super::*;
-use crate::api::{Timestamp, parse_rfc3339};
+use crate::{Timestamp, parse_rfc3339};
 
 /// Checks when a schedule comes round after a moment, by the clock of its zone.
 #[track_caller]

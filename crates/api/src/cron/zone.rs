@@ -3,8 +3,8 @@
 //! Models the parts of Go's package time that schedules need: LoadLocation, lookup and Date. What
 //! is known of a zone is a line of a table that `build.rs` writes; it is read when a zone is named.
 
-use crate::api::Timestamp;
-use crate::api::time::{Civil, days_from_civil};
+use crate::Timestamp;
+use crate::time::{Civil, days_from_civil};
 
 /// `RULE [MINUTE=OFFSET …] NAME …`: `build.rs` says more.
 const TABLE: &str = include_str!(concat!(env!("OUT_DIR"), "/zones.txt"));
@@ -138,7 +138,7 @@ impl Switch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::parse_rfc3339;
+    use crate::parse_rfc3339;
 
     #[test]
     fn clocks_change_when_they_do() {

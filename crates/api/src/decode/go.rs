@@ -2,8 +2,8 @@
 //!
 //! Models staging/src/k8s.io/api types.go.
 
-use crate::api::schema::{Field, Ty, Type};
-use crate::api::{Str, Value};
+use crate::schema::{Field, Ty, Type};
+use crate::{Str, Value};
 
 /// The embedded struct that `field` of `ty` comes from. Go names it in its messages.
 pub(super) fn embedded(ty: &Type, field: &Field) -> Option<&'static str> {

@@ -1,7 +1,7 @@
 //! Times on their way in. Models apimachinery/pkg/apis/meta/v1 time.go and micro_time.go
 //! UnmarshalJSON, with the complaints of Go's time.Parse.
 
-use crate::api::{MicroTime, Timestamp, Value, parse_rfc3339, quote};
+use crate::{MicroTime, Timestamp, Value, parse_rfc3339, quote};
 
 /// A moment as the API server writes it: in UTC, in whole seconds or microseconds.
 pub(super) fn canonical(text: &str, micro: bool) -> Result<Value, String> {

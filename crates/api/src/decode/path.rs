@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::api::Str;
+use crate::Str;
 
 /// One step of a [`Path`].
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -1,6 +1,6 @@
 //! Quantities on their way in. Models apimachinery/pkg/api/resource quantity.go UnmarshalJSON.
 
-use crate::api::{Quantity, Value, json};
+use crate::{Quantity, Value, json};
 
 const WRONG_FORMAT: &str = "quantities must match the regular expression \
                             '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Entry, Managers};
-use crate::api::Str;
+use crate::Str;
 
 /// How many managers may have updated an object, those who apply to it not counted.
 const UPDATERS_MAX: usize = 10;

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 use super::element::Element;
 use super::shape::{Form, Shape, Sort};
-use crate::api::patch::printed;
-use crate::api::{Value, quote};
+use crate::patch::printed;
+use crate::{Value, quote};
 
 /// What is wrong with `value`; `None` if it is as its type allows.
 pub(super) fn mistakes(value: &Value, shape: Shape<'_>) -> Option<String> {

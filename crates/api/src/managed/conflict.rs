@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::Entry;
 use super::set::FieldSet;
-use crate::api::{Cause, Reason, Status, Value, quote};
+use crate::{Cause, Reason, Status, Value, quote};
 
 /// Fields of one manager that would change.
 #[derive(Clone, Debug)]

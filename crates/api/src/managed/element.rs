@@ -7,7 +7,7 @@
 use std::cmp::Ordering;
 use std::fmt;
 
-use crate::api::{Fields, Str, Value, quote};
+use crate::{Fields, Str, Value, quote};
 
 /// One step on the way to a field.
 #[derive(Clone, Debug)]

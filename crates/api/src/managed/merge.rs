@@ -7,7 +7,7 @@ use super::element::Element;
 use super::shape::{Form, Shape};
 use super::versions::Versions;
 use super::walk::{field, forms, is_nothing, names};
-use crate::api::{Fields, Value};
+use crate::{Fields, Value};
 
 /// `live` with everything that `config` says, whoever manages it.
 ///

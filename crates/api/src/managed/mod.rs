@@ -23,8 +23,8 @@ pub use set::FieldSet;
 pub use versions::Versions;
 
 use super::{Status, Str, Timestamp, Value};
-use crate::sim::Time;
 use conflict::Conflict;
+use orrery_sim::Time;
 use walk::Comparison;
 
 /// Who makes a change, and by which door.

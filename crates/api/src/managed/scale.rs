@@ -4,7 +4,7 @@
 use super::conflict::{self, Conflict};
 use super::set::FieldSet;
 use super::{Manager, Managers, Versions};
-use crate::api::Status;
+use crate::Status;
 
 impl Managers {
     /// Lets `by` write the number at `path` of the workload, if it says one, and tells who manages

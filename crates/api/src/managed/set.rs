@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::element::{Element, Malformed};
 use super::shape::{Form, Shape};
-use crate::api::{Fields, Value};
+use crate::{Fields, Value};
 
 /// A set of fields of an object.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -5,8 +5,8 @@
 //! API are in the field table, custom ones in their definitions.
 
 use super::element::Element;
-use crate::api::schema::{Field, ListType, Ty, Type, named};
-use crate::api::{Fields, Str, Value};
+use crate::schema::{Field, ListType, Ty, Type, named};
+use crate::{Fields, Str, Value};
 
 /// Types that are managed as a whole wherever they are (`x-kubernetes-map-type: atomic`), by their
 /// names in the field table.
@@ -159,7 +159,7 @@ impl<'a> Shape<'a> {
     }
 
     fn custom_object() -> Self {
-        Self::Struct(crate::api::schema::TypeId::CUSTOM.get(), false)
+        Self::Struct(crate::schema::TypeId::CUSTOM.get(), false)
     }
 
     /// What a value is taken for here. Models deduceAtom.
@@ -312,7 +312,7 @@ impl<'a> Shape<'a> {
         };
         let found: Fields = keys.iter().filter_map(value).collect();
         if found.is_empty() {
-            let keys: Vec<String> = keys.iter().map(|key| crate::api::quote(key)).collect();
+            let keys: Vec<String> = keys.iter().map(|key| crate::quote(key)).collect();
             return Err(format!(
                 "associative list with keys has an element that omits all key fields [{}] (and \
                  doesn't have default values for any key fields)",

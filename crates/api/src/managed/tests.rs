@@ -3,9 +3,9 @@
 use super::element::Element;
 use super::shape::{ATOMIC, Shape};
 use super::*;
-use crate::api::schema::named;
-use crate::api::testkit::{document, json, outside};
-use crate::api::{Fields, Resource};
+use crate::schema::named;
+use crate::testkit::{document, json, outside};
+use crate::{Fields, Resource};
 
 fn config_maps() -> Versions<'static> {
     Versions::new(Resource::CONFIGMAPS, None)

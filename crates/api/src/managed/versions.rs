@@ -5,7 +5,7 @@
 
 use super::set::FieldSet;
 use super::shape::Shape;
-use crate::api::{Fields, Resource, Str, Value, convert};
+use crate::{Fields, Resource, Str, Value, convert};
 
 /// A kind as a request speaks of it.
 #[derive(Clone, Copy, Debug)]

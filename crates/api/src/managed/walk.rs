@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::element::Element;
 use super::set::FieldSet;
 use super::shape::{Form, Shape};
-use crate::api::{Fields, Str, Value};
+use crate::{Fields, Str, Value};
 
 /// What differs between two objects.
 #[derive(Clone, Debug, Default)]

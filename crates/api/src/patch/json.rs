@@ -5,7 +5,7 @@
 //! `null`, and a map has every key, as far as `replace` and `copy` are concerned.
 
 use super::PatchError;
-use crate::api::{Str, Value, quote};
+use crate::{Str, Value, quote};
 
 /// How many operations a patch may have. Models apiserver maxJSONPatchOperations.
 pub const OPERATIONS_MAX: usize = 10_000;

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{Fields, Value};
+use crate::{Fields, Value};
 
 /// The document changed as the patch says.
 pub fn apply(document: &Value, patch: &Value) -> Value {

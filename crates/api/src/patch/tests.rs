@@ -4,8 +4,8 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::api::testkit::{document, from_json};
-use crate::api::{Fields, Resource};
+use crate::testkit::{document, from_json};
+use crate::{Fields, Resource};
 
 fn yaml(text: &str) -> Value {
     document(text)

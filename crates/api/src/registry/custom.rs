@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::sync::RwLock;
 
 use super::{Resource, ResourceInfo};
-use crate::api::schema::TypeId;
-use crate::api::{List, Str, Value};
-use crate::sim::Fingerprint;
+use crate::schema::TypeId;
+use crate::{List, Str, Value};
+use orrery_sim::Fingerprint;
 
 /// A custom resource, as discovery tells of it.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -102,7 +102,7 @@ fn read(file: &'static str) -> Texts {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::schema::named;
+    use crate::schema::named;
 
     #[test]
     fn reads_every_sign() {

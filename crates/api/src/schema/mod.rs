@@ -107,7 +107,7 @@ pub enum ListType {
 
 /// The place of a type in the table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct TypeId(pub(in crate::api) u16);
+pub struct TypeId(pub(crate) u16);
 
 /// The table, read when it is first asked for: as text it is a fraction of what it would be as
 /// data, and the page has to be loaded. It never changes, so nothing depends on when that is.

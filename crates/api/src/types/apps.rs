@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::{Condition, LabelSelector, PodTemplateSpec};
-use crate::api::codec::{List, StrMap, object};
-use crate::api::{IntOrString, Str};
+use crate::codec::{List, StrMap, object};
+use crate::{IntOrString, Str};
 
 /// Pods of one template, replaced step by step when the template changes.
 #[derive(Clone, PartialEq, Debug, Default)]

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use super::ObjectReference;
-use crate::api::codec::object;
-use crate::api::{MicroTime, Str, Timestamp};
+use crate::codec::object;
+use crate::{MicroTime, Str, Timestamp};
 
 /// What a component has to say about an object.
 #[derive(Clone, PartialEq, Debug, Default)]

@@ -1,12 +1,12 @@
 //! What every object has. Models apimachinery/pkg/apis/meta/v1/types.go.
 
 use super::Uid;
-use crate::api::codec::{List, StrMap, object};
-use crate::api::{Str, Timestamp};
+use crate::codec::{List, StrMap, object};
+use crate::{Str, Timestamp};
 
 object! {
     /// Metadata of an object. `resourceVersion` is not in here: it is the revision at which the
-    /// store wrote the object, and belongs to the [handle](crate::api::Object).
+    /// store wrote the object, and belongs to the [handle](crate::Object).
     ObjectMeta {
         "name" name: Str,
         "generateName" generate_name: Str,

@@ -24,7 +24,7 @@ pub use uid::Uid;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::schema::{Field, Type};
+    use crate::schema::{Field, Type};
 
     /// Fields that Go writes although the API does not list them as required: structs and times
     /// that are no pointers.
@@ -37,7 +37,7 @@ mod tests {
     ];
 
     fn check(name: &str, fields: &[(&str, bool)]) {
-        let ty: &Type = crate::api::schema::named(name).unwrap_or_else(|| panic!("no type {name}"));
+        let ty: &Type = crate::schema::named(name).unwrap_or_else(|| panic!("no type {name}"));
         for (field, always) in fields {
             let known: &Field =
                 ty.field(field).unwrap_or_else(|| panic!("{name} has no field {field}"));
@@ -51,7 +51,7 @@ mod tests {
     }
 
     fn is_struct_or_time(field: &Field) -> bool {
-        use crate::api::schema::Ty;
+        use crate::schema::Ty;
         matches!(field.ty, Ty::Object(_) | Ty::Time | Ty::MicroTime | Ty::IntOrString)
             || ["reportingComponent", "reportingInstance"].contains(&field.name)
     }

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use super::ObjectReference;
-use crate::api::codec::{List, StrMap, object};
-use crate::api::{IntOrString, Str, Value};
+use crate::codec::{List, StrMap, object};
+use crate::{IntOrString, Str, Value};
 
 /// One address for many pods.
 #[derive(Clone, PartialEq, Debug, Default)]

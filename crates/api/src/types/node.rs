@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use super::{Condition, ResourceList};
-use crate::api::codec::{List, object};
-use crate::api::{MicroTime, Str, Timestamp};
+use crate::codec::{List, object};
+use crate::{MicroTime, Str, Timestamp};
 
 /// A machine that runs pods.
 #[derive(Clone, PartialEq, Debug, Default)]

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::{LabelSelector, ObjectMeta};
-use crate::api::codec::{Codec, List, Measure, StrMap, object};
-use crate::api::{Quantity, Str, Timestamp, Value};
+use crate::codec::{Codec, List, Measure, StrMap, object};
+use crate::{Quantity, Str, Timestamp, Value};
 
 /// A group of containers on one node.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -360,7 +360,7 @@ impl Codec for ResourceList {
     }
 
     fn dump(&self) -> Value {
-        let fields: crate::api::Fields =
+        let fields: crate::Fields =
             self.0.iter().map(|(name, quantity)| (name.clone(), quantity.dump())).collect();
         fields.into()
     }

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::ResourceList;
-use crate::api::codec::{List, StrMap, object};
-use crate::api::{Str, Value};
+use crate::codec::{List, StrMap, object};
+use crate::{Str, Value};
 
 /// Plain data.
 #[derive(Clone, PartialEq, Debug, Default)]

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::RwLock;
 
-use crate::api::Value;
-use crate::api::codec::{Codec, Measure};
-use crate::sim::Fingerprint;
+use crate::Value;
+use crate::codec::{Codec, Measure};
+use orrery_sim::Fingerprint;
 
 /// The identity of one object over its whole life. Zero is none.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]

@@ -2,10 +2,10 @@
 //!
 //! Models plugin/pkg/admission/certificates/{approval,signing,subjectrestriction}.
 
-use crate::api::rpc::{Access, Part, Request, Subject};
-use crate::api::{Object, Resource, SigningRequest, Status, Str, quote};
-use crate::apiserver::authorization::{full, is_allowed, is_almighty};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::authorization::{full, is_allowed, is_almighty};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::rpc::{Access, Part, Request, Subject};
+use orrery_api::{Object, Resource, SigningRequest, Status, Str, quote};
 
 /// Refuses to let anybody ask for a certificate that makes its owner almighty.
 pub fn restrict(request: &Object) -> Result<(), Refusal> {

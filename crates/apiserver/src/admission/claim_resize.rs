@@ -1,8 +1,8 @@
 //! A claim grows only if its class allows that.
 //! Models plugin/pkg/admission/storage/persistentvolume/resize.
 
-use crate::api::{Key, Object, Quantity, Resource, Status, Value, volumes};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::{Key, Object, Quantity, Resource, Status, Value, volumes};
 
 /// Refuses more storage for a claim whose volume cannot grow.
 pub fn validate(claim: &Object, value: &Value, old: &Value, ctx: &Ctx<'_>) -> Result<(), Refusal> {

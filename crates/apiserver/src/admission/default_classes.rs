@@ -2,8 +2,8 @@
 //! Models plugin/pkg/admission/storage/storageclass/setdefault and
 //! plugin/pkg/admission/network/defaultingressclass.
 
-use crate::api::{Resource, Str, Value, volumes};
-use crate::apiserver::plan::Ctx;
+use crate::plan::Ctx;
+use orrery_api::{Resource, Str, Value, volumes};
 
 /// Gives a claim the default StorageClass.
 pub fn of_claim(claim: &mut Value, ctx: &Ctx<'_>) {

@@ -1,7 +1,7 @@
 //! Pods put up with a silent node for five minutes.
 //! Models plugin/pkg/admission/defaulttolerationseconds/admission.go.
 
-use crate::api::Value;
+use orrery_api::Value;
 
 /// `seconds` says how long a node may be not ready, and how long unreachable.
 pub fn admit(pod: &mut Value, seconds: [i64; 2]) {

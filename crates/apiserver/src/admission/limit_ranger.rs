@@ -4,10 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::api::resources::{pod_limits, pod_requests};
-use crate::api::types::{Pod, ResourceList};
-use crate::api::{Codec, Fields, Object, Quantity, Resource, Status, Value};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::resources::{pod_limits, pod_requests};
+use orrery_api::types::{Pod, ResourceList};
+use orrery_api::{Codec, Fields, Object, Quantity, Resource, Status, Value};
 
 /// Where it is noted what was set.
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";

@@ -3,12 +3,12 @@
 //! Models apiserver/pkg/admission/plugin/{policy/matching,webhook/predicates} and ShouldCallHook of
 //! plugin/webhook/generic.
 
-use crate::api::labels::Selector;
-use crate::api::rpc::Request;
-use crate::api::types::LabelSelector;
-use crate::api::{Codec, Key, Resource, Str, StrMap, Value};
-use crate::apiserver::custom;
-use crate::apiserver::plan::Ctx;
+use crate::custom;
+use crate::plan::Ctx;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Request;
+use orrery_api::types::LabelSelector;
+use orrery_api::{Codec, Key, Resource, Str, StrMap, Value};
 
 /// What a request does, as admission sees it.
 #[derive(Clone, Copy)]

@@ -27,8 +27,8 @@ pub mod webhook_calls;
 
 use super::custom::rules;
 use super::plan::{Ctx, Refusal};
-use crate::api::rpc::{Part, Request};
-use crate::api::{Cause, Object, Resource, Str, Value};
+use orrery_api::rpc::{Part, Request};
+use orrery_api::{Cause, Object, Resource, Str, Value};
 
 pub use matching::Attributes;
 

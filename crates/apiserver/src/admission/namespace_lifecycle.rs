@@ -1,9 +1,9 @@
 //! Nothing is created in a namespace that is not there, or is going.
 //! Models apiserver/pkg/admission/plugin/namespace/lifecycle/admission.go.
 
-use crate::api::types::Namespace;
-use crate::api::{Key, Resource, Status, Value};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::types::Namespace;
+use orrery_api::{Key, Resource, Status, Value};
 
 pub fn admit(resource: Resource, object: &Value, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     if !resource.info().namespaced {

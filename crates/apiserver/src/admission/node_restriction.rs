@@ -3,10 +3,10 @@
 //! Models plugin/pkg/admission/noderestriction/admission.go, for what the Node authorizer leaves
 //! to it. The simulation's kubelets write nothing else anyway; a person may try as one.
 
-use crate::api::rpc::Call;
-use crate::api::types::Pod;
-use crate::api::{Key, Object, Resource, Status, quote};
-use crate::apiserver::cache::WatchCache;
+use crate::cache::WatchCache;
+use orrery_api::rpc::Call;
+use orrery_api::types::Pod;
+use orrery_api::{Key, Object, Resource, Status, quote};
 
 /// Why a write is refused for the node that makes it; `None` if it is not.
 pub fn refusal(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
@@ -27,8 +27,8 @@ pub fn refusal(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
             match call {
                 Call::Create { body, .. } => {
                     let body = match body {
-                        crate::api::rpc::Payload::Object(object) => object.to_value(),
-                        crate::api::rpc::Payload::Text(value) => value.clone(),
+                        orrery_api::rpc::Payload::Object(object) => object.to_value(),
+                        orrery_api::rpc::Payload::Text(value) => value.clone(),
                     };
                     const MIRROR: &str = "kubernetes.io/config.mirror";
                     let mirrors = !body.at_path(&["metadata", "annotations", MIRROR]).is_null();

@@ -3,8 +3,8 @@
 //! Models plugin/pkg/admission/{alwayspullimages,deny,network/denyserviceexternalips}.
 
 use super::called;
-use crate::api::{Resource, Status, Value};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::{Resource, Status, Value};
 
 /// AlwaysPullImages: nobody runs an image only because it is on the node.
 pub fn always_pull(pod: &mut Value, _: &mut Ctx<'_>) -> Result<(), Refusal> {

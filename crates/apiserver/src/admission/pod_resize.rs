@@ -1,10 +1,10 @@
 //! A pod cannot be given more than its whole node has.
 //! Models plugin/pkg/admission/podresize/admission.go.
 
-use crate::api::resources::pod_requests;
-use crate::api::types::{Node, Pod};
-use crate::api::{Cause, Key, Object, Resource, Status, quote};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::resources::pod_requests;
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Cause, Key, Object, Resource, Status, quote};
 
 /// Refuses resources for a bound pod that its node cannot have.
 pub fn validate(new: &Object, old: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {

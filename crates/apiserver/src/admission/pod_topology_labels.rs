@@ -1,8 +1,8 @@
 //! A pod is labelled with the zone and the region of its node.
 //! Models plugin/pkg/admission/podtopologylabels/admission.go.
 
-use crate::api::{Key, Resource, Str, Value};
-use crate::apiserver::plan::Ctx;
+use crate::plan::Ctx;
+use orrery_api::{Key, Resource, Str, Value};
 
 /// The labels that are taken over from the node.
 const COPIED: [&str; 2] = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];

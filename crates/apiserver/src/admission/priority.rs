@@ -1,8 +1,8 @@
 //! A pod gets the number of its priority class. Models plugin/pkg/admission/priority/admission.go.
 
-use crate::api::validation::SYSTEM_PRIORITY_CLASSES;
-use crate::api::{Body, Key, Object, Resource, Status, Str, Value};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::{Body, Key, Object, Resource, Status, Str, Value};
+use orrery_validation::SYSTEM_PRIORITY_CLASSES;
 
 const PREEMPTS: &str = "PreemptLowerPriority";
 

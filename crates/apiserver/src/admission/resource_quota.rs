@@ -4,13 +4,13 @@
 //! used is noted in the same transaction that creates the object, so that two creations at once
 //! cannot both have the last of it; the controller puts the account right when objects go.
 
-use crate::api::quota::{counts, is_counted, is_terminating, usage};
-use crate::api::resources::is_pod_level_resource;
-use crate::api::rpc::Part;
-use crate::api::types::{Container, Pod, PodSpec, ResourceQuota, ResourceQuotaStatus};
-use crate::api::{Key, Object, Quantity, Resource, Status, Str, Typed};
-use crate::apiserver::plan::{Ctx, Extra, Refusal};
-use crate::apiserver::storage::{key_of, put};
+use crate::plan::{Ctx, Extra, Refusal};
+use crate::storage::{key_of, put};
+use orrery_api::quota::{counts, is_counted, is_terminating, usage};
+use orrery_api::resources::is_pod_level_resource;
+use orrery_api::rpc::Part;
+use orrery_api::types::{Container, Pod, PodSpec, ResourceQuota, ResourceQuotaStatus};
+use orrery_api::{Key, Object, Quantity, Resource, Status, Str, Typed};
 
 /// Resources of pods that a quota makes every container name.
 const COMPUTE: [&str; 6] =

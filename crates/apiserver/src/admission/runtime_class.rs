@@ -1,8 +1,8 @@
 //! A pod of a runtime class costs what the class says, and goes where the class runs.
 //! Models plugin/pkg/admission/runtimeclass/admission.go.
 
-use crate::api::{Fields, Key, Resource, Status, Value, quote};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::{Fields, Key, Resource, Status, Value, quote};
 
 /// Gives a pod what its class demands.
 pub fn admit(pod: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {

@@ -3,8 +3,8 @@
 
 use std::sync::LazyLock;
 
-use crate::api::{Key, Resource, Status, Str, Value, names, quote};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::{Key, Resource, Status, Str, Value, names, quote};
 
 /// Where containers find the credentials.
 const MOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";

@@ -1,7 +1,7 @@
 //! Volumes and claims stay until nobody uses them.
 //! Models plugin/pkg/admission/storage/storageobjectinuseprotection.
 
-use crate::api::{Resource, Value};
+use orrery_api::{Resource, Value};
 
 pub fn admit(resource: Resource, object: &mut Value) {
     let finalizer = match resource {

@@ -1,7 +1,7 @@
 //! A new node takes no pods until it is known to be ready.
 //! Models plugin/pkg/admission/nodetaint/admission.go.
 
-use crate::api::Value;
+use orrery_api::Value;
 
 pub fn admit(node: &mut Value) {
     let taints = node.entry_path(&["spec", "taints"]).make_list();

@@ -6,10 +6,10 @@
 
 use super::matching::{Attributes, in_rules, is_selected};
 use super::policy::{conditions_hold, scope};
-use crate::api::{Cause, Key, Object, Resource, Status, Str, Value, quote};
-use crate::apiserver::cel::Val;
-use crate::apiserver::plan::{Callee, Ctx, Question, Refusal};
-use crate::sim::Duration;
+use crate::plan::{Callee, Ctx, Question, Refusal};
+use orrery_api::{Cause, Key, Object, Resource, Status, Str, Value, quote};
+use orrery_cel::Val;
+use orrery_sim::Duration;
 
 /// How long a webhook has that is given no time of its own.
 const TIMEOUT_SECS: i64 = 10;

@@ -4,13 +4,13 @@
 //! listens where its manifest says so, is taken for a webhook that lets everything pass and changes
 //! nothing; a web server is known to speak no TLS. No certificate is looked at.
 
-use crate::api::rpc::{FromNode, ToNode};
-use crate::api::{HttpRequest, HttpResponse, Object, ProxyOptions, Str};
-use crate::apiserver::connect::{SILENCE, Target, to_pod};
-use crate::apiserver::jobs::{Job, Stage};
-use crate::apiserver::plan::{Callee, Question};
-use crate::apiserver::{Apiserver, Message, Out, Timer};
-use crate::sim::{Address, Time};
+use crate::connect::{SILENCE, Target, to_pod};
+use crate::jobs::{Job, Stage};
+use crate::plan::{Callee, Question};
+use crate::{Apiserver, Message, Out, Timer};
+use orrery_api::rpc::{FromNode, ToNode};
+use orrery_api::{HttpRequest, HttpResponse, Object, ProxyOptions, Str};
+use orrery_sim::{Address, Time};
 
 /// A webhook that has been called and has not answered.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ pub struct Pending {
 
 impl Apiserver {
     /// Asks webhooks on behalf of a request, which goes on when all have answered or failed to.
-    pub(in crate::apiserver) fn ask_webhooks(
+    pub(crate) fn ask_webhooks(
         &mut self,
         mut job: Job,
         current: Option<Object>,
@@ -65,7 +65,7 @@ impl Apiserver {
         match callee {
             Callee::Service(key, port) => self.endpoint(&key, &port, &options).ok(),
             Callee::Pod(key, port) => {
-                let pod = self.pod(&key).ok()?.get::<crate::api::types::Pod>()?;
+                let pod = self.pod(&key).ok()?.get::<orrery_api::types::Pod>()?;
                 let (node, ip) = (pod.spec.node_name.clone(), pod.status.pod_ip.clone());
                 Some(to_pod(node, key, &ip, port, &options))
             }
@@ -73,11 +73,7 @@ impl Apiserver {
     }
 
     /// Takes in what a node says, unless it answers no webhook's call.
-    pub(in crate::apiserver) fn hear_webhook(
-        &mut self,
-        message: FromNode,
-        out: &mut Out,
-    ) -> Option<FromNode> {
+    pub(crate) fn hear_webhook(&mut self, message: FromNode, out: &mut Out) -> Option<FromNode> {
         let (number, answer) = match &message {
             FromNode::Answer(number, answer) => (*number, Some(answer)),
             FromNode::Refused(number) | FromNode::End(number) => (*number, None),
@@ -97,7 +93,7 @@ impl Apiserver {
     }
 
     /// The time of a webhook is over.
-    pub(in crate::apiserver) fn give_up_webhook(&mut self, number: u32, out: &mut Out) {
+    pub(crate) fn give_up_webhook(&mut self, number: u32, out: &mut Out) {
         let Some(pending) = self.asked.remove(&number) else { return };
         out.send(pending.node, Message::Node(ToNode::Cancel(number)));
         let why = "context deadline exceeded".to_owned();
@@ -107,7 +103,7 @@ impl Apiserver {
 
     /// The connection to a node broke, or never came about. One that breaks after a long silence
     /// says nothing that the end of a webhook's time will not say.
-    pub(in crate::apiserver) fn lose_webhooks(&mut self, node: Address, out: &mut Out) {
+    pub(crate) fn lose_webhooks(&mut self, node: Address, out: &mut Out) {
         let is_refused = |one: &Pending| one.node == node && out.now().since(one.since) < SILENCE;
         let lost = self.asked.iter().filter(|(_, one)| is_refused(one)).map(|(number, _)| *number);
         for number in lost.collect::<Vec<_>>() {

@@ -12,8 +12,8 @@ pub use served::Aggregated;
 
 use super::authorization;
 use super::cache::WatchCache;
-use crate::api::rpc::{Access, Call, Request};
-use crate::api::{Connect, HttpRequest, Key, Object, ProxyOptions, Resource, Status, Str};
+use orrery_api::rpc::{Access, Call, Request};
+use orrery_api::{Connect, HttpRequest, Key, Object, ProxyOptions, Resource, Status, Str};
 
 /// Who asks other servers.
 const OWN: &str = "system:apiserver";

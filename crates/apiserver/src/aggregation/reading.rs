@@ -3,25 +3,25 @@
 //! The call is written as HTTP for the other server, and its answer is read back.
 
 use super::forwarded;
-use crate::api::rpc::{Answer, Call, Column, Part, Request, Row, Table};
-use crate::api::{HttpRequest, ListMeta, Object, Resource, Status, Str, Value};
-use crate::apiserver::http::not_allowed;
-use crate::apiserver::jobs::{Job, Stage};
-use crate::apiserver::read::no_such_part;
-use crate::apiserver::{Apiserver, Out};
-use crate::manifest;
+use crate::http::not_allowed;
+use crate::jobs::{Job, Stage};
+use crate::read::no_such_part;
+use crate::{Apiserver, Out};
+use orrery_api::rpc::{Answer, Call, Column, Part, Request, Row, Table};
+use orrery_api::{HttpRequest, ListMeta, Object, Resource, Status, Str, Value};
+use orrery_manifest as manifest;
 
 /// What a client takes that wants a table.
 const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
 impl Apiserver {
     /// Whether another server has a resource.
-    pub(in crate::apiserver) fn is_aggregated(&self, resource: Resource) -> bool {
+    pub(crate) fn is_aggregated(&self, resource: Resource) -> bool {
         self.aggregated.api_of(resource).is_some()
     }
 
     /// Hands a call on to the server that has its resource.
-    pub(in crate::apiserver) fn hand_on(&mut self, mut job: Job, out: &mut Out) {
+    pub(crate) fn hand_on(&mut self, mut job: Job, out: &mut Out) {
         let api = self.aggregated.api_of(job.call.resource());
         let api = api.and_then(|api| self.cache.get(Resource::APISERVICES, api));
         let Some(http) = as_http(&job.request) else {
@@ -35,11 +35,7 @@ impl Apiserver {
     }
 
     /// What the answer of another server means to the job that has asked it.
-    pub(in crate::apiserver) fn brought_back(
-        &mut self,
-        job: &Job,
-        answer: Answer,
-    ) -> Result<Answer, Status> {
+    pub(crate) fn brought_back(&mut self, job: &Job, answer: Answer) -> Result<Answer, Status> {
         match (&job.stage, &answer) {
             (Stage::Discovering(api), _) => self.aggregated.learn(api, &answer),
             (Stage::HandedOn, Answer::Http(page)) => {

@@ -7,11 +7,11 @@
 use std::sync::Arc;
 
 use super::{OWN, forwarded};
-use crate::api::rpc::{Answer, Request};
-use crate::api::{HttpRequest, Key, List, Object, Resource, Served, Str, Value};
-use crate::apiserver::jobs::{Job, Stage};
-use crate::apiserver::{Apiserver, Out, custom};
-use crate::manifest;
+use crate::jobs::{Job, Stage};
+use crate::{Apiserver, Out, custom};
+use orrery_api::rpc::{Answer, Request};
+use orrery_api::{HttpRequest, Key, List, Object, Resource, Served, Str, Value};
+use orrery_manifest as manifest;
 
 /// How many resources of one API are taken note of.
 const RESOURCES_MAX: usize = 64;
@@ -34,7 +34,7 @@ impl Aggregated {
     }
 
     /// Takes note of what a server has answered to the question what it serves.
-    pub(in crate::apiserver) fn learn(&mut self, api: &Key, answer: &Answer) {
+    pub(crate) fn learn(&mut self, api: &Key, answer: &Answer) {
         let (Answer::Http(page), Some((version, group))) = (answer, api.name().split_once('.'))
         else {
             return;
@@ -82,20 +82,20 @@ fn group_version(api: &Object) -> String {
 
 impl Apiserver {
     /// Everything that is served beside what every server serves.
-    pub(in crate::apiserver) fn served(&self) -> List<Served> {
+    pub(crate) fn served(&self) -> List<Served> {
         let of_others = self.aggregated.0.iter().flat_map(|(_, all)| all.iter());
         custom::served(&self.cache).iter().chain(of_others).cloned().collect()
     }
 
     /// The group versions of other servers that have not said what they serve.
-    pub(in crate::apiserver) fn stale(&self) -> List<Str> {
+    pub(crate) fn stale(&self) -> List<Str> {
         let all = self.cache.collection(Resource::APISERVICES).into_iter().flat_map(|it| it.iter());
         let is_stale = |api: &&Object| is_remote(api) && !self.aggregated.has_answered(&api.key());
         all.filter(is_stale).map(|api| group_version(api).into()).collect()
     }
 
     /// Asks the servers that have become available what they serve, and forgets the others.
-    pub(in crate::apiserver) fn discover_others(&mut self, out: &mut Out) {
+    pub(crate) fn discover_others(&mut self, out: &mut Out) {
         let all = self.cache.collection(Resource::APISERVICES).cloned().unwrap_or_default();
         self.aggregated.0.retain(|(api, _)| all.get(api).is_some_and(is_available));
         for api in all.iter().filter(|api| is_available(api)) {
@@ -114,7 +114,7 @@ impl Apiserver {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::HttpResponse;
+    use orrery_api::HttpResponse;
 
     #[test]
     fn only_resources_with_proper_names_are_noted() {

@@ -6,9 +6,9 @@
 
 use std::sync::{Arc, LazyLock};
 
-use crate::api::rpc::{Call, DeleteOptions, Payload};
-use crate::api::{Change, Object, Resource, Str, Value};
-use crate::apiserver::{Apiserver, Out};
+use crate::{Apiserver, Out};
+use orrery_api::rpc::{Call, DeleteOptions, Payload};
+use orrery_api::{Change, Object, Resource, Str, Value};
 
 /// The versions that are built in, with the priorities of their group and of themselves.
 /// Models apiVersionPriorities.
@@ -65,11 +65,7 @@ fn service(group: &str, version: &str, (of, own): (i64, i64), managed: &str) -> 
 impl Apiserver {
     /// Registers the versions of definitions that have changed, and removes those nobody serves;
     /// and follows what other servers serve.
-    pub(in crate::apiserver) fn tend_api_services(
-        &mut self,
-        changes: &[Arc<Change>],
-        out: &mut Out,
-    ) {
+    pub(crate) fn tend_api_services(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
         if changes.iter().any(|change| change.object().resource() == Resource::APISERVICES) {
             self.discover_others(out);

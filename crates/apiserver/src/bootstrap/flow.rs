@@ -6,9 +6,9 @@
 use std::sync::{Arc, LazyLock};
 
 use super::{split_name, texts};
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::{Change, Key, Object, Resource, Timestamp, Value, quote};
-use crate::apiserver::{Apiserver, Out};
+use crate::{Apiserver, Out};
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::{Change, Key, Object, Resource, Timestamp, Value, quote};
 
 static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| read(include_str!("flow.txt")));
 
@@ -19,11 +19,7 @@ pub fn all() -> &'static [Object] {
 
 impl Apiserver {
     /// Has schemas say whether their level is there, as far as `changes` touch that.
-    pub(in crate::apiserver) fn tend_flow_schemas(
-        &mut self,
-        changes: &[Arc<Change>],
-        out: &mut Out,
-    ) {
+    pub(crate) fn tend_flow_schemas(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         for change in changes {
             match (change.object().resource(), &change.after) {
                 (Resource::FLOWSCHEMAS, Some(schema)) => self.tend_flow_schema(schema, out),

@@ -2,11 +2,11 @@
 //!
 //! Models pkg/controlplane/instance.go and component-helpers/apimachinery/lease.
 
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::types::{Lease, LeaseSpec, ObjectMeta, Uid};
-use crate::api::{Key, MicroTime, Object, Resource, Str, StrMap};
-use crate::apiserver::{Apiserver, Out};
-use crate::sim::{Fingerprint, Rng};
+use crate::{Apiserver, Out};
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::types::{Lease, LeaseSpec, ObjectMeta, Uid};
+use orrery_api::{Key, MicroTime, Object, Resource, Str, StrMap};
+use orrery_sim::{Fingerprint, Rng};
 
 const NAMESPACE: &str = "kube-system";
 /// Models IdentityLeaseDurationSeconds.

@@ -15,10 +15,10 @@ pub use identity::Identity;
 pub use roles::of_nodes;
 
 use super::{Apiserver, Out, Timer};
-use crate::api::rpc::{Call, Payload};
-use crate::api::validation::SYSTEM_PRIORITY_CLASSES;
-use crate::api::{Key, Object, Resource, Str, Timestamp, Value};
-use crate::sim::Duration;
+use orrery_api::rpc::{Call, Payload};
+use orrery_api::{Key, Object, Resource, Str, Timestamp, Value};
+use orrery_sim::Duration;
+use orrery_validation::SYSTEM_PRIORITY_CLASSES;
 
 const NAMESPACES: [&str; 4] = ["default", "kube-system", "kube-public", "kube-node-lease"];
 

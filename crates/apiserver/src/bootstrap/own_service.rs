@@ -2,8 +2,8 @@
 //!
 //! Models pkg/controlplane/controller/kubernetesservice and pkg/controlplane/reconcilers.
 
-use crate::api::{Resource, Value};
-use crate::apiserver::{Apiserver, Out};
+use crate::{Apiserver, Out};
+use orrery_api::{Resource, Value};
 
 impl Apiserver {
     /// Creates what is missing of them.

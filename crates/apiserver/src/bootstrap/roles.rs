@@ -6,10 +6,10 @@
 use std::sync::LazyLock;
 
 use super::{split_name, texts};
-use crate::api::rights::{self, Operation};
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload};
-use crate::api::{Fields, Object, Resource, Str, Value};
-use crate::apiserver::{Apiserver, Out};
+use crate::{Apiserver, Out};
+use orrery_api::rights::{self, Operation};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
+use orrery_api::{Fields, Object, Resource, Str, Value};
 
 const GROUP: &str = "rbac.authorization.k8s.io";
 

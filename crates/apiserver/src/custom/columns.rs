@@ -3,16 +3,16 @@
 //! Models apiextensions-apiserver/pkg/registry/customresource/tableconvertor.
 
 use super::Definition;
-use crate::api::age;
-use crate::api::rpc::{Column, ListMeta, Row, Table};
-use crate::api::{List, MicroTime, Object, Str, Value, parse_rfc3339};
-use crate::sim::Time;
+use orrery_api::age;
+use orrery_api::rpc::{Column, ListMeta, Row, Table};
+use orrery_api::{List, MicroTime, Object, Str, Value, parse_rfc3339};
+use orrery_sim::Time;
 
 impl Definition {
     /// The table that shows `objects` at `now`.
     pub fn table<'a>(
         &self,
-        resource: crate::api::Resource,
+        resource: orrery_api::Resource,
         objects: impl IntoIterator<Item = &'a Object>,
         now: Time,
     ) -> Table {
@@ -144,7 +144,7 @@ fn indexed<'a>(value: &'a Value, step: &str) -> Option<&'a Value> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     #[test]
     fn cells_are_found_by_path() {

@@ -3,9 +3,9 @@
 //! Models apiextensions-apiserver/pkg/apis/apiextensions/validation/cel_validation.go and the parts
 //! of validation.go beside it that are about costs.
 
-use crate::api::validation::{Errors, Field};
-use crate::api::{Cause, Value};
-use crate::apiserver::cel::{Bounds, worst};
+use orrery_api::{Cause, Value};
+use orrery_cel::{Bounds, worst};
+use orrery_validation::{Errors, Field};
 
 /// What one expression may cost.
 const RULE_MAX: u64 = 10_000_000;
@@ -99,7 +99,7 @@ pub fn count_below(schema: &Value, count: Option<u64>) -> Option<u64> {
 mod tests {
     use super::super::rules::mistakes;
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     #[track_caller]
     fn check(schema: &str, expected: &[&str]) {

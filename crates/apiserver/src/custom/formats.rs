@@ -3,8 +3,8 @@
 //! Models apiextensions-apiserver/pkg/apiserver/validation/formats.go over kube-openapi's
 //! pkg/validation/strfmt. A format that the server does not know is none.
 
-use crate::api::validation::{dns1123_label, dns1123_subdomain};
-use crate::api::{Value, base64, parse_rfc3339};
+use orrery_api::{Value, base64, parse_rfc3339};
+use orrery_validation::{dns1123_label, dns1123_subdomain};
 
 /// The formats of texts, without their dashes.
 const OF_TEXTS: [&str; 20] = [

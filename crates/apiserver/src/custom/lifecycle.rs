@@ -7,22 +7,18 @@
 use std::sync::Arc;
 
 use super::{DEFINITIONS, is_so};
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload, Selection, Version};
-use crate::api::{Change, Object, Resource, Timestamp, Value};
-use crate::apiserver::cache::WatchCache;
-use crate::apiserver::{Apiserver, Out};
-use crate::sim::Time;
+use crate::cache::WatchCache;
+use crate::{Apiserver, Out};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, Selection, Version};
+use orrery_api::{Change, Object, Resource, Timestamp, Value};
+use orrery_sim::Time;
 
 /// What keeps a definition until its objects are gone.
 pub const CLEANUP: &str = "customresourcecleanup.apiextensions.k8s.io";
 
 impl Apiserver {
     /// Sees to definitions that have changed, and to those of objects that have gone.
-    pub(in crate::apiserver) fn tend_definitions(
-        &mut self,
-        changes: &[Arc<Change>],
-        out: &mut Out,
-    ) {
+    pub(crate) fn tend_definitions(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         for change in changes {
             let object = change.object();
             let resource = object.resource();
@@ -31,7 +27,7 @@ impl Apiserver {
                     self.tend(&object.clone(), out);
                 }
             } else if resource.is_custom() && change.after.is_none() {
-                let key = crate::api::Key::new("", &resource.qualified());
+                let key = orrery_api::Key::new("", &resource.qualified());
                 if let Some(object) = self.cache.get(DEFINITIONS, &key).cloned() {
                     self.tend(&object, out);
                 }
@@ -40,7 +36,7 @@ impl Apiserver {
     }
 
     /// Sees to all definitions there are.
-    pub(in crate::apiserver) fn tend_all_definitions(&mut self, out: &mut Out) {
+    pub(crate) fn tend_all_definitions(&mut self, out: &mut Out) {
         let all = self.cache.collection(DEFINITIONS).cloned().unwrap_or_default();
         all.iter().for_each(|object| self.tend(object, out));
     }
@@ -97,7 +93,7 @@ impl Apiserver {
     }
 
     fn write_definition(&mut self, value: Value, part: Part, out: &mut Out) {
-        let key = crate::api::Key::new("", value.at_path(&["metadata", "name"]).text());
+        let key = orrery_api::Key::new("", value.at_path(&["metadata", "name"]).text());
         let body = Payload::Text(value);
         self.ask_oneself(Call::Update { resource: DEFINITIONS, key, part, body }, out);
     }
@@ -178,7 +174,7 @@ fn conflict(
 }
 
 fn in_use(name: &str) -> String {
-    format!("{} is already in use", crate::api::quote(name))
+    format!("{} is already in use", orrery_api::quote(name))
 }
 
 /// Puts a condition in, as of when it became so. Models SetCRDCondition.

@@ -16,10 +16,10 @@ mod validate;
 pub use scale::ScalePaths;
 
 use super::cache::WatchCache;
-use crate::api::decode::{self, Decoded};
-use crate::api::rpc::{Call, Part};
-use crate::api::validation::{Errors, semantically_equal};
-use crate::api::{Cause, Fields, Key, List, Object, Resource, Served, Status, Str, Value};
+use orrery_api::decode::{self, Decoded};
+use orrery_api::rpc::{Call, Part};
+use orrery_api::{Cause, Fields, Key, List, Object, Resource, Served, Status, Str, Value};
+use orrery_validation::{Errors, semantically_equal};
 
 /// Mistakes after which rules are not looked at. Models hasBlockingErr.
 const BLOCKING: [&str; 5] = [
@@ -116,7 +116,7 @@ pub fn refusal(cache: &WatchCache, call: &Call) -> Option<Status> {
     let creates = matches!(call, Call::Create { .. });
     if creates && is_so(&definition.value, "Terminating") {
         const TEXT: &str = "create not allowed while custom resource definition is terminating";
-        let status = Status::new(405, crate::api::Reason::MethodNotAllowed, TEXT);
+        let status = Status::new(405, orrery_api::Reason::MethodNotAllowed, TEXT);
         return Some(status.about(resource, call.name()));
     }
     None

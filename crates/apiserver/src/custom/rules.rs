@@ -6,9 +6,9 @@
 use super::costs::{self, Costs};
 use super::schema::{DEPTH_MAX, prune};
 use super::validate::{old_item, validate_part};
-use crate::api::validation::{Errors, Field, Json, schemas, shown_rule};
-use crate::api::{Cause, Fields, Str, Value};
-use crate::apiserver::cel::{Program, Scope, Type, Val, typed};
+use orrery_api::{Cause, Fields, Str, Value};
+use orrery_cel::{Program, Scope, Type, Val, typed};
+use orrery_validation::{Errors, Field, Json, schemas, shown_rule};
 
 const RULES: &str = "x-kubernetes-validations";
 const VARIABLES: [&str; 2] = ["self", "oldSelf"];
@@ -304,7 +304,7 @@ fn default_mistakes(schema: &Field, causes: &mut Vec<Cause>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     #[test]
     fn rules_hold_or_are_complained_of() {

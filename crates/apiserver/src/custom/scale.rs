@@ -1,8 +1,8 @@
 //! Where a custom resource keeps what its `scale` shows, and whether that can be shown.
 
-use crate::api::rpc::Part;
-use crate::api::validation::{Errors, Field};
-use crate::api::{Cause, Str, Value};
+use orrery_api::rpc::Part;
+use orrery_api::{Cause, Str, Value};
+use orrery_validation::{Errors, Field};
 
 /// Where a custom resource keeps what its `scale` shows.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -3,7 +3,7 @@
 //! Models apiextensions-apiserver/pkg/apiserver/schema/{pruning,defaulting}. Invariant: what is
 //! dropped once is dropped for good: both leave alone what they have already done.
 
-use crate::api::{Fields, Path, Resource, Step, Value, decode};
+use orrery_api::{Fields, Path, Resource, Step, Value, decode};
 
 /// Fields of every object, which are not the schema's business.
 const OF_OBJECTS: [&str; 3] = ["apiVersion", "kind", "metadata"];
@@ -163,7 +163,7 @@ fn default_below(schema: &Value, value: &mut Value, depth: usize) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     fn schema() -> Value {
         document(

@@ -6,8 +6,8 @@
 
 use super::formats;
 use super::schema::DEPTH_MAX;
-use crate::api::validation::{Errors, Field, Json, embedded};
-use crate::api::{Cause, Fields, Value, quote};
+use orrery_api::{Cause, Fields, Value, quote};
+use orrery_validation::{Errors, Field, Json, embedded};
 
 /// What is wrong with a whole object that is to take the place of `old`, if there is one. Its
 /// metadata has rules of its own.
@@ -472,7 +472,7 @@ fn unique(schema: &Value, field: &Field, items: &[Value], errors: &mut Errors) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     fn whole(schema: &Value, object: &Value) -> Vec<Cause> {
         let mut causes = validate(schema, object, None);

@@ -9,8 +9,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::api::{Object, Resource, Str, Value};
-use crate::apiserver::cache::WatchCache;
+use crate::cache::WatchCache;
+use orrery_api::{Object, Resource, Str, Value};
 
 /// A level, and who waits on it.
 #[derive(Clone, Debug)]
@@ -263,7 +263,7 @@ mod tests {
     #[test]
     fn limits_are_those_of_a_real_server() {
         let mut cache = WatchCache::default();
-        let all = crate::apiserver::bootstrap::flow::all();
+        let all = crate::bootstrap::flow::all();
         all.iter().for_each(|object| cache.hold(object.clone()));
         let limits = of::<()>(&cache, 600).into_iter();
         let limits = limits.filter_map(|level| Some(format!("{} {}", level.name, level.limit?)));

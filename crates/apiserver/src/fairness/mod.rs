@@ -16,11 +16,11 @@ use std::sync::Arc;
 
 use super::jobs::Job;
 use super::{Apiserver, Out, Timer, WatchCache, authorization};
-use crate::api::rpc::{Answer, Call};
-use crate::api::{Change, HttpResponse, Reason, Resource, Status, Str};
-use crate::sim::{Duration, Time};
 use dropped::Dropped;
 use levels::Level;
+use orrery_api::rpc::{Answer, Call};
+use orrery_api::{Change, HttpResponse, Reason, Resource, Status, Str};
+use orrery_sim::{Duration, Time};
 use schemas::{CATCH_ALL, Flow, Schemas};
 
 /// How long a request waits: a quarter of the time that it may take in all.
@@ -218,9 +218,9 @@ impl Apiserver {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::rpc::{Part, Request};
-    use crate::api::{HttpRequest, Key};
-    use crate::apiserver::testkit::{Server, request};
+    use crate::testkit::{Server, request};
+    use orrery_api::rpc::{Part, Request};
+    use orrery_api::{HttpRequest, Key};
 
     const MAYBE: &str = "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, \
                          metadata: {name: jane}, subjects: [{kind: User, name: jane, apiGroup: \

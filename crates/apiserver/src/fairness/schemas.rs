@@ -4,10 +4,10 @@
 
 use sha2::{Digest, Sha256};
 
-use crate::api::Resource;
-use crate::api::rpc::{Access, Subject};
-use crate::api::{Object, Str, Value};
-use crate::apiserver::cache::WatchCache;
+use crate::cache::WatchCache;
+use orrery_api::Resource;
+use orrery_api::rpc::{Access, Subject};
+use orrery_api::{Object, Str, Value};
 
 /// The level of whoever no schema is for.
 pub const CATCH_ALL: &str = "catch-all";

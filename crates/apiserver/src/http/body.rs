@@ -4,9 +4,9 @@
 
 use super::media::{self, Media};
 use super::path::Place;
-use crate::api::rpc::Patch;
-use crate::api::{Fields, HttpRequest, Reason, Status, Value};
-use crate::manifest;
+use orrery_api::rpc::Patch;
+use orrery_api::{Fields, HttpRequest, Reason, Status, Value};
+use orrery_manifest as manifest;
 
 /// The body of a request, empty if there is none.
 pub fn of(http: &HttpRequest) -> Result<Value, Status> {

@@ -8,9 +8,9 @@ use super::options::{self, Beginning, Writing};
 use super::parameters::{self, Parameters};
 use super::path::Place;
 use super::{body, connect, delete, review};
-use crate::api::rpc::{Call, FieldValidation, Part, Payload, Request, Selection, Subject, Version};
-use crate::api::types::Uid;
-use crate::api::{HttpRequest, Reason, Resource, Status, Str, Value, quote};
+use orrery_api::rpc::{Call, FieldValidation, Part, Payload, Request, Selection, Subject, Version};
+use orrery_api::types::Uid;
+use orrery_api::{HttpRequest, Reason, Resource, Status, Str, Value, quote};
 
 /// A request as it came, what HTTP said, and its parameters.
 type Came<'a> = (&'a Request, &'a HttpRequest, &'a Parameters);
@@ -216,6 +216,6 @@ fn bind(name: &Str, place: &Place, body: &Value) -> Result<Call, Status> {
         all => return Err(Status::new(500, Reason::Unknown, format!("[{}]", all.join(", ")))),
     }
     let uid = Uid::of(body.at_path(&["metadata", "uid"]).text());
-    let key = crate::api::Key::new(&place.namespace, name);
+    let key = orrery_api::Key::new(&place.namespace, name);
     Ok(Call::Bind { key, uid, node: node.text().into() })
 }

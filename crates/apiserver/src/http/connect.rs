@@ -8,8 +8,8 @@ use std::sync::Arc;
 use super::call::not_allowed;
 use super::parameters::{Parameters, is_on, number, text};
 use super::path::Place;
-use crate::api::rpc::Call;
-use crate::api::{
+use orrery_api::rpc::Call;
+use orrery_api::{
     Cause, Connect, ExecOptions, HttpRequest, Key, List, LogOptions, ProxyOptions, Reason,
     Resource, Status, Str, Timestamp, parse_rfc3339, quote,
 };

@@ -5,10 +5,10 @@
 
 use super::parameters::{self, Parameters, text};
 use super::{body, options};
-use crate::api::rpc::{DeleteOptions, Propagation};
-use crate::api::types::Uid;
-use crate::api::validation::{Errors, Field};
-use crate::api::{HttpRequest, Status, Str, Value, quote};
+use orrery_api::rpc::{DeleteOptions, Propagation};
+use orrery_api::types::Uid;
+use orrery_api::{HttpRequest, Status, Str, Value, quote};
+use orrery_validation::{Errors, Field};
 
 const KIND: &str = "DeleteOptions";
 

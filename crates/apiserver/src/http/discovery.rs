@@ -4,9 +4,9 @@
 //! which Go has them.
 
 use super::media::Shape;
-use crate::api::discovery::{self, Entry};
-use crate::api::{Served, Str, Value};
-use crate::sim::Fingerprint;
+use orrery_api::discovery::{self, Entry};
+use orrery_api::{Served, Str, Value};
+use orrery_sim::Fingerprint;
 
 /// A group and one of its versions.
 type Api<'a> = (&'a str, &'a str);

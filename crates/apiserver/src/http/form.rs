@@ -8,11 +8,11 @@ use super::options::Beginning;
 use super::parameters::{self, Parameters};
 use super::path::Place;
 use super::{review, status, write};
-use crate::api::rpc::{Answer, ListMeta, Response, Table};
-use crate::api::{
+use orrery_api::rpc::{Answer, ListMeta, Response, Table};
+use orrery_api::{
     Clock, Collection, HttpRequest, HttpResponse, Object, Resource, Status, Str, Value,
 };
-use crate::sim::Duration;
+use orrery_sim::Duration;
 
 /// The form in which an answer is wanted.
 #[derive(Clone, Debug, Default)]

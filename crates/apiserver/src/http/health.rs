@@ -4,7 +4,7 @@
 //! store behind it, and the cache that has to be filled.
 
 use super::parameters::{self, Parameters};
-use crate::api::HttpResponse;
+use orrery_api::HttpResponse;
 
 /// What is checked, and whether it holds.
 pub type Checks = [(&'static str, bool)];

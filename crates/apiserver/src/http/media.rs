@@ -3,7 +3,7 @@
 //! Models apiserver/pkg/endpoints/handlers/negotiation. Protobuf and CBOR are not spoken: a client
 //! that takes JSON as well gets that.
 
-use crate::api::{Reason, Status};
+use orrery_api::{Reason, Status};
 
 /// How a document is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -3,10 +3,10 @@
 //! Models apiserver/pkg/endpoints/metrics. Only what is really counted is shown. Times are
 //! simulated ones: what a request has waited for its turn, for webhooks and for the store.
 
-use crate::api::Resource;
-use crate::api::prometheus::{Histogram, Page};
-use crate::apiserver::What;
-use crate::sim::{Duration, Map};
+use crate::What;
+use orrery_api::Resource;
+use orrery_api::prometheus::{Histogram, Page};
+use orrery_sim::{Duration, Map};
 
 /// The bounds of `apiserver_request_duration_seconds`.
 const SECONDS: [f64; 23] = [

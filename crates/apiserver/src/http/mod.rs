@@ -33,8 +33,8 @@ mod write;
 use std::sync::Arc;
 
 use super::Apiserver;
-use crate::api::rpc::Request;
-use crate::api::{HttpRequest, List, Served, Status};
+use orrery_api::rpc::Request;
+use orrery_api::{HttpRequest, List, Served, Status};
 
 pub use call::not_allowed;
 pub use form::Form;

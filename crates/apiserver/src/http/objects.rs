@@ -4,8 +4,8 @@
 //! metav1.Table.
 
 use super::write;
-use crate::api::rpc::{Column, ListMeta, Row, Table};
-use crate::api::{Fields, Object, Resource, Value, convert};
+use orrery_api::rpc::{Column, ListMeta, Row, Table};
+use orrery_api::{Fields, Object, Resource, Value, convert};
 
 /// What the rows of a table hold beside their cells.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -5,9 +5,9 @@
 //! meta/internalversion/validation.
 
 use super::parameters::{self, Parameters, is_given, is_on, text};
-use crate::api::rpc::{FieldValidation, Version};
-use crate::api::validation::{Errors, Field};
-use crate::api::{Reason, Status, Value, parse_duration, quote};
+use orrery_api::rpc::{FieldValidation, Version};
+use orrery_api::{Reason, Status, Value, parse_duration, quote};
+use orrery_validation::{Errors, Field};
 
 /// The longest name that a manager of fields may have.
 const MANAGER_MAX: usize = 128;
@@ -225,7 +225,7 @@ fn check_manager(name: &str, at: &Field<'_>, errors: &mut Errors) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::HttpRequest;
+    use orrery_api::HttpRequest;
 
     fn parameters(query: &str) -> Vec<(String, String)> {
         HttpRequest::get(&format!("/?{query}")).parameters()

@@ -8,16 +8,16 @@ use super::health;
 use super::media::Shape;
 use super::metrics::Load;
 use super::{Apiserver, discovery, openapi};
-use crate::api::discovery as served;
-use crate::api::{HttpRequest, HttpResponse, Key, Object, Resource, Status, Value};
-use crate::apiserver::read::no_such_part;
-use crate::apiserver::{Phase, custom};
-use crate::sim::Time;
+use crate::read::no_such_part;
+use crate::{Phase, custom};
+use orrery_api::discovery as served;
+use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Status, Value};
+use orrery_sim::Time;
 
 impl Apiserver {
     /// What is at the path of a request. Whatever is to be done there: where there is nothing,
     /// nothing is found.
-    pub(in crate::apiserver) fn page(
+    pub(crate) fn page(
         &self,
         http: &HttpRequest,
         form: &Form,

@@ -4,11 +4,11 @@
 
 use std::num::{IntErrorKind, ParseIntError};
 
-use crate::api::labels::{FieldSelector, Selector};
-use crate::api::rpc::{Call, Selection, Version};
-use crate::api::{Object, Resource, Status, Str, Value, quote};
-use crate::apiserver::cache::WatchCache;
-use crate::apiserver::custom::Definition;
+use crate::cache::WatchCache;
+use crate::custom::Definition;
+use orrery_api::labels::{FieldSelector, Selector};
+use orrery_api::rpc::{Call, Selection, Version};
+use orrery_api::{Object, Resource, Status, Str, Value, quote};
 
 /// The parameters of a query, in order.
 pub type Parameters = [(String, String)];

@@ -2,8 +2,8 @@
 //!
 //! Models apiserver/pkg/endpoints/request/requestinfo.go.
 
-use crate::api::discovery;
-use crate::api::{Key, List, Resource, Served, Str};
+use orrery_api::discovery;
+use orrery_api::{Key, List, Resource, Served, Str};
 
 /// Says in parameters what older paths say themselves: `/api/v1/watch/pods` watches, and so does
 /// `/api/v1/watch/namespaces/default/pods/a` that one pod.
@@ -136,7 +136,7 @@ impl Place {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::HttpRequest;
+    use orrery_api::HttpRequest;
 
     #[test]
     fn paths_name_resources() {

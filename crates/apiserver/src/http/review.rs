@@ -2,8 +2,8 @@
 //!
 //! Models pkg/registry/authorization and pkg/registry/authentication.
 
-use crate::api::rpc::{Access, Review, Subject};
-use crate::api::{Status, Str, Value};
+use orrery_api::rpc::{Access, Review, Subject};
+use orrery_api::{Status, Str, Value};
 
 /// The question that `body` asks, a review of `kind` that comes from `who`.
 pub fn of(kind: &str, body: &Value, who: &Subject) -> Option<Result<Review, Status>> {

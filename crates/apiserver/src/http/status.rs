@@ -3,7 +3,7 @@
 //! Models apimachinery's metav1.Status, its fields in Go's order. Invariant: what a document says
 //! is what the message of the refusal says, split into its parts for machines.
 
-use crate::api::{Cause, Object, Reason, Resource, Status, Value};
+use orrery_api::{Cause, Object, Reason, Resource, Status, Value};
 
 /// A refusal.
 pub fn failure(status: &Status) -> String {

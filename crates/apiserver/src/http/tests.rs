@@ -1,16 +1,16 @@
 //! Requests as clients send them, and what they come to.
 
 use super::*;
-use crate::api::rpc::{Answer, Call, ListMeta, Part, Patch, Propagation, Response};
-use crate::api::testkit;
-use crate::api::{Key, List, Object, Resource, Value};
-use crate::apiserver::printers;
-use crate::manifest::parse_json;
-use crate::sim::Time;
+use crate::printers;
+use orrery_api::rpc::{Answer, Call, ListMeta, Part, Patch, Propagation, Response};
+use orrery_api::{Key, List, Object, Resource, Value};
+use orrery_manifest::parse_json;
+use orrery_sim::Time;
+use orrery_testkit as testkit;
 
 /// What a request without anything of its own is.
 fn plain() -> Request {
-    let call = Call::List(crate::api::rpc::Selection::all(Resource::PODS));
+    let call = Call::List(orrery_api::rpc::Selection::all(Resource::PODS));
     Request::new("kubernetes-admin".into(), "kubectl/v1.36.4 (linux/amd64)".into(), call)
 }
 
@@ -24,7 +24,7 @@ fn http(method: &str, target: &str, media: &str, body: &str) -> HttpRequest {
 fn meaning(http: &HttpRequest) -> String {
     match read(&plain(), http, List::default).1 {
         Ok(Meant::Page) => "page".to_owned(),
-        Ok(Meant::Call(request)) => crate::apiserver::What::of(&request.call).to_string(),
+        Ok(Meant::Call(request)) => crate::What::of(&request.call).to_string(),
         Err(status) => format!("{} {}", status.code, status.message),
     }
 }

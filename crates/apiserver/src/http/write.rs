@@ -3,8 +3,8 @@
 //! Documents are made as JSON on one line, their fields in the order in which Go has them as far as
 //! people look: what an object is, its metadata, then the rest by name.
 
-use crate::api::{Fields, Value};
-use crate::manifest;
+use orrery_api::{Fields, Value};
+use orrery_manifest as manifest;
 
 /// The metadata of an object, in Go's order.
 const METADATA: [&str; 16] = [

@@ -3,11 +3,11 @@
 //! Models the helpers of pkg/printers/internalversion/printers.go and FormatLabels of
 //! apimachinery/pkg/labels.
 
-use crate::api::labels::Selector;
-use crate::api::rpc::Column;
-use crate::api::types::{Container, LabelSelector};
-use crate::api::{Object, Str, StrMap, age};
-use crate::sim::Time;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Column;
+use orrery_api::types::{Container, LabelSelector};
+use orrery_api::{Object, Str, StrMap, age};
+use orrery_sim::Time;
 
 /// What stands in a cell that has nothing to show.
 pub const NONE: Str = Str::new_static("<none>");

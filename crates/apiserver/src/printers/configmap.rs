@@ -3,10 +3,10 @@
 //! Models pkg/printers/internalversion/printers.go printConfigMap.
 
 use super::cells::{age, column, name, number};
-use crate::api::rpc::Column;
-use crate::api::types::ConfigMap;
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::ConfigMap;
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of ConfigMaps.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Data"), column("Age")];

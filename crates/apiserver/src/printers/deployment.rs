@@ -3,11 +3,11 @@
 //! Models pkg/printers/internalversion/printers.go printDeployment.
 
 use super::cells::{age, column, containers, fraction, name, number, wide};
-use crate::api::labels::Selector;
-use crate::api::rpc::Column;
-use crate::api::types::Deployment;
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Column;
+use orrery_api::types::Deployment;
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of Deployments.
 pub const COLUMNS: &[Column] = &[

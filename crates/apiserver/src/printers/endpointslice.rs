@@ -3,10 +3,10 @@
 //! Models pkg/printers/internalversion/printers.go printEndpointSlice.
 
 use super::cells::{age, column, joined, name};
-use crate::api::rpc::Column;
-use crate::api::types::{EndpointPort, EndpointSlice};
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::{EndpointPort, EndpointSlice};
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of EndpointSlices.
 pub const COLUMNS: &[Column] =

@@ -3,10 +3,10 @@
 //! Models pkg/printers/internalversion/printers.go printEvent.
 
 use super::cells::{column, name, number, wide};
-use crate::api::rpc::Column;
-use crate::api::types::{Event, EventBody, ObjectReference};
-use crate::api::{Object, Str, age};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::{Event, EventBody, ObjectReference};
+use orrery_api::{Object, Str, age};
+use orrery_sim::Time;
 
 /// The columns of Events.
 pub const COLUMNS: &[Column] = &[

@@ -26,9 +26,9 @@ mod sheet_cells;
 mod tests;
 mod unlisted;
 
-use crate::api::rpc::{Column, ListMeta, Row, Table};
-use crate::api::{Object, Resource, Str};
-use crate::sim::Time;
+use orrery_api::rpc::{Column, ListMeta, Row, Table};
+use orrery_api::{Object, Resource, Str};
+use orrery_sim::Time;
 
 /// How the objects of one resource are shown.
 #[derive(Clone, Copy)]

@@ -3,10 +3,10 @@
 //! Models pkg/printers/internalversion/printers.go printNamespace.
 
 use super::cells::{age, column, name};
-use crate::api::rpc::Column;
-use crate::api::types::Namespace;
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::Namespace;
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of Namespaces.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Status"), column("Age")];

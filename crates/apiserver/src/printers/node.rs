@@ -3,10 +3,10 @@
 //! Models pkg/printers/internalversion/printers.go printNode.
 
 use super::cells::{NONE, age, column, joined, name, wide};
-use crate::api::rpc::Column;
-use crate::api::types::{Node, NodeSystemInfo, ObjectMeta};
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::{Node, NodeSystemInfo, ObjectMeta};
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of Nodes.
 pub const COLUMNS: &[Column] = &[

@@ -5,13 +5,13 @@
 use smol_str::format_smolstr;
 
 use super::cells::{NONE, age, column, name, or_none, wide};
-use crate::api::rpc::Column;
-use crate::api::types::{
+use orrery_api::rpc::Column;
+use orrery_api::types::{
     Container, ContainerState, ContainerStateTerminated, ContainerStatus, Pod, PodCondition,
     PodSpec, PodStatus,
 };
-use crate::api::{Object, Str, Timestamp, age};
-use crate::sim::Time;
+use orrery_api::{Object, Str, Timestamp, age};
+use orrery_sim::Time;
 
 /// The columns of Pods.
 pub const COLUMNS: &[Column] = &[

@@ -3,10 +3,10 @@
 //! Models pkg/printers/internalversion/printers.go printReplicaSet.
 
 use super::cells::{age, column, containers, name, number, selector, wide};
-use crate::api::rpc::Column;
-use crate::api::types::ReplicaSet;
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::ReplicaSet;
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of ReplicaSets.
 pub const COLUMNS: &[Column] = &[

@@ -3,10 +3,10 @@
 //! Models pkg/printers/internalversion/printers.go printReplicationController.
 
 use super::cells::{age, containers, labels, name, number};
-use crate::api::rpc::Column;
-use crate::api::types::ReplicationController;
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::ReplicationController;
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of ReplicationControllers.
 pub const COLUMNS: &[Column] = super::replicaset::COLUMNS;

@@ -3,10 +3,10 @@
 //! Models pkg/printers/internalversion/printers.go printResourceQuota.
 
 use super::cells::{age, column, name};
-use crate::api::rpc::Column;
-use crate::api::types::ResourceQuota;
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::ResourceQuota;
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of ResourceQuotas.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Request"), column("Limit"), column("Age")];

@@ -3,9 +3,9 @@
 //! Models pkg/printers/internalversion/printers.go printScale.
 
 use super::cells::{age, column, name, number};
-use crate::api::rpc::{Column, ListMeta, Row, Table};
-use crate::api::{Object, Value};
-use crate::sim::Time;
+use orrery_api::rpc::{Column, ListMeta, Row, Table};
+use orrery_api::{Object, Value};
+use orrery_sim::Time;
 
 const COLUMNS: &[Column] = &[column("Name"), column("Desired"), column("Available"), column("Age")];
 

@@ -4,10 +4,10 @@
 //! never cut off: the server always makes its tables for wide output.
 
 use super::cells::{NONE, age, column, joined, labels, name, wide};
-use crate::api::rpc::Column;
-use crate::api::types::{Service, ServicePort, ServiceStatus};
-use crate::api::{Object, Str, Value};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::types::{Service, ServicePort, ServiceStatus};
+use orrery_api::{Object, Str, Value};
+use orrery_sim::Time;
 
 /// The columns of Services.
 pub const COLUMNS: &[Column] = &[

@@ -3,9 +3,9 @@
 //! Models pkg/printers/internalversion/printers.go printServiceAccount.
 
 use super::cells::{age, column, name};
-use crate::api::rpc::Column;
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// The columns of ServiceAccounts.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Age")];

@@ -5,10 +5,10 @@
 
 use super::cells::{age, column, name, wide};
 use super::sheet_cells as make;
-use crate::api::rpc::Column;
-use crate::api::volumes::short_modes;
-use crate::api::{Object, Resource, Str, Value};
-use crate::sim::Time;
+use orrery_api::rpc::Column;
+use orrery_api::volumes::short_modes;
+use orrery_api::{Object, Resource, Str, Value};
+use orrery_sim::Time;
 
 /// How the objects of a resource are shown.
 pub struct Sheet {

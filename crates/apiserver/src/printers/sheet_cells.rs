@@ -3,10 +3,10 @@
 //! Models the helpers of pkg/printers/internalversion/printers.go.
 
 use super::cells;
-use crate::api::types::LabelSelector;
-use crate::api::volumes::short_modes;
-use crate::api::{Codec, StrMap, Timestamp, Value, age};
-use crate::sim::Time;
+use orrery_api::types::LabelSelector;
+use orrery_api::volumes::short_modes;
+use orrery_api::{Codec, StrMap, Timestamp, Value, age};
+use orrery_sim::Time;
 
 /// How many entries a cell shows.
 const SHOWN_MAX: usize = 3;

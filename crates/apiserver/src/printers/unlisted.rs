@@ -4,8 +4,8 @@
 
 use super::Printer;
 use super::cells::{column, name};
-use crate::api::{Object, Str};
-use crate::sim::Time;
+use orrery_api::{Object, Str};
+use orrery_sim::Time;
 
 /// Shows the objects of any kind.
 pub const PRINTER: Printer = Printer { columns: &[column("Name"), column("Created At")], cells };

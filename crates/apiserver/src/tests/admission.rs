@@ -1,8 +1,8 @@
 //! What admission refuses, changes and warns of.
 
-use crate::api::rpc::*;
-use crate::api::{Key, Resource, Value};
-use crate::apiserver::testkit::{Server, request};
+use crate::testkit::{Server, request};
+use orrery_api::rpc::*;
+use orrery_api::{Key, Resource, Value};
 
 const POLICY: &str = "
 apiVersion: admissionregistration.k8s.io/v1
@@ -160,7 +160,7 @@ fn namespaces_say_how_secure_their_pods_have_to_be() {
         resource: Resource::NAMESPACES,
         key: Key::new("", "safe"),
         part: Part::Main,
-        patch: Patch::Merge(crate::api::testkit::document(&format!(
+        patch: Patch::Merge(orrery_testkit::document(&format!(
             "{{metadata: {{labels: {{{labels}: {level}}}}}}}"
         ))),
     };

@@ -1,8 +1,8 @@
 //! The life of a custom resource, from its definition to its end.
 
-use crate::api::rpc::*;
-use crate::api::{Key, Resource, Status, Value};
-use crate::apiserver::testkit::{Server, object, request};
+use crate::testkit::{Server, object, request};
+use orrery_api::rpc::*;
+use orrery_api::{Key, Resource, Status, Value};
 
 const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
 
@@ -146,7 +146,7 @@ fn what_was_wrong_before_and_is_not_touched_stays() {
     *versions[0].entry_path(&path).entry("maximum") = 2.into();
     server.ask(update(DEFINITIONS, Part::Main, definition)).unwrap();
     let mut change = |patch: &str| {
-        let patch = Patch::Merge(crate::api::testkit::document(patch));
+        let patch = Patch::Merge(orrery_testkit::document(patch));
         let key = Key::new("default", "tab");
         let call = Call::Patch { resource: tabs, key, part: Part::Main, patch };
         server.ask(call).err().map(|status| status.message.to_string())

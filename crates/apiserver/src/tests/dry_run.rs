@@ -1,6 +1,6 @@
 //! Requests that are to change nothing.
 
-use crate::apiserver::testkit::Server;
+use crate::testkit::Server;
 
 #[test]
 fn a_name_that_is_taken_is_taken_all_the_same() {

@@ -1,8 +1,8 @@
 //! Lists in pages and of the past, and deletions that name what they mean.
 
-use crate::api::rpc::*;
-use crate::api::{Collection, Key, Resource, Uid};
-use crate::apiserver::testkit::{Server, request};
+use crate::testkit::{Server, request};
+use orrery_api::rpc::*;
+use orrery_api::{Collection, Key, Resource, Uid};
 
 const MAPS: Resource = Resource::CONFIGMAPS;
 
@@ -60,7 +60,7 @@ fn a_list_is_as_of_the_revision_that_was_asked_for() {
     let mut check = |version, expected: Result<&str, (u16, String)>| {
         let answer = server.ask(Call::List(Selection { version, ..maps(0, "") }));
         let answer = answer.map(|answer| names(&listed(answer).0));
-        let refused = |status: crate::api::Status| (status.code, status.message.to_string());
+        let refused = |status: orrery_api::Status| (status.code, status.message.to_string());
         assert_eq!(answer.map_err(refused), expected.map(str::to_owned), "{version:?}");
     };
     check(Version::Exact(at), Ok("m0"));

@@ -1,8 +1,8 @@
 //! Webhooks that nobody answers for, and whom they keep out.
 
-use crate::api::rpc::*;
-use crate::api::{Key, Resource};
-use crate::apiserver::testkit::{Server, request};
+use crate::testkit::{Server, request};
+use orrery_api::rpc::*;
+use orrery_api::{Key, Resource};
 
 const REFUSED: &str = "dial tcp 127.0.0.1:18444: connect: connection refused";
 const MAP: &str = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, labels: {a: b}}}";
@@ -156,7 +156,7 @@ fn webhooks_see_updates_deletions_and_parts_but_no_webhooks() {
     server.create(&all).unwrap();
     let why = failed("https://127.0.0.1:18444/", REFUSED);
     let (resource, key) = (Resource::CONFIGMAPS, Key::new("default", "a"));
-    let patch = Patch::Merge(crate::api::testkit::document("{data: {a: b}}"));
+    let patch = Patch::Merge(orrery_testkit::document("{data: {a: b}}"));
     let change = Call::Patch { resource, key: key.clone(), part: Part::Main, patch };
     assert_eq!(server.ask(change).unwrap_err().message, why);
     let options = DeleteOptions::default();

@@ -6,13 +6,14 @@
 
 use super::update::{self, check_name, check_preconditions};
 use super::{create, managers, scale};
-use crate::api::managed::{self, Apply, LAST_APPLIED, Manager, Managers, Versions};
-use crate::api::rpc::{Part, Request};
-use crate::api::types::Uid;
-use crate::api::{Key, Object, Reason, Resource, Status, Value, convert, defaults};
-use crate::apiserver::custom::Definition;
-use crate::apiserver::plan::{Ctx, Plan, Refusal};
-use crate::manifest;
+use crate::custom::Definition;
+use crate::plan::{Ctx, Plan, Refusal};
+use orrery_api::managed::{self, Apply, LAST_APPLIED, Manager, Managers, Versions};
+use orrery_api::rpc::{Part, Request};
+use orrery_api::types::Uid;
+use orrery_api::{Key, Object, Reason, Resource, Status, Value, convert};
+use orrery_manifest as manifest;
+use orrery_validation::defaults;
 
 /// The manager whose client-side past is forgiven and kept up to date.
 const KUBECTL: &str = "kubectl";

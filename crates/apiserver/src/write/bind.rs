@@ -1,10 +1,10 @@
 //! Binding a pod to a node. Models pkg/registry/core/pod/storage/storage.go BindingREST.
 
-use crate::api::rpc::Request;
-use crate::api::types::{Pod, PodCondition, Uid};
-use crate::api::{Object, Status, Str, Timestamp, Value, quote};
-use crate::apiserver::admission;
-use crate::apiserver::plan::{Ctx, Extra, Plan, Refusal};
+use crate::admission;
+use crate::plan::{Ctx, Extra, Plan, Refusal};
+use orrery_api::rpc::Request;
+use orrery_api::types::{Pod, PodCondition, Uid};
+use orrery_api::{Object, Status, Str, Timestamp, Value, quote};
 
 pub fn plan(
     current: &Object,

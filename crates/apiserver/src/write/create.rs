@@ -2,17 +2,19 @@
 //! generic/registry/store.go Create.
 
 use super::managers;
-use crate::api::managed::Managers;
-use crate::api::rpc::{Part, Payload, Request, Subject};
-use crate::api::types::Uid;
-use crate::api::validation;
-use crate::api::{List, Object, Reason, Resource, Status, Str, Timestamp, Value, defaults, names};
-use crate::api::{convert, warnings};
-use crate::apiserver::admission::Attributes;
-use crate::apiserver::custom::{self, Definition};
-use crate::apiserver::plan::{Ctx, Plan, Refusal};
-use crate::apiserver::stages::Stage;
-use crate::apiserver::{admission, allocation, authorization, escalation};
+use crate::admission::Attributes;
+use crate::custom::{self, Definition};
+use crate::plan::{Ctx, Plan, Refusal};
+use crate::stages::Stage;
+use crate::{admission, allocation, authorization, escalation};
+use orrery_api::convert;
+use orrery_api::managed::Managers;
+use orrery_api::rpc::{Part, Payload, Request, Subject};
+use orrery_api::types::Uid;
+use orrery_api::{List, Object, Reason, Resource, Status, Str, Timestamp, Value, names};
+use orrery_validation as validation;
+use orrery_validation::defaults;
+use orrery_validation::warnings;
 
 pub fn plan(
     asked: Resource,

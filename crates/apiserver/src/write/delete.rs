@@ -4,14 +4,14 @@
 //! pkg/registry/core/{pod,namespace}/strategy.go.
 
 use super::evict;
-use crate::api::rpc::{DeleteOptions, Propagation, Request};
-use crate::api::types::{Namespace, ObjectMeta, Pod};
-use crate::api::validation::SYSTEM_PRIORITY_CLASSES;
-use crate::api::{Object, Reason, Resource, Status, Str, Timestamp, Value, quote};
-use crate::apiserver::custom::lifecycle;
-use crate::apiserver::plan::{Ctx, Extra, Plan, Refusal};
-use crate::apiserver::{admission, allocation};
-use crate::sim::Duration;
+use crate::custom::lifecycle;
+use crate::plan::{Ctx, Extra, Plan, Refusal};
+use crate::{admission, allocation};
+use orrery_api::rpc::{DeleteOptions, Propagation, Request};
+use orrery_api::types::{Namespace, ObjectMeta, Pod};
+use orrery_api::{Object, Reason, Resource, Status, Str, Timestamp, Value, quote};
+use orrery_sim::Duration;
+use orrery_validation::SYSTEM_PRIORITY_CLASSES;
 
 /// Namespaces that stay. Models NamespaceLifecycle's immortal namespaces.
 const IMMORTAL: [&str; 3] = ["default", "kube-system", "kube-public"];

@@ -4,13 +4,13 @@
 //! the same transaction that deletes the pod, so that two evictions at once cannot both have the
 //! last.
 
-use crate::api::types::{Pod, PodCondition};
-use crate::api::{
+use crate::plan::{Ctx, Extra, Refusal};
+use crate::storage::{key_of, put};
+use orrery_api::types::{Pod, PodCondition};
+use orrery_api::{
     Cause, Key, Object, Reason, Resource, Status, Str, Timestamp, Value, budget as of_budget,
 };
-use crate::apiserver::plan::{Ctx, Extra, Refusal};
-use crate::apiserver::storage::{key_of, put};
-use crate::sim::Time;
+use orrery_sim::Time;
 
 const BUDGETS: Resource = Resource::PODDISRUPTIONBUDGETS;
 const REFUSED: &str = "Cannot evict pod as it would violate the pod's disruption budget.";

@@ -3,8 +3,8 @@
 //! Models pkg/api/pod/util.go dropDisabledFields and its like. An object that uses a feature
 //! already may go on using it.
 
-use crate::api::gates::Gates;
-use crate::api::{Resource, Value};
+use orrery_api::gates::Gates;
+use orrery_api::{Resource, Value};
 
 /// A gate, its default, and the paths of its fields. `*` is every item of a list.
 type Gated = (&'static str, bool, &'static [&'static str]);
@@ -97,12 +97,12 @@ fn remove<'a>(value: &mut Value, mut path: impl Iterator<Item = &'a str> + Clone
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest::parse_json;
+    use orrery_manifest::parse_json;
 
     #[test]
     fn the_defaults_are_those_of_the_table() {
         for (gate, default, _) in OF_PODS.iter().chain(OF_OTHERS.iter().map(|(_, gated)| gated)) {
-            assert_eq!(crate::api::gates::default_of(gate), Some(*default), "{gate}");
+            assert_eq!(orrery_api::gates::default_of(gate), Some(*default), "{gate}");
         }
     }
 

@@ -6,10 +6,10 @@
 //! an object does not change its notes.
 
 use super::Ctx;
-use crate::api::managed::{Manager, Managers, Versions};
-use crate::api::rpc::{Part, Request};
-use crate::api::{Fields, Object, Resource, Value, decode};
-use crate::apiserver::custom::Definition;
+use crate::custom::Definition;
+use orrery_api::managed::{Manager, Managers, Versions};
+use orrery_api::rpc::{Part, Request};
+use orrery_api::{Fields, Object, Resource, Value, decode};
 
 /// Who makes a request, as a manager of the fields of `part`; `None` if nobody is to be noted.
 pub fn manager(request: &Request, part: Part, is_tracked: bool) -> Option<Manager> {

@@ -18,8 +18,8 @@ use super::admission;
 use super::custom::Definition;
 use super::plan::{Ctx, Extra, Plan, Refusal};
 use super::stages::Stage;
-use crate::api::rpc::{Call, FieldValidation, Part, Patch, Payload, Request};
-use crate::api::{Object, Resource, Status, Str, Value, decode};
+use orrery_api::rpc::{Call, FieldValidation, Part, Patch, Payload, Request};
+use orrery_api::{Object, Resource, Status, Str, Value, decode};
 
 impl Ctx<'_> {
     /// Decodes what a client wrote, warning of fields or refusing them as it asked.
@@ -109,7 +109,7 @@ fn replace(current: &Object, new: Object) -> Plan {
     }
     let meta = new.meta();
     let grace_is_over = meta.deletion_grace_period_seconds.is_none_or(|grace| grace == 0);
-    let held = match new.get::<crate::api::types::Namespace>() {
+    let held = match new.get::<orrery_api::types::Namespace>() {
         Some(namespace) => !namespace.spec.finalizers.is_empty(),
         None => false,
     };

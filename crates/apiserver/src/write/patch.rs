@@ -2,16 +2,16 @@
 
 use super::update::{self, check_name, check_preconditions, with_status};
 use super::{managers, replace_seen, scale};
-use crate::api::decode::{self, Mistake};
-use crate::api::patch::{PatchError, apply_json, apply_merge, apply_strategic, printed};
-use crate::api::rpc::{FieldValidation, Part, Patch, Request};
-use crate::api::types::{ObjectMeta, OwnerReference, Uid};
-use crate::api::{
-    Cause, Fields, List, Object, Reason, Resource, Status, Str, StrMap, Value, convert, defaults,
-    quote,
+use crate::plan::{Ctx, Plan, Refusal};
+use crate::read::{no_such_part, scale_of};
+use orrery_api::decode::{self, Mistake};
+use orrery_api::patch::{PatchError, apply_json, apply_merge, apply_strategic, printed};
+use orrery_api::rpc::{FieldValidation, Part, Patch, Request};
+use orrery_api::types::{ObjectMeta, OwnerReference, Uid};
+use orrery_api::{
+    Cause, Fields, List, Object, Reason, Resource, Status, Str, StrMap, Value, convert, quote,
 };
-use crate::apiserver::plan::{Ctx, Plan, Refusal};
-use crate::apiserver::read::{no_such_part, scale_of};
+use orrery_validation::defaults;
 
 pub fn plan(
     current: &Object,

@@ -2,14 +2,14 @@
 //! Models pkg/registry/apps/*/storage/storage.go scaleUpdatedObjectInfo.
 
 use super::{managers, update};
-use crate::api::decode::{self, Decoded};
-use crate::api::managed::{Manager, Managers, Versions};
-use crate::api::rpc::{Part, Request};
-use crate::api::schema::named;
-use crate::api::{Cause, Object, Status, Str, Value};
-use crate::apiserver::custom::Definition;
-use crate::apiserver::plan::{Ctx, Plan, Refusal};
-use crate::apiserver::read::{no_such_part, scale_of, scale_paths};
+use crate::custom::Definition;
+use crate::plan::{Ctx, Plan, Refusal};
+use crate::read::{no_such_part, scale_of, scale_paths};
+use orrery_api::decode::{self, Decoded};
+use orrery_api::managed::{Manager, Managers, Versions};
+use orrery_api::rpc::{Part, Request};
+use orrery_api::schema::named;
+use orrery_api::{Cause, Object, Status, Str, Value};
 
 /// Gives `current` as many replicas as `scale` says; with the managers of its fields if that was
 /// applied.
@@ -41,7 +41,7 @@ pub fn plan(
         // It is the Scale that is invalid, not the workload.
         let message = format!(
             "Scale.autoscaling {} is invalid: spec.replicas: Invalid value: {wanted}: must be greater than or equal to 0",
-            crate::api::quote(name)
+            orrery_api::quote(name)
         );
         return Err(Status { kind: "Scale".into(), message: message.into(), ..status }.into());
     }

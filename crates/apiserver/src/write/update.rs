@@ -2,20 +2,20 @@
 //! generic/registry/store.go Update.
 
 use super::{managers, replace, replace_seen, scale};
-use crate::api::managed::Managers;
-use crate::api::rpc::{Part, Payload, Request};
-use crate::api::types::{ObjectMeta, Uid};
-use crate::api::{
-    Cause, List, Object, Reason, Resource, Status, Str, Timestamp, Value, convert, defaults, quote,
-    validation, warnings,
+use crate::admission::{self, Attributes};
+use crate::custom::Definition;
+use crate::plan::{Ctx, Extra, Plan, Refusal};
+use crate::stages::Stage;
+use crate::storage::key_of;
+use crate::{allocation, escalation};
+use orrery_api::managed::Managers;
+use orrery_api::rpc::{Part, Payload, Request};
+use orrery_api::types::{ObjectMeta, Uid};
+use orrery_api::{
+    Cause, List, Object, Reason, Resource, Status, Str, Timestamp, Value, convert, quote,
 };
-use crate::apiserver::admission::{self, Attributes};
-use crate::apiserver::custom::Definition;
-use crate::apiserver::plan::{Ctx, Extra, Plan, Refusal};
-use crate::apiserver::stages::Stage;
-use crate::apiserver::storage::key_of;
-use crate::apiserver::{allocation, escalation};
-use crate::sim::Time;
+use orrery_sim::Time;
+use orrery_validation::{self as validation, defaults, warnings};
 
 pub fn plan(
     current: &Object,

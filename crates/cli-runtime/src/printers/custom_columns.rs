@@ -4,8 +4,8 @@
 
 use super::jsonpath::Template;
 use super::tabwriter::TabWriter;
-use crate::api::{Value, patch};
-use crate::terminal::text::Text;
+use crate::text::Text;
+use orrery_api::{Value, patch};
 
 /// Columns that were asked for.
 #[derive(Clone, PartialEq, Debug)]
@@ -82,7 +82,7 @@ pub fn relaxed(path: &str) -> Result<String, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest;
+    use orrery_manifest as manifest;
 
     #[track_caller]
     fn check(spec: &str, expected: &str) {

@@ -2,7 +2,7 @@
 //!
 //! Models sigs.k8s.io/yaml/kyaml. Invariant: what is printed reads as the same value.
 
-use crate::api::{Value, quote};
+use orrery_api::{Value, quote};
 
 /// Keys that other readers of YAML take for something else than text.
 const AMBIGUOUS: [&str; 12] =
@@ -92,7 +92,7 @@ fn is_plain(key: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest::parse_json;
+    use orrery_manifest::parse_json;
 
     #[test]
     fn maps_lists_and_texts() {

@@ -7,7 +7,7 @@ use std::cmp::Ordering;
 
 use super::custom_columns::relaxed;
 use super::jsonpath::Template;
-use crate::api::{Quantity, Value, quote};
+use orrery_api::{Quantity, Value, quote};
 
 /// The order of `objects` by what `path` finds in each: the index of the first, the second …
 pub fn order(objects: &[Value], path: &str) -> Result<Vec<usize>, String> {

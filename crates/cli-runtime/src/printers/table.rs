@@ -3,9 +3,9 @@
 //! Models cli-runtime/pkg/printers/tableprinter.go.
 
 use super::tabwriter::TabWriter;
-use crate::api::rpc::{Column, Row, Table};
-use crate::api::{Object, Resource, Str};
-use crate::terminal::text::Text;
+use crate::text::Text;
+use orrery_api::rpc::{Column, Row, Table};
+use orrery_api::{Object, Resource, Str};
 
 /// What is asked for beside the server's columns.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -158,9 +158,9 @@ fn push_line(cell: &mut Text, text: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::ListMeta;
-    use crate::api::StrMap;
-    use crate::api::types::{ConfigMap, ObjectMeta};
+    use orrery_api::ListMeta;
+    use orrery_api::StrMap;
+    use orrery_api::types::{ConfigMap, ObjectMeta};
 
     const COLUMNS: [Column; 3] = [
         Column { name: Str::new_static("Name"), priority: 0 },

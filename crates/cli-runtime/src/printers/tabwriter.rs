@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use crate::terminal::text::{Pieces, Text};
+use crate::text::{Pieces, Text};
 
 /// A writer of columns.
 #[derive(Clone, Debug)]

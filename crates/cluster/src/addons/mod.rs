@@ -7,9 +7,9 @@
 mod programs;
 mod proxies;
 
-use crate::api::{List, Value};
-use crate::machines::{self, About};
-use crate::manifest;
+use orrery_api::{List, Value};
+use orrery_machines::{self as machines, About};
+use orrery_manifest as manifest;
 
 /// The objects, as manifests, that kubeadm made on the first master.
 pub fn all(master: &About) -> List<Value> {

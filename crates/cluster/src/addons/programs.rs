@@ -5,16 +5,16 @@ use std::net::Ipv4Addr;
 use super::super::place::Component;
 use super::super::{Cluster, Sink};
 use super::proxies::is_proxy;
-use crate::addons::{self, Ask, Input, Place};
-use crate::api::rpc::ToNode;
-use crate::api::{Connect, Key};
-use crate::kubelet::{self, Turn};
-use crate::sim::{HostId, RecordId};
+use orrery_addons::{self as addons, Ask, Input, Place};
+use orrery_api::rpc::ToNode;
+use orrery_api::{Connect, Key};
+use orrery_kubelet::{self as kubelet, Turn};
+use orrery_sim::{HostId, RecordId};
 
 impl Cluster {
     /// Containers on a host may have started or ended: what is known of their programs does so
     /// too.
-    pub(in crate::cluster) fn follow_containers(
+    pub(crate) fn follow_containers(
         &mut self,
         host: HostId,
         record: RecordId,
@@ -45,7 +45,7 @@ impl Cluster {
     }
 
     /// Runs the programs of a host, which may want something of the network by that.
-    pub(in crate::cluster) fn run_addons(
+    pub(crate) fn run_addons(
         &mut self,
         host: HostId,
         input: Input,
@@ -91,21 +91,21 @@ impl Cluster {
     }
 
     /// Whether what somebody asks of a node is for one of these programs.
-    pub(in crate::cluster) fn is_for_addons(&self, host: HostId, message: &ToNode) -> bool {
+    pub(crate) fn is_for_addons(&self, host: HostId, message: &ToNode) -> bool {
         let ToNode::Ask(_, request) = message else { return false };
         let Connect::Proxy(options) = &*request.how else { return false };
         options.port.parse().is_ok_and(|port| self.is_addon(host, &request.pod, port))
     }
 
     /// Whether one of these programs answers at a port of a pod.
-    pub(in crate::cluster) fn is_addon(&self, host: HostId, pod: &Key, port: u16) -> bool {
+    pub(crate) fn is_addon(&self, host: HostId, pod: &Key, port: u16) -> bool {
         let addons = self.addons[usize::from(host.0)].get();
         addons.is_some_and(|addons| addons.answers_at(pod, port))
     }
 
     /// The host that answers for an address beside its own: since one of its programs says so, or
     /// since a balancer of the cloud leads there.
-    pub(in crate::cluster) fn claimant(&self, ip: Ipv4Addr) -> Option<HostId> {
+    pub(crate) fn claimant(&self, ip: Ipv4Addr) -> Option<HostId> {
         let claimants = self.claimed.get(&ip);
         claimants.and_then(|all| all.last().copied()).or_else(|| self.balanced(ip))
     }

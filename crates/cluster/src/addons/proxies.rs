@@ -5,11 +5,11 @@
 
 use super::super::place::Component;
 use super::super::{Cluster, Sink};
-use crate::api::types::Uid;
-use crate::api::{Key, Object, Resource};
-use crate::kubelet::workload::proxies::mode_in;
-use crate::proxy::Mode;
-use crate::sim::{HostId, RecordId};
+use orrery_api::types::Uid;
+use orrery_api::{Key, Object, Resource};
+use orrery_kubelet::workload::proxies::mode_in;
+use orrery_proxy::Mode;
+use orrery_sim::{HostId, RecordId};
 
 /// Where its configuration is: the config map, and the file in it.
 const CONFIG: (&str, &str) = ("kube-proxy", "config.conf");
@@ -48,7 +48,7 @@ impl Cluster {
     }
 
     /// How a kube-proxy that starts now writes its rules.
-    pub(in crate::cluster) fn proxy_mode(&self) -> Mode {
+    pub(crate) fn proxy_mode(&self) -> Mode {
         let (name, file) = CONFIG;
         let all = self.collection(Resource::CONFIGMAPS);
         let config = all.and_then(|all| all.get(&Key::new("kube-system", name)));

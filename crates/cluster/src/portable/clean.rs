@@ -4,7 +4,8 @@
 //! is left out. What controllers and admission add is known by name. Invariant: the server makes
 //! the same object of what is left.
 
-use crate::api::{Fields, Resource, Value, decode, defaults};
+use orrery_api::{Fields, Resource, Value, decode};
+use orrery_validation::defaults;
 
 /// Fields of the metadata that only the server writes.
 const METADATA: [&str; 9] = [

@@ -1,9 +1,9 @@
 //! What is here, as one script that builds it anew on a real machine.
 
 use super::clean::{Origin, clean, origin};
-use crate::api::{Object, Resource, Value};
-use crate::cluster::{Command, Session};
-use crate::manifest;
+use crate::{Command, Session};
+use orrery_api::{Object, Resource, Value};
+use orrery_manifest as manifest;
 
 /// A cluster as files.
 #[derive(Clone, PartialEq, Debug)]

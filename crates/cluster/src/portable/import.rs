@@ -1,9 +1,9 @@
 //! What `kubectl get -o yaml` printed of a real cluster, as a cluster here.
 
 use super::clean::{Origin, clean, origin};
-use crate::api::{Fields, Resource, Str, Value};
-use crate::cluster::{Config, Machine, Style};
-use crate::manifest;
+use crate::{Config, Machine, Style};
+use orrery_api::{Fields, Resource, Str, Value};
+use orrery_manifest as manifest;
 
 /// What a text came to.
 #[derive(Clone, PartialEq, Debug, Default)]

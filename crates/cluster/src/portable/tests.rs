@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::{Export, Import};
-use crate::cluster::{Command, Config, Session};
+use crate::{Command, Config, Session};
 
 const WEB: &str = "\
 apiVersion: apps/v1
@@ -141,7 +141,7 @@ fn masters_come_in_as_masters() {
     // They are nodes like the others, under their own names.
     let mut session = Session::new(config);
     session.play(session.cluster().now() + Duration::from_secs(30), u64::MAX);
-    let nodes = session.cluster().collection(crate::api::Resource::NODES).expect("an apiserver");
+    let nodes = session.cluster().collection(orrery_api::Resource::NODES).expect("an apiserver");
     let names: Vec<String> = nodes.iter().map(|node| node.meta().name.to_string()).collect();
     assert_eq!(names, ["all-in-one", "cp-a", "cp-b", "w"]);
 }

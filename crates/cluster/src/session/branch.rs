@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::super::{Cluster, Command, Record};
 use super::BranchId;
-use crate::sim::Time;
-use crate::timeline::{Moment, Timeline};
+use orrery_sim::Time;
+use orrery_timeline::{Moment, Timeline};
 
 /// One way things went.
 #[derive(Clone, Debug)]

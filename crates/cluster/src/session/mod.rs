@@ -16,9 +16,9 @@ mod branch;
 use std::sync::Arc;
 
 use super::{Cluster, Command, Config, Record};
-use crate::sim::{Duration, Time};
-use crate::timeline::{Grain, Moment, Timeline};
 use branch::{Checkpoint, WHOLE, checkpoints_max};
+use orrery_sim::{Duration, Time};
+use orrery_timeline::{Grain, Moment, Timeline};
 
 pub use branch::{Branch, Given};
 
@@ -474,7 +474,7 @@ impl Target {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::RecordId;
+    use orrery_sim::RecordId;
 
     #[test]
     fn the_largest_clusters_keep_their_first_checkpoint_and_their_latest_three() {

@@ -4,8 +4,8 @@ use std::fmt;
 use std::net::Ipv4Addr;
 
 use super::Trouble;
-use crate::api::Str;
-use crate::sim::Fingerprint;
+use orrery_api::Str;
+use orrery_sim::Fingerprint;
 
 /// One step of a call on its way, as the record has it.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -24,15 +24,16 @@ use super::event::{Event, Payload, Process};
 use super::place::{Component, port};
 use super::record::Record;
 use super::{Cluster, Sink, Timer};
-use crate::api::rpc::{self, Answer, FromNode, NodeRequest, Request, ToClient, ToNode, ToServer};
-use crate::api::types::Pod;
-use crate::api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
-use crate::dns::tools;
-use crate::kubelet::{self, Call};
-use crate::network::{Packet, Transport};
-use crate::programs::net::{Fetch, Heard, Want, in_hosts};
-use crate::sim::{Address, Causes, Duration, HostId, RecordId};
-use crate::{addons, terminal};
+use orrery_addons as addons;
+use orrery_api::rpc::{self, Answer, FromNode, NodeRequest, Request, ToClient, ToNode, ToServer};
+use orrery_api::types::Pod;
+use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
+use orrery_dns::tools;
+use orrery_kubelet::{self as kubelet, Call};
+use orrery_network::{Packet, Transport};
+use orrery_programs::net::{Fetch, Heard, Want, in_hosts};
+use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
+use orrery_terminal as terminal;
 
 /// How long it takes to ask a server for a name.
 const LOOKUP: Duration = Duration::from_micros(600);

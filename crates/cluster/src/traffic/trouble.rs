@@ -3,8 +3,8 @@
 use std::fmt;
 use std::net::Ipv4Addr;
 
-use crate::api::Str;
-use crate::cni::Refusal;
+use orrery_api::Str;
+use orrery_cni::Refusal;
 
 /// Why a call failed.
 #[derive(Clone, PartialEq, Eq, Debug)]

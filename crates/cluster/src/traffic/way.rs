@@ -7,13 +7,13 @@ use super::super::place::Component;
 use super::super::{Cluster, Sink};
 use super::hop::Hop;
 use super::{LOOKUP, Trail, Trouble, is_inside};
-use crate::api::{Collection, HttpResponse, Key, Object, Resource, Str};
-use crate::cni::{End, View};
-use crate::dns::{self, Answer, Found, Question, Resolver};
-use crate::network::{Flow, Protocol};
-use crate::programs::net::Heard;
-use crate::proxy::{Agent, Fate};
-use crate::sim::{HostId, Time};
+use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
+use orrery_cni::{End, View};
+use orrery_dns::{self as dns, Answer, Found, Question, Resolver};
+use orrery_network::{Flow, Protocol};
+use orrery_programs::net::Heard;
+use orrery_proxy::{Agent, Fate};
+use orrery_sim::{HostId, Time};
 
 /// Who sends a packet.
 pub struct Origin {
@@ -368,7 +368,7 @@ impl Cluster {
         origin: &Origin,
         flow: Flow,
         to: Option<&Object>,
-    ) -> Result<(), crate::cni::Refusal> {
+    ) -> Result<(), orrery_cni::Refusal> {
         let none = Collection::default();
         let all = |resource| self.collection(resource).unwrap_or(&none);
         let policies = all(Resource::NETWORKPOLICIES);

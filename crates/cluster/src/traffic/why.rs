@@ -4,11 +4,11 @@ use std::net::Ipv4Addr;
 
 use super::super::Cluster;
 use super::Trouble;
-use crate::api::labels::Selector;
-use crate::api::types::{Pod, Service};
-use crate::api::{Key, Object, Resource, Str};
-use crate::network::Flow;
-use crate::sim::HostId;
+use orrery_api::labels::Selector;
+use orrery_api::types::{Pod, Service};
+use orrery_api::{Key, Object, Resource, Str};
+use orrery_network::Flow;
+use orrery_sim::HostId;
 
 impl Cluster {
     /// Why nobody knows a name.

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::api::types::Pod;
-use crate::api::{Codec, Object, Quantity, Str, Timestamp, Value};
-use crate::sim::{Duration, Time};
+use orrery_api::types::Pod;
+use orrery_api::{Codec, Object, Quantity, Str, Timestamp, Value};
+use orrery_sim::{Duration, Time};
 
 /// Up to this far from its target a workload is left alone, unless its autoscaler says so.
 pub const TOLERANCE: f64 = 0.1;
@@ -231,8 +231,8 @@ fn request(pod: &Pod, name: &str, (resource, only): (&str, &str)) -> Result<i64,
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Resource;
-    use crate::manifest;
+    use orrery_api::Resource;
+    use orrery_manifest as manifest;
 
     /// Pods that ask for 100m each, of which these use so much; `-` is one that tells nothing, and
     /// `y` one that is not ready.

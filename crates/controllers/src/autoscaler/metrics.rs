@@ -1,9 +1,9 @@
 //! What each metric of an autoscaler asks for, and what is said of those that nobody tells.
 
 use super::calculate::{self, Aim, TOLERANCE, Target, measured};
-use crate::api::{Object, Quantity, Value};
-use crate::controllers::disruption::go_selector;
-use crate::sim::Time;
+use crate::disruption::go_selector;
+use orrery_api::{Object, Quantity, Value};
+use orrery_sim::Time;
 
 /// A metric that nobody tells.
 pub struct Unknown {

@@ -11,17 +11,17 @@ use std::sync::Arc;
 
 use self::metrics::Proposal;
 use self::rate::Past;
-use crate::api::labels::Selector;
-use crate::api::rpc::{Answer, Call, Part, Payload};
-use crate::api::types::LabelSelector;
-use crate::api::{Codec, HttpRequest, Key, Object, Resource, StrMap, Timestamp, Value};
-use crate::client::Delta;
-use crate::controllers::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
-use crate::controllers::disruption::size;
-use crate::controllers::record::Subject;
-use crate::controllers::{Caches, Config};
-use crate::manifest;
-use crate::sim::{Duration, Map, Rng};
+use crate::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
+use crate::disruption::size;
+use crate::record::Subject;
+use crate::{Caches, Config};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Answer, Call, Part, Payload};
+use orrery_api::types::LabelSelector;
+use orrery_api::{Codec, HttpRequest, Key, Object, Resource, StrMap, Timestamp, Value};
+use orrery_client::Delta;
+use orrery_manifest as manifest;
+use orrery_sim::{Duration, Map, Rng};
 
 /// The controller.
 #[derive(Clone, Debug)]
@@ -143,7 +143,7 @@ impl Autoscalers {
         let workload = resource.and_then(|resource| ctx.caches.of(resource).get(&at).cloned());
         let Some(workload) = workload else {
             let what = resource.map_or_else(|| kind.to_lowercase(), Resource::qualified);
-            let name = crate::api::quote(at.name());
+            let name = orrery_api::quote(at.name());
             let why = format!(
                 "the HPA controller was unable to get the target's current scale: {what} {name} not \
                  found"

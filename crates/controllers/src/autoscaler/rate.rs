@@ -2,8 +2,8 @@
 //!
 //! Models pkg/controller/podautoscaler/horizontal.go normalizeDesiredReplicasWithBehaviors.
 
-use crate::api::Value;
-use crate::sim::{Duration, Time};
+use orrery_api::Value;
+use orrery_sim::{Duration, Time};
 
 /// How long what was wanted before counts when a workload shrinks, unless its autoscaler says so.
 const STEADY: i64 = 300;

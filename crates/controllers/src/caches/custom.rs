@@ -8,10 +8,10 @@
 //! Models GarbageCollector.Sync of pkg/controller/garbagecollector and its REST mapper.
 
 use super::{Caches, Shared, indexes};
-use crate::api::rpc::Selection;
-use crate::api::{Key, Object, Resource, Value};
-use crate::client::{Delta, Informer};
-use crate::controllers::manager::Out;
+use crate::manager::Out;
+use orrery_api::rpc::Selection;
+use orrery_api::{Key, Object, Resource, Value};
+use orrery_client::{Delta, Informer};
 
 /// What serves custom resources.
 pub(super) const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;

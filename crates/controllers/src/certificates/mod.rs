@@ -9,12 +9,12 @@ mod x509;
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Access, Answer, Call, DeleteOptions, Part, Payload, Review, Subject as Who};
-use crate::api::{
+use orrery_api::rpc::{Access, Answer, Call, DeleteOptions, Part, Payload, Review, Subject as Who};
+use orrery_api::{
     Key, Object, Resource, SigningRequest, Status, Timestamp, Value, base64, parse_rfc3339, quote,
 };
-use crate::client::Delta;
-use crate::sim::{Duration, Fingerprint, Rng, Time};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Fingerprint, Rng, Time};
 
 const REQUESTS: Resource = Resource::CERTIFICATESIGNINGREQUESTS;
 
@@ -282,8 +282,8 @@ fn check(request: &SigningRequest, usages: &[&str], signer: &str) -> Result<(), 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::json;
-    use crate::controllers::testing::World;
+    use crate::testing::World;
+    use orrery_testkit::json;
 
     /// Of the kubelet of node-1, for its name and its address.
     const SERVING: &str = "-----BEGIN CERTIFICATE REQUEST-----

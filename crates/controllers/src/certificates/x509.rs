@@ -3,8 +3,8 @@
 //! Models pkg/controller/certificates/authority. There are no keys in a simulation: what stands for
 //! the signature is a digest of what is signed, and what a request says of its own is believed.
 
-use crate::api::{SigningRequest, Timestamp, base64, certificate};
-use crate::sim::{Duration, Time};
+use orrery_api::{SigningRequest, Timestamp, base64, certificate};
+use orrery_sim::{Duration, Time};
 
 const SEQUENCE: u8 = 0x30;
 const SET: u8 = 0x31;

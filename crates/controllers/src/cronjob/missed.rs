@@ -2,7 +2,7 @@
 //!
 //! Models pkg/controller/cronjob/utils.go. All times are seconds since 1970.
 
-use crate::api::cron::Schedule;
+use orrery_api::cron::Schedule;
 
 /// The runs that should have been between two times.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -51,8 +51,8 @@ pub fn next(schedule: &Schedule, since: i64, now: i64) -> Option<i64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::cron::Zone;
-    use crate::api::{Timestamp, parse_rfc3339};
+    use orrery_api::cron::Zone;
+    use orrery_api::{Timestamp, parse_rfc3339};
 
     /// Checks the last run between two times, how many there were, and the next one.
     #[track_caller]

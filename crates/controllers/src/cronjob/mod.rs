@@ -10,11 +10,11 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::controller_ref;
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::cron::{Schedule, Zone};
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload, Propagation};
-use crate::api::{Codec, Key, Object, Resource, Str, Timestamp, Uid, Value};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng, Time};
+use orrery_api::cron::{Schedule, Zone};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, Propagation};
+use orrery_api::{Codec, Key, Object, Resource, Str, Timestamp, Uid, Value};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng, Time};
 
 /// The controller; it remembers nothing.
 #[derive(Clone, Debug)]

@@ -3,12 +3,12 @@
 //! Models pkg/controller/deployment/deployment_controller.go addReplicaSet, updateReplicaSet,
 //! deleteReplicaSet and deletePod.
 
-use crate::api::labels::Selector;
-use crate::api::types::{Deployment, OwnerReference};
-use crate::api::{Key, Object, Resource};
-use crate::client::Delta;
-use crate::controllers::Caches;
-use crate::controllers::controller::Keys;
+use crate::Caches;
+use crate::controller::Keys;
+use orrery_api::labels::Selector;
+use orrery_api::types::{Deployment, OwnerReference};
+use orrery_api::{Key, Object, Resource};
+use orrery_client::Delta;
 
 pub(super) fn on_replica_set(delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
     let owner = |set: &Object| {

@@ -8,13 +8,13 @@ use super::revision::{self, HASH_LABEL};
 use super::rollout::{Rollout, has_template, size};
 use super::status::{PROGRESSING, new_condition, progress_deadline};
 use super::sync::{Goal, Out, Waiting, note_revision, status_update, wait};
-use crate::api::names::pod_template_hash;
-use crate::api::rpc::{Call, Payload};
-use crate::api::types::{ObjectMeta, ReplicaSet, ReplicaSetSpec};
-use crate::api::{Key, Object, Resource, Status, Str, Typed, quote};
-use crate::controllers::condition;
-use crate::controllers::controller::{Ctx, Next, Replies};
-use crate::controllers::ownership::controller_ref;
+use crate::condition;
+use crate::controller::{Ctx, Next, Replies};
+use crate::ownership::controller_ref;
+use orrery_api::names::pod_template_hash;
+use orrery_api::rpc::{Call, Payload};
+use orrery_api::types::{ObjectMeta, ReplicaSet, ReplicaSetSpec};
+use orrery_api::{Key, Object, Resource, Status, Str, Typed, quote};
 
 /// How long the name of an object may be. Models DNS1123SubdomainMaxLength.
 const NAME_MAX: usize = 253;

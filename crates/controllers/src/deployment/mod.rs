@@ -19,9 +19,9 @@ pub use self::sync::Progress;
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::{Key, Resource};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::{Key, Resource};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 
 /// The controller of Deployments. It remembers nothing: everything is in the objects.
 #[derive(Clone, Debug)]

@@ -2,9 +2,9 @@
 //!
 //! Models pkg/controller/deployment/util/deployment_util.go SetNewReplicaSetAnnotations.
 
-use crate::api::Str;
-use crate::api::codec::StrMap;
-use crate::api::types::ObjectMeta;
+use orrery_api::Str;
+use orrery_api::codec::StrMap;
+use orrery_api::types::ObjectMeta;
 
 /// The label that tells the pods of one template from those of another.
 pub(super) const HASH_LABEL: &str = "pod-template-hash";

@@ -5,10 +5,10 @@
 use std::sync::Arc;
 
 use super::revision::{self, HASH_LABEL};
-use crate::api::types::{
+use orrery_api::types::{
     Deployment, DeploymentStatus, PodTemplateSpec, ReplicaSet, ReplicaSetSpec,
 };
-use crate::api::{IntOrString, Object, Typed, Uid};
+use orrery_api::{IntOrString, Object, Typed, Uid};
 
 /// A Deployment and the ReplicaSets it manages, as a worker knows them: from the cache at first,
 /// then with what its own requests were answered.
@@ -310,9 +310,9 @@ pub(super) fn has_template(set: &ReplicaSet, deployment: &Deployment) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Timestamp;
-    use crate::api::codec::StrMap;
-    use crate::api::types::{
+    use orrery_api::Timestamp;
+    use orrery_api::codec::StrMap;
+    use orrery_api::types::{
         DeploymentSpec, DeploymentStrategy, ObjectMeta, ReplicaSetStatus, RollingUpdateDeployment,
     };
 

@@ -4,10 +4,10 @@
 
 use super::revision::{self};
 use super::rollout::{Rollout, total};
-use crate::api::types::{Condition, Deployment, DeploymentStatus, ReplicaSet};
-use crate::api::{Str, Timestamp, Typed};
-use crate::controllers::condition;
-use crate::sim::{Duration, Time};
+use crate::condition;
+use orrery_api::types::{Condition, Deployment, DeploymentStatus, ReplicaSet};
+use orrery_api::{Str, Timestamp, Typed};
+use orrery_sim::{Duration, Time};
 
 pub(super) const PROGRESSING: &str = "Progressing";
 const AVAILABLE: &str = "Available";
@@ -115,8 +115,8 @@ pub(super) fn is_complete(deployment: &Typed<Deployment>, status: &DeploymentSta
 fn note_progress(rollout: &Rollout, status: &mut DeploymentStatus, deadline: i32, now: Time) {
     let deployment = &rollout.deployment;
     let name = match rollout.new_set() {
-        Some(set) => format!("ReplicaSet {}", crate::api::quote(set.name())),
-        None => format!("Deployment {}", crate::api::quote(deployment.name())),
+        Some(set) => format!("ReplicaSet {}", orrery_api::quote(set.name())),
+        None => format!("Deployment {}", orrery_api::quote(deployment.name())),
     };
     let current = condition::find(&deployment.status.conditions, PROGRESSING);
     if is_complete(deployment, status) {

@@ -11,13 +11,13 @@ use super::create::{create, on_created};
 use super::revision::{self, REVISION};
 use super::rollout::{Rollout, Scaling, size, with_spec};
 use super::status::{self, PROGRESSING, TIMED_OUT, new_condition, progress_deadline};
-use crate::api::labels::Selector;
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload};
-use crate::api::types::{Condition, Deployment, DeploymentStatus, Pod, ReplicaSet};
-use crate::api::{Key, Object, Resource, Str, Typed, quote};
-use crate::controllers::condition;
-use crate::controllers::controller::{Ctx, Next, Replies};
-use crate::controllers::ownership::{self, Claims};
+use crate::condition;
+use crate::controller::{Ctx, Next, Replies};
+use crate::ownership::{self, Claims};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
+use orrery_api::types::{Condition, Deployment, DeploymentStatus, Pod, ReplicaSet};
+use orrery_api::{Key, Object, Resource, Str, Typed, quote};
 
 /// What a worker knows, and what it waits for.
 #[derive(Clone, Debug)]

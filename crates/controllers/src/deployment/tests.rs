@@ -1,10 +1,10 @@
 //! Deployments, together with ReplicaSets, against a small apiserver.
 
-use crate::api::codec::StrMap;
-use crate::api::types::*;
-use crate::api::{Cause, IntOrString, Object, Resource, Status, Str, Typed};
-use crate::controllers::condition;
-use crate::controllers::testing::World;
+use crate::condition;
+use crate::testing::World;
+use orrery_api::codec::StrMap;
+use orrery_api::types::*;
+use orrery_api::{Cause, IntOrString, Object, Resource, Status, Str, Typed};
 
 fn template(image: &str) -> PodTemplateSpec {
     let metadata = ObjectMeta { labels: StrMap::from([("app", "web")]), ..ObjectMeta::default() };
@@ -271,7 +271,7 @@ fn a_replica_set_of_the_same_name_counts_as_a_collision() {
     world.run(4000);
     let set = world.all::<ReplicaSet>().remove(0);
     // Somebody else's set has the name that the next template would have.
-    let taken = crate::api::names::pod_template_hash(&template("nginx:1.26"), None);
+    let taken = orrery_api::names::pod_template_hash(&template("nginx:1.26"), None);
     let other = set.with_meta(|meta| {
         meta.name = format!("web-{taken}").into();
         meta.owner_references = [].into();

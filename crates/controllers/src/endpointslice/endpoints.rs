@@ -4,10 +4,10 @@
 
 use md5::{Digest, Md5};
 
-use crate::api::types::{
+use orrery_api::types::{
     Endpoint, EndpointConditions, EndpointPort, Node, ObjectReference, Pod, Service, ServicePort,
 };
-use crate::api::{IntOrString, List, Object, Str, Typed};
+use orrery_api::{IntOrString, List, Object, Str, Typed};
 
 /// A family of addresses.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -49,7 +49,7 @@ impl Family {
 }
 
 /// Whether a Service has no address of its own.
-pub(in crate::controllers) fn is_headless(service: &Service) -> bool {
+pub(crate) fn is_headless(service: &Service) -> bool {
     let address = &service.spec.cluster_ip;
     address.is_empty() || address == "None"
 }
@@ -103,7 +103,7 @@ pub(super) fn endpoint(
 }
 
 /// The ports of a Service as this pod has them. Models getEndpointPorts.
-pub(in crate::controllers) fn ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
+pub(crate) fn ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
     let port = |port: &ServicePort| {
         let number = find_port(pod, port)?;
         Some(EndpointPort {
@@ -120,7 +120,7 @@ pub(in crate::controllers) fn ports(service: &Service, pod: &Pod) -> Vec<Endpoin
 }
 
 /// Orders ports as slices have them. Models endpointslice/util NewPortMapKey.
-pub(in crate::controllers) fn sort_ports(ports: &mut [EndpointPort]) {
+pub(crate) fn sort_ports(ports: &mut [EndpointPort]) {
     sort_by_hash(ports, |[name, port, protocol, above]| {
         format!(
             "(v1.EndpointPort){{Name:(*string){name} Protocol:(*v1.Protocol){protocol} \
@@ -131,10 +131,7 @@ pub(in crate::controllers) fn sort_ports(ports: &mut [EndpointPort]) {
 
 /// Orders ports by the hash of what Go shows of each: its name, number, protocol and the protocol
 /// above it, as `shown`. Models DeepHashObject.
-pub(in crate::controllers) fn sort_by_hash(
-    ports: &mut [EndpointPort],
-    shown: impl Fn([&str; 4]) -> String,
-) {
+pub(crate) fn sort_by_hash(ports: &mut [EndpointPort], shown: impl Fn([&str; 4]) -> String) {
     let text = |field: &Option<Str>| field.clone().unwrap_or(Str::new_static("<nil>"));
     ports.sort_by_cached_key(|port| {
         let (name, protocol) = (text(&port.name), text(&port.protocol));

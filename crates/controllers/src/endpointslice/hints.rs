@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 
 use super::endpoints::Family;
 use super::packing::{Plan, with_endpoints};
-use crate::api::types::{Endpoint, EndpointSlice, Node, Service};
-use crate::api::{Key, Object, Str, Typed, Value};
-use crate::controllers::Caches;
-use crate::sim::Map;
+use crate::Caches;
+use orrery_api::types::{Endpoint, EndpointSlice, Node, Service};
+use orrery_api::{Key, Object, Str, Typed, Value};
+use orrery_sim::Map;
 
 /// How much more than its share the endpoints of a zone may have to bear.
 const OVERLOAD: f64 = 0.2;
@@ -174,7 +174,7 @@ fn nearby(endpoint: &Endpoint, with_node: bool) -> Option<Value> {
     if hints.is_empty() {
         return Some(Value::Null);
     }
-    Some(hints.into_iter().collect::<crate::api::Fields>().into())
+    Some(hints.into_iter().collect::<orrery_api::Fields>().into())
 }
 
 /// Gives every endpoint its hints in slices that are written, and writes those as well that have

@@ -22,12 +22,12 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::trigger_time::{TRIGGER_TIME, TriggerTimes};
 use super::{Caches, Config};
-use crate::api::labels::Selector;
-use crate::api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
-use crate::api::types::{Endpoint, EndpointPort, EndpointSlice, Node, Pod, Service};
-use crate::api::{Key, Object, Resource, Status, Str, Timestamp, Typed};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
+use orrery_api::types::{Endpoint, EndpointPort, EndpointSlice, Node, Pod, Service};
+use orrery_api::{Key, Object, Resource, Status, Str, Timestamp, Typed};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng};
 
 /// How long a Service waits when another hand has changed one of its slices, so that many changes
 /// are seen to at once. Models endpointSliceChangeMinSyncDelay.

@@ -5,18 +5,18 @@
 use std::collections::BTreeMap;
 
 use super::endpoints::{Family, is_headless};
-use crate::api::codec::StrMap;
-use crate::api::types::{
+use crate::ownership::controller_ref;
+use orrery_api::codec::StrMap;
+use orrery_api::types::{
     Endpoint, EndpointPort, EndpointSlice, EndpointSliceBody, ObjectMeta, Service,
 };
-use crate::api::{List, Str, Typed};
-use crate::controllers::ownership::controller_ref;
+use orrery_api::{List, Str, Typed};
 
 /// How many endpoints a slice holds at most. Models --max-endpoints-per-slice.
 pub(super) const SLICE_MAX: usize = 100;
 
-pub(in crate::controllers) const SERVICE_NAME: &str = "kubernetes.io/service-name";
-pub(in crate::controllers) const MANAGED_BY: &str = "endpointslice.kubernetes.io/managed-by";
+pub(crate) const SERVICE_NAME: &str = "kubernetes.io/service-name";
+pub(crate) const MANAGED_BY: &str = "endpointslice.kubernetes.io/managed-by";
 pub(super) const MANAGER: &str = "endpointslice-controller.k8s.io";
 const HEADLESS: &str = "service.kubernetes.io/headless";
 
@@ -232,7 +232,7 @@ fn is_like(slice: &Typed<EndpointSlice>, placeholder: &Typed<EndpointSlice>) -> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{ObjectReference, ServiceSpec};
+    use orrery_api::types::{ObjectReference, ServiceSpec};
 
     fn service() -> Typed<Service> {
         let meta = ObjectMeta {

@@ -1,11 +1,11 @@
 //! EndpointSlices against a small apiserver.
 
-use crate::api::codec::StrMap;
-use crate::api::rpc::DeleteOptions;
-use crate::api::types::*;
-use crate::api::{IntOrString, Object, Str};
-use crate::controllers::testing::World;
-use crate::sim::Duration;
+use crate::testing::World;
+use orrery_api::codec::StrMap;
+use orrery_api::rpc::DeleteOptions;
+use orrery_api::types::*;
+use orrery_api::{IntOrString, Object, Str};
+use orrery_sim::Duration;
 
 fn meta(name: &str) -> ObjectMeta {
     let labels = StrMap::from([("app", "web")]);
@@ -147,7 +147,7 @@ fn zones(distribution: &str, annotation: &str) -> World {
     world.run(5000);
     for (name, zone) in [("node-1", "a"), ("node-2", "a"), ("node-3", "b")] {
         world.add_node(name);
-        let cpu = ("cpu".into(), crate::api::Quantity::milli(1000));
+        let cpu = ("cpu".into(), orrery_api::Quantity::milli(1000));
         let node = world.get::<Node>(name).unwrap().with(|node| {
             let mut status = (*node.status).clone();
             status.allocatable = [cpu].into_iter().collect();
@@ -243,8 +243,8 @@ fn hints_by_annotation_follow_the_cpu_of_the_zones() {
 #[test]
 fn a_refused_write_is_tried_again_after_a_second() {
     let mut world = world();
-    let refusal = crate::api::Status::bad_request("no");
-    world.refuse.push(("update", crate::api::Resource::ENDPOINTSLICES, refusal));
+    let refusal = orrery_api::Status::bad_request("no");
+    world.refuse.push(("update", orrery_api::Resource::ENDPOINTSLICES, refusal));
     world.create(pod("a", 8080));
     world.run(1000);
     let tries = |world: &World| world.asked("update endpointslices");

@@ -3,10 +3,10 @@
 //! Models staging/src/k8s.io/endpointslice/util/endpointslice_tracker.go.
 
 use super::{MANAGED_BY, MANAGER, SERVICE_NAME};
-use crate::api::types::{EndpointSlice, Uid};
-use crate::api::{Key, Object, Typed};
-use crate::client::Delta;
-use crate::sim::Map;
+use orrery_api::types::{EndpointSlice, Uid};
+use orrery_api::{Key, Object, Typed};
+use orrery_client::Delta;
+use orrery_sim::Map;
 
 /// By Service, the slices written: at which revision of the store, or `None` if they were deleted.
 #[derive(Clone, Default, Debug)]

@@ -3,11 +3,11 @@
 //! Models pkg/controller/garbagecollector/graph_builder.go processGraphChanges.
 
 use super::{Item, Node, ORPHAN, blocks, has_finalizer, waits_for_dependents};
-use crate::api::Object;
-use crate::api::types::OwnerReference;
-use crate::client::Delta;
-use crate::controllers::Caches;
-use crate::controllers::controller::Keys;
+use crate::Caches;
+use crate::controller::Keys;
+use orrery_api::Object;
+use orrery_api::types::OwnerReference;
+use orrery_client::Delta;
 
 /// A cache has changed. Returns an object that is gone and had dependents.
 pub(super) fn on_change(

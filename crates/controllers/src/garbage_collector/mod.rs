@@ -18,11 +18,11 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::metadata_patch;
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, DeleteOptions, Part, Propagation};
-use crate::api::types::{ObjectMeta, OwnerReference, Uid};
-use crate::api::{Key, Object, Resource, Status};
-use crate::client::Delta;
-use crate::sim::Rng;
+use orrery_api::rpc::{Call, DeleteOptions, Part, Propagation};
+use orrery_api::types::{ObjectMeta, OwnerReference, Uid};
+use orrery_api::{Key, Object, Resource, Status};
+use orrery_client::Delta;
+use orrery_sim::Rng;
 use owners::{Absent, Owners};
 
 /// An owner with this finalizer goes after its dependents.

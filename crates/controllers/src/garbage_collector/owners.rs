@@ -4,9 +4,9 @@
 use std::collections::VecDeque;
 
 use super::{Item, Node, waits_for_dependents};
-use crate::api::Object;
-use crate::api::types::{Namespace, Uid};
-use crate::controllers::controller::{Ctx, Replies};
+use crate::controller::{Ctx, Replies};
+use orrery_api::Object;
+use orrery_api::types::{Namespace, Uid};
 
 /// How many absent owners are remembered. Models NewReferenceCache.
 const ABSENT_MAX: usize = 500;
@@ -74,7 +74,7 @@ pub(super) fn tell_of_namespace(ctx: &mut Ctx<'_, Item>, dependent: &Object, own
     let info = owner.resource.info();
     let informer = ctx.caches.find(owner.resource).filter(|_| info.namespaced);
     let is_it = |namespace: &Object| {
-        let key = crate::api::Key::new(namespace.name(), owner.key.name());
+        let key = orrery_api::Key::new(namespace.name(), owner.key.name());
         informer.and_then(|i| i.get(&key)).is_some_and(|found| found.uid() == owner.uid)
     };
     if informer.is_none() || !ctx.caches.objects::<Namespace>().iter().any(is_it) {
@@ -85,7 +85,7 @@ pub(super) fn tell_of_namespace(ctx: &mut Ctx<'_, Item>, dependent: &Object, own
     let message = format!(
         "ownerRef [{version}/{kind}, namespace: {namespace}, name: {name}, uid: {uid}] does not \
          exist in namespace {}",
-        crate::api::quote(namespace)
+        orrery_api::quote(namespace)
     );
     ctx.warning(dependent, "OwnerRefInvalidNamespace", message);
     true

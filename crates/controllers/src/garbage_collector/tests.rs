@@ -1,12 +1,12 @@
 //! The garbage collector, together with Deployments, against a small apiserver.
 
-use crate::api::codec::StrMap;
-use crate::api::rpc::{DeleteOptions, Propagation};
-use crate::api::testkit::json;
-use crate::api::types::*;
-use crate::api::{Key, Object, Resource, Str, Uid};
-use crate::controllers::ownership::controller_ref;
-use crate::controllers::testing::World;
+use crate::ownership::controller_ref;
+use crate::testing::World;
+use orrery_api::codec::StrMap;
+use orrery_api::rpc::{DeleteOptions, Propagation};
+use orrery_api::types::*;
+use orrery_api::{Key, Object, Resource, Str, Uid};
+use orrery_testkit::json;
 
 fn meta(name: &str) -> ObjectMeta {
     ObjectMeta { name: name.into(), namespace: "default".into(), ..ObjectMeta::default() }

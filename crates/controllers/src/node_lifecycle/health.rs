@@ -4,10 +4,10 @@
 
 use std::sync::Arc;
 
-use crate::api::types::{Node, NodeCondition, Uid};
-use crate::api::{MicroTime, Str, Timestamp, Typed};
-use crate::controllers::Config;
-use crate::sim::{Duration, Time};
+use crate::Config;
+use orrery_api::types::{Node, NodeCondition, Uid};
+use orrery_api::{MicroTime, Str, Timestamp, Typed};
+use orrery_sim::{Duration, Time};
 
 use super::taints::Eviction;
 

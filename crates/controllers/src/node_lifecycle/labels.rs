@@ -3,10 +3,10 @@
 //! Models pkg/controller/nodelifecycle/node_lifecycle_controller.go reconcileNodeLabels.
 
 use super::Progress;
-use crate::api::types::Node;
-use crate::api::{Str, Typed};
-use crate::controllers::controller::Next;
-use crate::controllers::ownership::metadata_patch;
+use crate::controller::Next;
+use crate::ownership::metadata_patch;
+use orrery_api::types::Node;
+use orrery_api::{Str, Typed};
 
 /// Labels of old names that a node lacks, with their values.
 pub(super) fn missing_labels(node: &Typed<Node>) -> impl Iterator<Item = (&'static str, Str)> {

@@ -5,10 +5,10 @@
 use std::sync::Arc;
 
 use super::{Item, Progress};
-use crate::api::rpc::{Call, Part, Patch};
-use crate::api::types::{Pod, PodCondition};
-use crate::api::{List, Object, Resource, Status, Str, Timestamp};
-use crate::controllers::controller::{Ctx, Next, Replies};
+use crate::controller::{Ctx, Next, Replies};
+use orrery_api::rpc::{Call, Part, Patch};
+use orrery_api::types::{Pod, PodCondition};
+use orrery_api::{List, Object, Resource, Status, Str, Timestamp};
 
 /// Marks the pods that are not marked yet.
 pub(super) fn mark<'a>(

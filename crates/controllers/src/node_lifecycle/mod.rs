@@ -26,11 +26,11 @@ use super::manager::next_tick;
 use super::ownership::recheck;
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::types::{Lease, Node, ObjectReference, Pod, Taint};
-use crate::api::{Key, Kind, List, Object, Resource, Str, Timestamp, Typed, Uid};
-use crate::client::Delta;
-use crate::sim::{Duration, Map, Rng, Set, Time};
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::types::{Lease, Node, ObjectReference, Pod, Taint};
+use orrery_api::{Key, Kind, List, Object, Resource, Str, Timestamp, Typed, Uid};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Map, Rng, Set, Time};
 
 /// Where the leases of nodes are.
 const LEASES: &str = "kube-node-lease";

@@ -3,8 +3,8 @@
 //! Models pkg/controller/nodelifecycle/node_lifecycle_controller.go doNoScheduleTaintingPass and
 //! SwapNodeControllerTaint.
 
-use crate::api::types::{Node, Taint};
-use crate::api::{List, Str, Timestamp};
+use orrery_api::types::{Node, Taint};
+use orrery_api::{List, Str, Timestamp};
 
 const NOT_READY: &str = "node.kubernetes.io/not-ready";
 const UNREACHABLE: &str = "node.kubernetes.io/unreachable";
@@ -110,7 +110,7 @@ fn eviction_key(node: &Node) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{NodeCondition, NodeSpec, NodeStatus};
+    use orrery_api::types::{NodeCondition, NodeSpec, NodeStatus};
 
     fn node(taints: &[(&str, &str)], conditions: &[(&str, &str)], unschedulable: bool) -> Node {
         let taint = |(key, effect): &(&str, &str)| Taint {

@@ -1,10 +1,10 @@
 //! Nodes that fall silent and come back, together with taint eviction, against a small apiserver.
 
-use crate::api::codec::StrMap;
-use crate::api::types::*;
-use crate::api::{Object, Str, Timestamp};
-use crate::controllers::testing::World;
-use crate::sim::Duration;
+use crate::testing::World;
+use orrery_api::codec::StrMap;
+use orrery_api::types::*;
+use orrery_api::{Object, Str, Timestamp};
+use orrery_sim::Duration;
 
 /// A pod with the tolerations that admission gives to every pod.
 fn pod(name: &str) -> Object {

@@ -9,9 +9,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::api::{Object, Str};
-use crate::controllers::Config;
-use crate::sim::{Duration, Time};
+use crate::Config;
+use orrery_api::{Object, Str};
+use orrery_sim::{Duration, Time};
 
 /// How healthy a zone is. Models ZoneState.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -3,10 +3,10 @@
 use super::{
     CLAIMS, Ctx, Next, PERIOD, VOLUMES, Work, Writing, is_bound, users, write, write_phase,
 };
-use crate::api::rpc::Part;
-use crate::api::types::Pod;
-use crate::api::volumes::{self, BIND_COMPLETED, BOUND_BY_CONTROLLER, SELECTED_NODE};
-use crate::api::{Key, Object, Resource, Value};
+use orrery_api::rpc::Part;
+use orrery_api::types::Pod;
+use orrery_api::volumes::{self, BIND_COMPLETED, BOUND_BY_CONTROLLER, SELECTED_NODE};
+use orrery_api::{Key, Object, Resource, Value};
 
 /// Has a claim looked at.
 pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<Writing> {

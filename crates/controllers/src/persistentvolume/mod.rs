@@ -14,11 +14,11 @@ mod volume;
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::types::Pod;
-use crate::api::{Key, Object, Resource, Value, volumes};
-use crate::client::Delta;
-use crate::sim::{Duration, Rng};
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::types::Pod;
+use orrery_api::{Key, Object, Resource, Value, volumes};
+use orrery_client::Delta;
+use orrery_sim::{Duration, Rng};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;

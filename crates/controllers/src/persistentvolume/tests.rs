@@ -1,9 +1,9 @@
 //! Claims and volumes against a small apiserver.
 
-use crate::api::rpc::DeleteOptions;
-use crate::api::testkit::json;
-use crate::api::{Key, Object, Resource, Value};
-use crate::controllers::testing::World;
+use crate::testing::World;
+use orrery_api::rpc::DeleteOptions;
+use orrery_api::{Key, Object, Resource, Value};
+use orrery_testkit::json;
 
 use super::{CLAIMS, VOLUMES};
 

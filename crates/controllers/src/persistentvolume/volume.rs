@@ -1,9 +1,9 @@
 //! What becomes of a volume. Models syncVolume and reclaimVolume.
 
 use super::{CLAIMS, Ctx, Next, VOLUMES, Work, Writing, claimed_by, write, write_phase};
-use crate::api::rpc::{Call, DeleteOptions, Part};
-use crate::api::volumes::{self, BOUND_BY_CONTROLLER};
-use crate::api::{Key, Object, Value};
+use orrery_api::rpc::{Call, DeleteOptions, Part};
+use orrery_api::volumes::{self, BOUND_BY_CONTROLLER};
+use orrery_api::{Key, Object, Value};
 
 /// The annotation by which a volume tells who made it for a claim.
 const MADE_BY: &str = "pv.kubernetes.io/provisioned-by";

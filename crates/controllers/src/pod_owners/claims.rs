@@ -3,10 +3,10 @@
 //! Models pkg/controller/statefulset/{stateful_set_utils,stateful_pod_control}.go.
 
 use super::{Sight, body};
-use crate::api::rpc::Call;
-use crate::api::types::{OwnerReference, Pod};
-use crate::api::{Key, List, Object, Resource, Str, Value};
-use crate::controllers::ownership::{controller_ref, metadata_update};
+use crate::ownership::{controller_ref, metadata_update};
+use orrery_api::rpc::Call;
+use orrery_api::types::{OwnerReference, Pod};
+use orrery_api::{Key, List, Object, Resource, Str, Value};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 

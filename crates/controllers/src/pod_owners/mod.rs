@@ -28,12 +28,12 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::{self, Claims};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::labels::Selector;
-use crate::api::rpc::{Call, DeleteOptions, Part, Patch, Payload};
-use crate::api::types::{LabelSelector, Node, ObjectMeta, Pod, PodTemplateSpec};
-use crate::api::{Codec, Key, Object, Resource, Str, Value};
-use crate::client::{Delta, Expectations};
-use crate::sim::{Duration, Map, Rng, Time};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload};
+use orrery_api::types::{LabelSelector, Node, ObjectMeta, Pod, PodTemplateSpec};
+use orrery_api::{Codec, Key, Object, Resource, Str, Value};
+use orrery_client::{Delta, Expectations};
+use orrery_sim::{Duration, Map, Rng, Time};
 
 /// The controller of DaemonSets.
 pub type DaemonSets = PodOwners<DaemonSetKind>;

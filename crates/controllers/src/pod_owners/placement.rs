@@ -4,10 +4,10 @@
 //! Models pkg/controller/daemon NodeShouldRunDaemonPod, pkg/controller/daemon/util and what they
 //! take from component-helpers/scheduling/corev1.
 
-use crate::api::types::{
+use orrery_api::types::{
     Affinity, Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, PodSpec, Toleration,
 };
-use crate::api::{Object, Str};
+use orrery_api::{Object, Str};
 
 /// Taints that the pods of a DaemonSet always tolerate, key and effect.
 const TOLERATED: [(&str, &str); 6] = [

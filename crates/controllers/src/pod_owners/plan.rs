@@ -2,13 +2,13 @@
 
 use std::fmt::Debug;
 
-use crate::api::rpc::Call;
-use crate::api::types::ObjectMeta;
-use crate::api::{Key, Object, Resource, Str, Value};
-use crate::controllers::Caches;
-use crate::controllers::controller::Profile;
-use crate::controllers::replicaset::next_availability_check;
-use crate::sim::{Duration, Time};
+use crate::Caches;
+use crate::controller::Profile;
+use crate::replicaset::next_availability_check;
+use orrery_api::rpc::Call;
+use orrery_api::types::ObjectMeta;
+use orrery_api::{Key, Object, Resource, Str, Value};
+use orrery_sim::{Duration, Time};
 
 /// A kind of object that owns pods.
 pub trait Owner: Clone + Debug {

@@ -3,11 +3,11 @@
 //! Models pkg/controller/history and its use by DaemonSets and StatefulSets. Invariant: the newest
 //! revision is the template as it is.
 
-use crate::api::names::{pod_template_hash, revision_hash};
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload};
-use crate::api::types::{ObjectMeta, PodTemplateSpec};
-use crate::api::{Codec, Object, Resource, Str, Value};
-use crate::controllers::ownership::{adoption, controller_ref};
+use crate::ownership::{adoption, controller_ref};
+use orrery_api::names::{pod_template_hash, revision_hash};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
+use orrery_api::types::{ObjectMeta, PodTemplateSpec};
+use orrery_api::{Codec, Object, Resource, Str, Value};
 
 use super::{Sight, selector};
 

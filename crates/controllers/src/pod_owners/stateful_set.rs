@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 
 use super::revisions::{HASH_LABEL, Revisions};
 use super::{Action, Owner, Plan, Sight, body, claims, pod_of};
-use crate::api::types::Pod;
-use crate::api::{Object, Resource, Str, Timestamp, Value};
-use crate::controllers::controller::Profile;
-use crate::controllers::ownership::metadata_update;
+use crate::controller::Profile;
+use crate::ownership::metadata_update;
+use orrery_api::types::Pod;
+use orrery_api::{Object, Resource, Str, Timestamp, Value};
 
 /// The controller of StatefulSets.
 #[derive(Clone, Debug)]

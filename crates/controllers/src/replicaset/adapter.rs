@@ -5,10 +5,10 @@
 use std::fmt::Debug;
 use std::sync::Arc;
 
-use crate::api::labels::Selector;
-use crate::api::types::{PodTemplateSpec, ReplicaSet, ReplicaSetStatus, ReplicationController};
-use crate::api::{Kind, Object, Resource};
-use crate::controllers::controller::Profile;
+use crate::controller::Profile;
+use orrery_api::labels::Selector;
+use orrery_api::types::{PodTemplateSpec, ReplicaSet, ReplicaSetStatus, ReplicationController};
+use orrery_api::{Kind, Object, Resource};
 
 /// A kind of object that keeps up a number of equal pods.
 pub trait Replicated: Clone + Debug {

@@ -5,12 +5,12 @@
 use super::Replicas;
 use super::adapter::Replicated;
 use super::ranking::is_active;
-use crate::api::types::{OwnerReference, Pod};
-use crate::api::{Key, Object};
-use crate::client::Delta;
-use crate::controllers::Caches;
-use crate::controllers::controller::Keys;
-use crate::sim::Duration;
+use crate::Caches;
+use crate::controller::Keys;
+use orrery_api::types::{OwnerReference, Pod};
+use orrery_api::{Key, Object};
+use orrery_client::Delta;
+use orrery_sim::Duration;
 
 impl<A: Replicated> Replicas<A> {
     pub(super) fn on_set(&mut self, delta: &Delta, queue: &mut Keys<'_, Key>) {

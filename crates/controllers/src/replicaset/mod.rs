@@ -25,11 +25,11 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::{self, Claims, controller_ref};
 use super::record::Subject;
 use super::{Caches, Config};
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload};
-use crate::api::types::{ObjectMeta, Pod, PodTemplateSpec, ReplicaSetStatus};
-use crate::api::{Key, Object, Resource, Status, Str};
-use crate::client::{Delta, Expectations};
-use crate::sim::{Duration, Rng};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
+use orrery_api::types::{ObjectMeta, Pod, PodTemplateSpec, ReplicaSetStatus};
+use orrery_api::{Key, Object, Resource, Status, Str};
+use orrery_client::{Delta, Expectations};
+use orrery_sim::{Duration, Rng};
 
 /// The controller of ReplicaSets.
 pub type ReplicaSets = Replicas<ReplicaSetKind>;

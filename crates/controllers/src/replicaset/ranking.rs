@@ -6,9 +6,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::api::types::{ContainerStatus, Pod, Uid};
-use crate::api::{Object, Timestamp};
-use crate::sim::Time;
+use orrery_api::types::{ContainerStatus, Pod, Uid};
+use orrery_api::{Object, Timestamp};
+use orrery_sim::Time;
 
 /// By this annotation a person says how much a pod would be missed.
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";
@@ -38,7 +38,7 @@ struct Age(i32);
 
 /// The first `count` of `pods` to be deleted. `related` are the pods of all sets that belong
 /// together, by which it is told where they crowd.
-pub(in crate::controllers) fn pods_to_delete<'a>(
+pub(crate) fn pods_to_delete<'a>(
     mut pods: Vec<Object>,
     related: impl Iterator<Item = &'a Object>,
     count: usize,
@@ -112,8 +112,8 @@ impl Age {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::codec::StrMap;
-    use crate::api::types::{ObjectMeta, PodCondition, PodSpec, PodStatus};
+    use orrery_api::codec::StrMap;
+    use orrery_api::types::{ObjectMeta, PodCondition, PodSpec, PodStatus};
 
     const NOW: Time = Time::from_secs(1_000_000);
 

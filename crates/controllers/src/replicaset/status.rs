@@ -3,11 +3,11 @@
 //! Models pkg/controller/replicaset/replica_set_utils.go.
 
 use super::adapter::{Replicated, View};
-use crate::api::labels::{Matcher, Selector};
-use crate::api::types::{Condition, Pod, ReplicaSetStatus};
-use crate::api::{Object, Str, Timestamp};
-use crate::controllers::condition;
-use crate::sim::{Duration, Time};
+use crate::condition;
+use orrery_api::labels::{Matcher, Selector};
+use orrery_api::types::{Condition, Pod, ReplicaSetStatus};
+use orrery_api::{Object, Str, Timestamp};
+use orrery_sim::{Duration, Time};
 
 /// The condition of a set whose pods cannot be made or deleted.
 const REPLICA_FAILURE: &str = "ReplicaFailure";
@@ -79,7 +79,7 @@ pub(super) fn with_failure(
 
 /// How long until the next ready pod becomes available.
 /// Models pkg/controller/controller_utils.go FindMinNextPodAvailabilityCheck.
-pub(in crate::controllers) fn next_availability_check(
+pub(crate) fn next_availability_check(
     active: &[Object],
     min_ready_seconds: i32,
     now: Time,

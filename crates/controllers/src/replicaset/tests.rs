@@ -1,12 +1,12 @@
 //! ReplicaSets against a small apiserver.
 
-use crate::api::codec::StrMap;
-use crate::api::rpc::DeleteOptions;
-use crate::api::types::*;
-use crate::api::{Object, Reason, Resource, Status, Str};
-use crate::controllers::testing::World;
-use crate::controllers::{Config, Costs};
-use crate::sim::Duration;
+use crate::testing::World;
+use crate::{Config, Costs};
+use orrery_api::codec::StrMap;
+use orrery_api::rpc::DeleteOptions;
+use orrery_api::types::*;
+use orrery_api::{Object, Reason, Resource, Status, Str};
+use orrery_sim::Duration;
 
 fn template() -> PodTemplateSpec {
     let metadata = ObjectMeta { labels: StrMap::from([("app", "web")]), ..ObjectMeta::default() };

@@ -1,7 +1,7 @@
 //! `nslookup`, `host` and `dig` of BIND, as images for looking at networks have them.
 
 use super::{Ask, Call, Printed, plain, unreachable};
-use crate::dns::message::{Answer, Code, Data, Kind, Question, reverse};
+use crate::message::{Answer, Code, Data, Kind, Question, reverse};
 
 /// Asks for the names that `name` may stand for until one has something; the last answer counts.
 /// `None` when nobody answers.
@@ -75,7 +75,7 @@ pub fn host(call: Call, ask: Ask) -> Printed {
     match search(call, name, Kind::A, ask).0 {
         None => (unreachable(&call.server(None)), 1),
         Some((_, answer)) if answer.code == Code::NoError => {
-            let line = |record: &crate::dns::Record| {
+            let line = |record: &crate::Record| {
                 let name = plain(&record.name);
                 match &record.data {
                     Data::Cname(to) => format!("{name} is an alias for {to}\n"),

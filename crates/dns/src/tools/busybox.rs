@@ -4,8 +4,8 @@
 //! Models networking/nslookup.c, with FEATURE_NSLOOKUP_BIG and without.
 
 use super::{Ask, Call, Printed, plain};
-use crate::dns::message::{Answer, Code, Data, Kind, Question, reverse};
-use crate::dns::{Found, Resolver};
+use crate::message::{Answer, Code, Data, Kind, Question, reverse};
+use crate::{Found, Resolver};
 
 /// Runs `nslookup` of busybox 1.29 and later. It asks for every name of the search list at once,
 /// unless the name has a dot, and tells each answer.

@@ -1,7 +1,7 @@
 //! `getent hosts` and `getent ahosts`, which ask as any program of glibc does.
 
 use super::{Ask, Call, Printed};
-use crate::dns::Found;
+use crate::Found;
 
 /// Runs `getent`.
 pub fn getent(call: Call, ask: Ask) -> Printed {

@@ -6,11 +6,11 @@
 use std::sync::Arc;
 
 use super::{Member, Out, REVISIONS, Timer};
-use crate::etcd::command::Proposal;
-use crate::etcd::mvcc::{Event, StoredValue};
-use crate::etcd::raft::{Entry, Payload, Snapshot};
-use crate::etcd::record::{KeyChange, Record, Told};
-use crate::sim::{Causes, RecordId};
+use crate::command::Proposal;
+use crate::mvcc::{Event, StoredValue};
+use crate::record::{KeyChange, Record, Told};
+use orrery_raft::{Entry, Payload, Snapshot};
+use orrery_sim::{Causes, RecordId};
 
 /// So many entries later, every member that keeps up is expected to have applied one.
 const FOLLOWERS_LAG_MAX: u64 = 512;

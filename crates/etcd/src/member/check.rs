@@ -6,10 +6,10 @@
 //! one compaction on, are compared.
 
 use super::{Exit, Member, Message, Out};
-use crate::etcd::alarm::{Alarm, AlarmKind};
-use crate::etcd::command::Command;
-use crate::etcd::mvcc::{KeyHash, StoredValue};
-use crate::etcd::rpc::{Reply, Request, Response};
+use crate::alarm::{Alarm, AlarmKind};
+use crate::command::Command;
+use crate::mvcc::{KeyHash, StoredValue};
+use crate::rpc::{Reply, Request, Response};
 
 /// Why a hash was asked for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

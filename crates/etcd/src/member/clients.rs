@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Member, Message, Out, Waiting};
-use crate::etcd::command::{Command, Proposal};
-use crate::etcd::mvcc::{KeyRange, Op, StoredValue, Txn};
-use crate::etcd::raft::{ConfChange, Role};
-use crate::etcd::rpc::{Error, Reply, Request, Response, WatchOptions};
-use crate::etcd::watch::Notice;
-use crate::sim::{Address, Duration, Time};
+use crate::command::{Command, Proposal};
+use crate::mvcc::{KeyRange, Op, StoredValue, Txn};
+use crate::rpc::{Error, Reply, Request, Response, WatchOptions};
+use crate::watch::Notice;
+use orrery_raft::{ConfChange, Role};
+use orrery_sim::{Address, Duration, Time};
 
 /// How many entries may be committed and not applied. Models maxGapBetweenApplyAndCommitIndex.
 const UNAPPLIED_MAX: u64 = 5000;

@@ -6,12 +6,12 @@
 use std::sync::Arc;
 
 use super::{CAUSES_MAX, Member, Message, Out, Peer, Timer};
-use crate::etcd::command::Proposal;
-use crate::etcd::mvcc::StoredValue;
-use crate::etcd::raft::{Entry, EntryId, Message as RaftMessage, MessageType, Payload};
-use crate::etcd::raft::{Ready, Role, Snapshot};
-use crate::etcd::record::Record;
-use crate::sim::{RecordId, Time};
+use crate::command::Proposal;
+use crate::mvcc::StoredValue;
+use crate::record::Record;
+use orrery_raft::{Entry, EntryId, Message as RaftMessage, MessageType, Payload};
+use orrery_raft::{Ready, Role, Snapshot};
+use orrery_sim::{RecordId, Time};
 
 impl<V: StoredValue> Member<V> {
     pub(super) fn on_peer(&mut self, peer: Peer<V>, out: &mut Out<V>) {

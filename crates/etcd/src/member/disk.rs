@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use super::{Exit, Member};
-use crate::etcd::command::{Proposal, State};
-use crate::etcd::membership::{MemberInfo, Membership};
-use crate::etcd::mvcc::StoredValue;
-use crate::etcd::raft::{ConfState, EntryId, HardState, Snapshot, Storage};
-use crate::etcd::snapshot::{Backup, BackupError};
-use crate::sim::Fingerprint;
+use crate::command::{Proposal, State};
+use crate::membership::{MemberInfo, Membership};
+use crate::mvcc::StoredValue;
+use crate::snapshot::{Backup, BackupError};
+use orrery_raft::{ConfState, EntryId, HardState, Snapshot, Storage};
+use orrery_sim::Fingerprint;
 
 /// How large a database is that holds nothing, in bytes.
 pub const DB_BYTES_MIN: u64 = 20 * 1024;

@@ -8,9 +8,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Input, Member, Out, Timer};
-use crate::etcd::mvcc::StoredValue;
-use crate::etcd::tuning::Tuning;
-use crate::sim::{Duration, Time};
+use crate::mvcc::StoredValue;
+use crate::tuning::Tuning;
+use orrery_sim::{Duration, Time};
 
 /// How many inputs a paused process keeps: what its sockets hold.
 const BACKLOG_MAX: usize = 4096;

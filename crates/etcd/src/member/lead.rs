@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use super::reconfigure::NO_QUESTION;
 use super::{Exit, Member, Message, Out};
-use crate::etcd::command::{Applied, Command};
-use crate::etcd::mvcc::StoredValue;
-use crate::etcd::raft::Role;
-use crate::etcd::rpc::{Error, LeaseStatus, Reply, Request, Response};
-use crate::sim::{Address, Duration, Time};
+use crate::command::{Applied, Command};
+use crate::mvcc::StoredValue;
+use crate::rpc::{Error, LeaseStatus, Reply, Request, Response};
+use orrery_raft::Role;
+use orrery_sim::{Address, Duration, Time};
 
 /// How long a leader waits before it proposes again to revoke a lease that has ended. Models
 /// expiredLeaseRetryInterval.

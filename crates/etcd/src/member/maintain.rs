@@ -5,12 +5,12 @@
 
 use super::disk::DB_BYTES_MIN;
 use super::{Member, Out};
-use crate::etcd::alarm::{Alarm, AlarmKind};
-use crate::etcd::command::Command;
-use crate::etcd::mvcc::StoredValue;
-use crate::etcd::rpc::{Error, Reply, Request, Status};
-use crate::etcd::snapshot::Backup;
-use crate::sim::{Address, Duration};
+use crate::alarm::{Alarm, AlarmKind};
+use crate::command::Command;
+use crate::mvcc::StoredValue;
+use crate::rpc::{Error, Reply, Request, Status};
+use crate::snapshot::Backup;
+use orrery_sim::{Address, Duration};
 
 /// How long a member takes to write a database of so many bytes anew: 200 MB a second.
 const fn rewriting(bytes: u64) -> Duration {

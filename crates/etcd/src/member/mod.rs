@@ -26,16 +26,16 @@ use std::sync::Arc;
 use super::command::{Proposal, State};
 use super::membership::MemberInfo;
 use super::mvcc::{KeyHash, StoredValue};
-use super::raft::{Config, Entry, Level, Message as RaftMessage, RawNode, Ready, Role};
 use super::record::{Record, Told};
 use super::rpc::{Cancelled, Events, Request, Response, Text};
 use super::watch::WatchHub;
-use crate::sim::{Address, Duration, Outbox, RecordId, Rng, Time};
 use check::Purpose;
 pub use disk::Disk;
 pub use faults::Fault;
 use faults::Hardware;
 use lead::Leading;
+use orrery_raft::{Config, Entry, Level, Message as RaftMessage, RawNode, Ready, Role};
+use orrery_sim::{Address, Duration, Outbox, RecordId, Rng, Time};
 use reads::Read;
 
 /// How long etcd's work takes.

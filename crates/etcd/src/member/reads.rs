@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Member, Out};
-use crate::etcd::alarm::AlarmKind;
-use crate::etcd::mvcc::StoredValue;
-use crate::etcd::rpc::{Error, Reply, Request};
-use crate::sim::{Address, Duration, RecordId, Time};
+use crate::alarm::AlarmKind;
+use crate::mvcc::StoredValue;
+use crate::rpc::{Error, Reply, Request};
+use orrery_sim::{Address, Duration, RecordId, Time};
 
 /// How long to wait for the leader's answer before it is asked again.
 const READ_INDEX_RETRY: Duration = Duration::from_millis(500);

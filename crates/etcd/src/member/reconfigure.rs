@@ -7,12 +7,12 @@
 use std::sync::Arc;
 
 use super::{Member, Out, Timer, Waiting};
-use crate::etcd::command::{Command, Proposal, State};
-use crate::etcd::membership::{MemberChange, MemberInfo, Membership};
-use crate::etcd::mvcc::StoredValue;
-use crate::etcd::raft::{ConfChangeSingle, ConfChangeType, Entry, RawNode};
-use crate::etcd::rpc::{Error, Request};
-use crate::sim::{Address, Duration, Time};
+use crate::command::{Command, Proposal, State};
+use crate::membership::{MemberChange, MemberInfo, Membership};
+use crate::mvcc::StoredValue;
+use crate::rpc::{Error, Request};
+use orrery_raft::{ConfChangeSingle, ConfChangeType, Entry, RawNode};
+use orrery_sim::{Address, Duration, Time};
 
 /// How long members must have been well before any is added or removed. Models HealthInterval.
 const HEALTH_INTERVAL: Duration = Duration::from_secs(5);

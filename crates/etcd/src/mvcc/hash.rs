@@ -4,7 +4,7 @@
 //! the same compaction on have the same hash, however they came to hold them.
 
 use super::{KeyRange, RangeError, Store, StoredValue};
-use crate::sim::Fingerprint;
+use orrery_sim::Fingerprint;
 
 /// A hash of a store and its history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -10,36 +10,18 @@ mod hash;
 mod store;
 mod txn;
 
-use std::fmt;
 use std::ops::{Bound, Deref};
 use std::sync::Arc;
 
-use crate::sim::{Fingerprint, Memo};
+use orrery_sim::{Fingerprint, Memo};
 
 pub use hash::KeyHash;
+pub use orrery_sim::StoredValue;
 pub use store::{RangeError, Ranged, Store};
 pub use txn::{Compare, CompareOp, CompareTarget, Op, OpResult, Txn, TxnError, TxnResult};
 
 /// A key. Keys of Kubernetes are text; so are all keys here.
 pub type Key = smol_str::SmolStr;
-
-/// What the store holds. The store itself looks no further into it than this.
-pub trait StoredValue: Clone + fmt::Debug + PartialEq {
-    /// What readers of events may leave beside one, for each other to find: see [`Event::derived`].
-    type Derived: Clone + fmt::Debug;
-
-    /// About how many bytes the value takes.
-    fn encoded_len(&self) -> usize;
-
-    /// A hash of the value.
-    fn hash(&self) -> u64;
-
-    /// The value as a person reads it.
-    fn text(&self) -> String;
-
-    /// The value that a person writes as `text`.
-    fn from_text(text: &str) -> Self;
-}
 
 /// A key with its value, and its place in history.
 #[derive(Clone, PartialEq, Debug)]

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{Event, EventList, Key, KeyRange, KeyValue, StoredValue};
-use crate::sim::{Log, Map, Memo};
+use orrery_sim::{Log, Map, Memo};
 
 /// All keys as they are, and what happened since the last compaction.
 #[derive(Clone, Debug)]

@@ -1,28 +1,7 @@
 //! The store as clients see it: generations, tombstones, compaction, hashes.
 
 use super::*;
-use crate::etcd::mvcc::{Op, Txn, TxnError};
-use crate::sim::Fingerprint;
-
-impl StoredValue for String {
-    type Derived = ();
-
-    fn encoded_len(&self) -> usize {
-        self.len()
-    }
-
-    fn hash(&self) -> u64 {
-        Fingerprint::of_str(self)
-    }
-
-    fn text(&self) -> String {
-        self.clone()
-    }
-
-    fn from_text(text: &str) -> Self {
-        text.into()
-    }
-}
+use crate::mvcc::{Op, Txn, TxnError};
 
 fn put(key: &str, value: &str) -> Op<String> {
     Op::Put { key: key.into(), value: value.into(), lease: 0 }

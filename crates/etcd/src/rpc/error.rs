@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use crate::etcd::mvcc::{RangeError, TxnError};
+use crate::mvcc::{RangeError, TxnError};
 
 /// Why a member refuses.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -12,7 +12,7 @@ use super::alarm::Alarm;
 use super::membership::MemberInfo;
 use super::mvcc::{EventList, KeyHash, KeyRange, Ranged, StoredValue, Txn, TxnResult};
 use super::snapshot::Backup;
-use crate::sim::Address;
+use orrery_sim::Address;
 
 /// From a client to a member.
 #[derive(Clone, Debug)]

@@ -2,12 +2,12 @@
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::meant;
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::etcdctl::command::{Command, Format};
-use crate::terminal::etcdctl::json::{self, Json};
-use crate::terminal::etcdctl::options::{CLUSTER, REV};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, Stop, exit, unexpected};
-use crate::terminal::etcdctl::{fields, format};
+use crate::command::{Command, Format};
+use crate::json::{self, Json};
+use crate::options::{CLUSTER, REV};
+use crate::script::{Ctx, Flow, Next, Stop, exit, unexpected};
+use crate::{fields, format};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command =

@@ -2,14 +2,14 @@
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::meant;
-use crate::etcd::mvcc::KeyRange;
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::etcdctl::command::{Command, Format};
+use crate::command::{Command, Format};
+use orrery_etcd::mvcc::KeyRange;
+use orrery_etcd::rpc::{Reply, Request};
 
-use crate::terminal::etcdctl::json::{self, Json};
-use crate::terminal::etcdctl::options::CLUSTER;
-use crate::terminal::etcdctl::script::{Answer, Ctx, Endpoint, Flow, Next, Stop, exit};
-use crate::terminal::etcdctl::{fields, format};
+use crate::json::{self, Json};
+use crate::options::CLUSTER;
+use crate::script::{Answer, Ctx, Endpoint, Flow, Next, Stop, exit};
+use crate::{fields, format};
 
 /// The command.
 pub const COMMAND: Command =

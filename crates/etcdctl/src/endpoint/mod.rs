@@ -5,7 +5,7 @@ pub mod health;
 pub mod status;
 
 use super::script::{Ctx, Endpoint, Flow, Stop, exit, unexpected};
-use crate::etcd::rpc::{Reply, Request};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The endpoints that are meant: those given, or those of all members.
 pub fn meant(ctx: &mut Ctx<'_>) -> Flow<Vec<Endpoint>> {
@@ -20,7 +20,7 @@ pub fn meant(ctx: &mut Ctx<'_>) -> Flow<Vec<Endpoint>> {
     let (_, reply) = ctx.ask(request)?.map_err(failed)?;
     let Reply::Members { members, .. } = reply else { return unexpected() };
     let urls = members.iter().flat_map(|member| member.client_urls.iter());
-    let endpoint = |url: &crate::etcd::rpc::Text| Endpoint {
+    let endpoint = |url: &orrery_etcd::rpc::Text| Endpoint {
         name: url.to_string(),
         address: ctx.env.hosts.resolve(url, None),
     };

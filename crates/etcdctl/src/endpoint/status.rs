@@ -2,13 +2,13 @@
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::meant;
-use crate::etcd::rpc::{Reply, Request, Status};
-use crate::terminal::etcdctl::command::{Command, Format};
-use crate::terminal::etcdctl::json::{self, Json};
-use crate::terminal::etcdctl::options::CLUSTER;
-use crate::terminal::etcdctl::script::{Ctx, Flow, Header, Next, unexpected};
-use crate::terminal::etcdctl::version::{API_VERSION, VERSION};
-use crate::terminal::etcdctl::{fields, format};
+use crate::command::{Command, Format};
+use crate::json::{self, Json};
+use crate::options::CLUSTER;
+use crate::script::{Ctx, Flow, Header, Next, unexpected};
+use crate::version::{API_VERSION, VERSION};
+use crate::{fields, format};
+use orrery_etcd::rpc::{Reply, Request, Status};
 
 /// The command.
 pub const COMMAND: Command =

@@ -2,11 +2,11 @@
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::lived;
-use crate::api::quote;
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::etcdctl::command::{Command, Format, exactly};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, Stop, bad_args, exit, unexpected};
-use crate::terminal::etcdctl::{json, print};
+use crate::command::{Command, Format, exactly};
+use crate::script::{Ctx, Flow, Next, Stop, bad_args, exit, unexpected};
+use crate::{json, print};
+use orrery_api::quote;
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "lease grant", flags: &[], step };

@@ -2,12 +2,12 @@
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::{id_of, lived};
-use crate::etcd::rpc::{Error, Reply, Request};
-use crate::sim::Duration;
-use crate::terminal::etcdctl::command::{Command, Format, exactly};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, Stop, exit, unexpected};
-use crate::terminal::etcdctl::{json, print};
-use crate::terminal::kubectl::flags::Flag;
+use crate::command::{Command, Format, exactly};
+use crate::script::{Ctx, Flow, Next, Stop, exit, unexpected};
+use crate::{json, print};
+use orrery_cli_runtime::flags::Flag;
+use orrery_etcd::rpc::{Error, Reply, Request};
+use orrery_sim::Duration;
 
 /// The command.
 pub const COMMAND: Command = Command {

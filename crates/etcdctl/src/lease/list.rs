@@ -2,11 +2,11 @@
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::failed;
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::etcdctl::command::{Command, Format};
-use crate::terminal::etcdctl::json::{self, Json};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, unexpected};
-use crate::terminal::etcdctl::{fields, print};
+use crate::command::{Command, Format};
+use crate::json::{self, Json};
+use crate::script::{Ctx, Flow, Next, unexpected};
+use crate::{fields, print};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "lease list", flags: &[], step };

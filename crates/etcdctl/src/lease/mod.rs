@@ -9,7 +9,7 @@ pub mod timetolive;
 
 use super::fields;
 use super::script::{Ctx, Flow, Header, Stop, bad_args, exit};
-use crate::api::quote;
+use orrery_api::quote;
 
 /// A lease and how long it lives, field by field.
 pub fn lived(ctx: &Ctx<'_>, header: &Header, id: i64, ttl: impl std::fmt::Display) -> String {

@@ -2,10 +2,10 @@
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::id_of;
-use crate::etcd::rpc::Request;
-use crate::terminal::etcdctl::command::{Command, Format, exactly};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, Stop, exit};
-use crate::terminal::etcdctl::{fields, json, print};
+use crate::command::{Command, Format, exactly};
+use crate::script::{Ctx, Flow, Next, Stop, exit};
+use crate::{fields, json, print};
+use orrery_etcd::rpc::Request;
 
 /// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "lease revoke", flags: &[], step };

@@ -2,12 +2,12 @@
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::{failed, id_of, lived};
-use crate::api::base64;
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::etcdctl::command::{Command, Format, exactly};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, unexpected};
-use crate::terminal::etcdctl::{fields, json, print};
-use crate::terminal::kubectl::flags::Flag;
+use crate::command::{Command, Format, exactly};
+use crate::script::{Ctx, Flow, Next, unexpected};
+use crate::{fields, json, print};
+use orrery_api::base64;
+use orrery_cli_runtime::flags::Flag;
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -2,10 +2,10 @@
 //! etcdctl/ctlv3/command/member_command.go.
 
 use super::{PEER_URLS, done, peer_urls};
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::etcdctl::command::{Command, Format};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, bad_args, unexpected};
-use crate::terminal::kubectl::flags::Flag;
+use crate::command::{Command, Format};
+use crate::script::{Ctx, Flow, Next, bad_args, unexpected};
+use orrery_cli_runtime::flags::Flag;
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -1,12 +1,12 @@
 //! `etcdctl member list`: says who is a member. Models
 //! etcdctl/ctlv3/command/member_command.go.
 
-use crate::etcd::MemberInfo;
-use crate::etcd::rpc::{Reply, Request, Text};
-use crate::terminal::etcdctl::command::{Command, Format};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, unexpected};
-use crate::terminal::etcdctl::{fields, format, json};
-use crate::terminal::kubectl::flags::Flag;
+use crate::command::{Command, Format};
+use crate::script::{Ctx, Flow, Next, unexpected};
+use crate::{fields, format, json};
+use orrery_cli_runtime::flags::Flag;
+use orrery_etcd::MemberInfo;
+use orrery_etcd::rpc::{Reply, Request, Text};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -11,11 +11,11 @@ use std::sync::Arc;
 use super::command::Format;
 use super::script::{Ctx, Flow, Header, Next, bad_args, failed};
 use super::{json, print};
-use crate::api::quote;
-use crate::etcd::MemberInfo;
-use crate::etcd::rpc::Text;
-use crate::sim::Address;
-use crate::terminal::kubectl::flags::Flag;
+use orrery_api::quote;
+use orrery_cli_runtime::flags::Flag;
+use orrery_etcd::MemberInfo;
+use orrery_etcd::rpc::Text;
+use orrery_sim::Address;
 
 /// Where a member is reached.
 pub const PEER_URLS: Flag = Flag::text("peer-urls", "Comma separated peer URLs for the member.");

@@ -2,9 +2,9 @@
 //! etcdctl/ctlv3/command/member_command.go.
 
 use super::{PEER_URLS, done, id_of, peer_urls};
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::etcdctl::command::{Command, exactly};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, unexpected};
+use crate::command::{Command, exactly};
+use crate::script::{Ctx, Flow, Next, unexpected};
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command =

@@ -5,9 +5,9 @@
 
 use std::sync::Arc;
 
-use crate::api::{Stored, Str};
-use crate::etcd::Backup;
-use crate::sim::Map;
+use orrery_api::{Stored, Str};
+use orrery_etcd::Backup;
+use orrery_sim::Map;
 
 /// Where a data directory has its database.
 pub const DATABASE: &str = "member/snap/db";

@@ -3,9 +3,9 @@
 
 use super::copies::{Content, DATABASE};
 use super::open;
-use crate::terminal::etcdctl::command::{Command, exactly};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, failed};
-use crate::terminal::kubectl::flags::Flag;
+use crate::command::{Command, exactly};
+use crate::script::{Ctx, Flow, Next, failed};
+use orrery_cli_runtime::flags::Flag;
 
 const FLAGS: &[&[Flag]] = &[&[
     Flag::text("data-dir", "Where the restored data goes."),
@@ -30,7 +30,7 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     if ctx.env.files.has(&directory) {
         return Err(failed(format!(
             "data-dir {} not empty or could not be read",
-            crate::api::quote(&directory)
+            orrery_api::quote(&directory)
         )));
     }
     let skips = ctx.env.flags.is_on("skip-hash-check");

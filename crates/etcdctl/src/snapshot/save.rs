@@ -1,10 +1,10 @@
 //! `etcdctl snapshot save`: copies a member's database into a file. Models
 //! etcdctl/ctlv3/command/snapshot_command.go.
 
-use crate::etcd::rpc::{Reply, Request};
-use crate::terminal::etcdctl::command::{Command, exactly};
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, bad_args, unexpected};
-use crate::terminal::etcdctl::version;
+use crate::command::{Command, exactly};
+use crate::script::{Ctx, Flow, Next, bad_args, unexpected};
+use crate::version;
+use orrery_etcd::rpc::{Reply, Request};
 
 /// The command.
 pub const COMMAND: Command =

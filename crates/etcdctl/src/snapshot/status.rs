@@ -2,10 +2,10 @@
 
 use super::copies::Content;
 use super::open;
-use crate::terminal::etcdctl::command::{Command, Format, exactly};
-use crate::terminal::etcdctl::json::Json;
-use crate::terminal::etcdctl::script::{Ctx, Flow, Next, failed};
-use crate::terminal::etcdctl::{format, version};
+use crate::command::{Command, Format, exactly};
+use crate::json::Json;
+use crate::script::{Ctx, Flow, Next, failed};
+use crate::{format, version};
 
 /// The command.
 pub const COMMAND: Command =

@@ -2,10 +2,10 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::cluster::rooms::scheduler::explain::{self, Decided, OnNode};
-use crate::view::inspector::{Decision, NodeScore, NodeVerdict};
-use crate::view::node::{bytes, cores};
-use crate::view::story::{Answer, Deciding};
+use orrery_scheduler::explain::{self, Decided, OnNode};
+use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
+use orrery_view::node::{bytes, cores};
+use orrery_view::story::{Answer, Deciding};
 
 /// A decision as a table. Plugins that gave all nodes the same are left out.
 pub fn table(decision: &explain::Decision) -> Decision {

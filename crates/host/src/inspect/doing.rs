@@ -2,12 +2,13 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::cluster::rooms::controllers;
-use crate::cluster::rooms::scheduler::{self, explain::Decided};
-use crate::cluster::{Component, Record, Resource};
-use crate::view::engine::names::{component_at, object_id};
-use crate::view::inspector::{Doing, Field, Queue, Value};
-use crate::view::subject::{Part, Place};
+use crate::names::{component_at, object_id};
+use orrery_cluster::{Component, Record, Resource};
+use orrery_controllers as controllers;
+use orrery_scheduler as scheduler;
+use orrery_scheduler::explain::Decided;
+use orrery_view::inspector::{Doing, Field, Queue, Value};
+use orrery_view::subject::{Part, Place};
 
 use super::{Source, link};
 

@@ -1,9 +1,9 @@
 //! What the containers of a pod have printed, as `kubectl logs` shows it.
 
-use crate::api::{Body, Key};
-use crate::cluster::Cluster;
-use crate::view::engine::picture::Pictures;
-use crate::view::subject::{ObjectId, Subject};
+use crate::picture::Pictures;
+use orrery_api::{Body, Key};
+use orrery_cluster::Cluster;
+use orrery_view::subject::{ObjectId, Subject};
 
 /// So many lines at the end of each container's log are shown.
 const TAIL: i64 = 200;
@@ -18,7 +18,7 @@ pub fn of(pictures: &Pictures, cluster: &Cluster, subject: &Subject) -> String {
     };
     let host = cluster.places().host(&pod.spec.node_name);
     let Some(kubelet) = host.and_then(|host| cluster.kubelet(host)) else { return String::new() };
-    let log = |name: &crate::api::Str| {
+    let log = |name: &orrery_api::Str| {
         let container = (Key::new(&id.namespace, &id.name), name.clone());
         kubelet.glance(container, TAIL, cluster.now())
     };

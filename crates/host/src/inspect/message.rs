@@ -2,16 +2,16 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::cluster::rooms::etcd::raft::{Context, Entry, MessageType};
-use crate::cluster::rooms::network::Packet;
-use crate::cluster::{Cluster, Payload, Record, Said, Summary};
-use crate::sim::{RecordId, Time};
-use crate::view::engine::names::{instant, place_at};
-use crate::view::engine::{deeds, flights};
-use crate::view::inspector::{Field, InspectorView, Value};
-use crate::view::raft::{MessageField, MessageView};
-use crate::view::subject::{MessageId, Place, Subject};
-use crate::view::words::raft_terms;
+use crate::names::{instant, place_at};
+use crate::{deeds, flights};
+use orrery_cluster::{Cluster, Payload, Record, Said, Summary};
+use orrery_etcd::raft::{Context, Entry, MessageType};
+use orrery_network::Packet;
+use orrery_sim::{RecordId, Time};
+use orrery_view::inspector::{Field, InspectorView, Value};
+use orrery_view::raft::{MessageField, MessageView};
+use orrery_view::subject::{MessageId, Place, Subject};
+use orrery_view::words::raft_terms;
 
 use super::{Source, bare, field, summary, text, why};
 
@@ -50,7 +50,7 @@ fn arrived(source: Source<'_>, id: RecordId) -> Option<InspectorView> {
         _ => return None,
     };
     let mut fields = ends(cluster, summary);
-    let when = crate::view::format::instant(instant(cluster, record.time));
+    let when = orrery_view::format::instant(instant(cluster, record.time));
     fields.push(field(end, text(when)));
     Some(told(source, summary, fields, id))
 }
@@ -134,7 +134,7 @@ fn raft_message(
         let (term, index) = (snapshot.last.term, snapshot.last.index);
         fields.push((F::Snapshot, format_smolstr!("{term}/{index}")));
     }
-    let when = |at: Time| SmolStr::from(crate::view::format::instant(instant(cluster, at)));
+    let when = |at: Time| SmolStr::from(orrery_view::format::instant(instant(cluster, at)));
     fields.push((F::Sent, when(packet.sent)));
     fields.extend(arrives.map(|at| (F::Arrives, when(at))));
     let explained =

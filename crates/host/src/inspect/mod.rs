@@ -15,12 +15,12 @@ use std::sync::Arc;
 
 use smol_str::{SmolStr, ToSmolStr};
 
-use crate::cluster::{BranchId, Command, Session};
-use crate::sim::RecordId;
-use crate::view::inspector::{Doing, Field, InspectorView, StoryView, Value};
-use crate::view::node::MasterView;
-use crate::view::subject::{MessageId, ObjectId, Place, Subject};
-use crate::view::telling::Step;
+use orrery_cluster::{BranchId, Command, Session};
+use orrery_sim::RecordId;
+use orrery_view::inspector::{Doing, Field, InspectorView, StoryView, Value};
+use orrery_view::node::MasterView;
+use orrery_view::subject::{MessageId, ObjectId, Place, Subject};
+use orrery_view::telling::Step;
 
 use super::flights;
 use super::history::History;

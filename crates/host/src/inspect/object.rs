@@ -2,21 +2,21 @@
 
 use std::sync::Arc;
 
-use crate::api::{Body, Key, Object};
-use crate::cluster::Record;
-use crate::cluster::rooms::apiserver::Stored;
-use crate::cluster::rooms::etcd::mvcc::KeyValue;
-use crate::cluster::rooms::manifest;
-use crate::cluster::rooms::scheduler::{self, explain};
-use crate::sim::{Duration, RecordId, Time};
-use crate::view::engine::names::resource_of;
-use crate::view::engine::nodes;
-use crate::view::engine::pods::pod_id;
-use crate::view::inspector::{EventView, InspectorView};
-use crate::view::node::Power;
-use crate::view::story::{Actor, Answer, Deed};
-use crate::view::subject::ObjectId;
-use crate::view::telling::Step;
+use crate::names::resource_of;
+use crate::nodes;
+use crate::pods::pod_id;
+use orrery_api::{Body, Key, Object};
+use orrery_apiserver::Stored;
+use orrery_cluster::Record;
+use orrery_etcd::mvcc::KeyValue;
+use orrery_manifest as manifest;
+use orrery_scheduler::{self as scheduler, explain};
+use orrery_sim::{Duration, RecordId, Time};
+use orrery_view::inspector::{EventView, InspectorView};
+use orrery_view::node::Power;
+use orrery_view::story::{Actor, Answer, Deed};
+use orrery_view::subject::ObjectId;
+use orrery_view::telling::Step;
 
 use super::{Source, bare, decision, summary, why, write};
 
@@ -88,7 +88,7 @@ fn state(
     source: Source<'_>,
     id: &ObjectId,
     object: &Object,
-) -> Option<(crate::view::pod::PodLook, smol_str::SmolStr)> {
+) -> Option<(orrery_view::pod::PodLook, smol_str::SmolStr)> {
     let shown = source.pictures.shown();
     match object.body() {
         Body::Pod(_) => {

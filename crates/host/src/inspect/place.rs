@@ -2,16 +2,16 @@
 
 use smol_str::SmolStr;
 
-use crate::cluster::{Component, Record};
-use crate::sim::RecordId;
-use crate::view::engine::deeds::{Records, tell};
-use crate::view::engine::names::{component_at, instant};
-use crate::view::inspector::{InspectorView, Section};
-use crate::view::node::{Duty, MasterView, RaftRole};
-use crate::view::pod::PodLook;
-use crate::view::story::Answer;
-use crate::view::subject::{ObjectId, Part, Place};
-use crate::view::telling::Step;
+use crate::deeds::{Records, tell};
+use crate::names::{component_at, instant};
+use orrery_cluster::{Component, Record};
+use orrery_sim::RecordId;
+use orrery_view::inspector::{InspectorView, Section};
+use orrery_view::node::{Duty, MasterView, RaftRole};
+use orrery_view::pod::PodLook;
+use orrery_view::story::Answer;
+use orrery_view::subject::{ObjectId, Part, Place};
+use orrery_view::telling::Step;
 
 use super::{Source, bare, doing, field, object, summary, text};
 

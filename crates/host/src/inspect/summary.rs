@@ -3,14 +3,14 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::api::types::{Container, ContainerStatus, Node, Pod, ResourceList};
-use crate::api::{Body, Object, StrMap};
-use crate::cluster::rooms::apiserver::printers;
-use crate::sim::Time;
-use crate::view::engine::nodes::taint;
-use crate::view::engine::pods::owned_by;
-use crate::view::inspector::{Field, Section, Value};
-use crate::view::subject::{ObjectId, Subject};
+use crate::nodes::taint;
+use crate::pods::owned_by;
+use orrery_api::types::{Container, ContainerStatus, Node, Pod, ResourceList};
+use orrery_api::{Body, Object, StrMap};
+use orrery_apiserver::printers;
+use orrery_sim::Time;
+use orrery_view::inspector::{Field, Section, Value};
+use orrery_view::subject::{ObjectId, Subject};
 
 use super::{field, link, text};
 

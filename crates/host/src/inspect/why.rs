@@ -5,17 +5,19 @@
 //! the chain goes to the step before. A node that falls silent sends nothing that could be a cause;
 //! there the chain goes to what was done to its host.
 
-use crate::api::{Key, Resource};
-use crate::cluster::rooms::kubelet::{self, PodRecord};
-use crate::cluster::rooms::{apiserver, etcd, scheduler};
-use crate::cluster::{Command, Component, Places, Record, led_to};
-use crate::sim::RecordId;
-use crate::timeline;
-use crate::view::engine::deeds::{self, tell};
-use crate::view::engine::names::{instant, object_id, store_key, stored_at};
-use crate::view::story::{Actor, Deed};
-use crate::view::subject::ObjectId;
-use crate::view::telling::Step;
+use crate::deeds::{self, tell};
+use crate::names::{instant, object_id, store_key, stored_at};
+use orrery_api::{Key, Resource};
+use orrery_apiserver as apiserver;
+use orrery_cluster::{Command, Component, Places, Record, led_to};
+use orrery_etcd as etcd;
+use orrery_kubelet::{self as kubelet, PodRecord};
+use orrery_scheduler as scheduler;
+use orrery_sim::RecordId;
+use orrery_timeline as timeline;
+use orrery_view::story::{Actor, Deed};
+use orrery_view::subject::ObjectId;
+use orrery_view::telling::Step;
 
 use super::Source;
 

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::api::Object;
-use crate::cluster::Record;
-use crate::cluster::rooms::apiserver::{self, Stored};
-use crate::cluster::rooms::etcd::mvcc::KeyValue;
-use crate::sim::RecordId;
-use crate::view::inspector::WriteView;
+use orrery_api::Object;
+use orrery_apiserver::{self as apiserver, Stored};
+use orrery_cluster::Record;
+use orrery_etcd::mvcc::KeyValue;
+use orrery_sim::RecordId;
+use orrery_view::inspector::WriteView;
 
 use super::Source;
 

@@ -6,13 +6,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::api::types::Uid;
-use crate::api::{Key, rpc};
-use crate::cluster::rooms::kubelet::{self, ContainerRecord, PodRecord};
-use crate::cluster::{BranchId, Component, Hop, Record, Said, Session, Summary, Timer, Trouble};
-use crate::sim::{Address, Duration, HostId, RecordId};
-use crate::timeline;
-use crate::view::engine::names::instant;
+use crate::names::instant;
+use orrery_api::types::Uid;
+use orrery_api::{Key, rpc};
+use orrery_cluster::{BranchId, Component, Hop, Record, Said, Session, Summary, Timer, Trouble};
+use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
+use orrery_sim::{Address, Duration, HostId, RecordId};
+use orrery_timeline as timeline;
 
 type Entry = timeline::Record<Record>;
 

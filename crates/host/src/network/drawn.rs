@@ -5,19 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::api::Key;
-use crate::cluster::rooms::cni;
-use crate::cluster::{Hop, Session, Trouble};
-use crate::sim::RecordId;
-use crate::view::network::{
+use orrery_api::Key;
+use orrery_cluster::{Hop, Session, Trouble};
+use orrery_cni as cni;
+use orrery_sim::RecordId;
+use orrery_view::network::{
     Cell, Column, Freshness, Goal, NetworkView, NodeRules, Outcome, RequestRow, ServiceRow, Spot,
     Station, Way, columns, sending,
 };
-use crate::view::order::natural;
-use crate::view::picture::Picture;
-use crate::view::pod::PodView;
-use crate::view::subject::ObjectId;
-use crate::view::telling::{Beat, Told};
+use orrery_view::order::natural;
+use orrery_view::picture::Picture;
+use orrery_view::pod::PodView;
+use orrery_view::subject::ObjectId;
+use orrery_view::telling::{Beat, Told};
 
 use super::calls::{Call, Calls};
 use super::rules::{self, Met};

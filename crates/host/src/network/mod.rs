@@ -12,14 +12,14 @@ mod told;
 
 use smol_str::SmolStr;
 
-use crate::api::{Collection, Resource};
-use crate::cluster::rooms::etcd;
-use crate::cluster::{Record, Session};
-use crate::sim::{Duration, RecordId};
-use crate::view::host::Change;
-use crate::view::network::{Column, Freshness, NetworkView};
-use crate::view::node::NodeCondition;
-use crate::view::picture::Picture;
+use orrery_api::{Collection, Resource};
+use orrery_cluster::{Record, Session};
+use orrery_etcd as etcd;
+use orrery_sim::{Duration, RecordId};
+use orrery_view::host::Change;
+use orrery_view::network::{Column, Freshness, NetworkView};
+use orrery_view::node::NodeCondition;
+use orrery_view::picture::Picture;
 
 use super::host::{EngineHost, Turn};
 use super::names::stored_at;

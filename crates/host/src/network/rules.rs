@@ -5,11 +5,11 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::api::Key;
-use crate::cluster::rooms::proxy::iptables::{Match, Rule as Written, Table, Target};
-use crate::cluster::rooms::proxy::{Agent, Rules, nftables};
-use crate::view::network::{Chain, NodeRules, Rule, When};
-use crate::view::subject::ObjectId;
+use orrery_api::Key;
+use orrery_proxy::iptables::{Match, Rule as Written, Table, Target};
+use orrery_proxy::{Agent, Rules, nftables};
+use orrery_view::network::{Chain, NodeRules, Rule, When};
+use orrery_view::subject::ObjectId;
 
 /// The chain that every packet to a Service meets first.
 const SERVICES: &str = "KUBE-SERVICES";

@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::api::labels::Selector;
-use crate::api::types::{self, EndpointSlice, LabelSelector, Service};
-use crate::api::{Codec, Collection, Key, Object, Resource, Value};
-use crate::cluster::Cluster;
-use crate::cluster::rooms::cni::{View, Way};
-use crate::cluster::rooms::kubelet::workload;
-use crate::view::network::{Deserted, Guard};
-use crate::view::picture::Picture;
-use crate::view::pod::{PodId, PodLook, PodView};
-use crate::view::subject::ObjectId;
+use orrery_api::labels::Selector;
+use orrery_api::types::{self, EndpointSlice, LabelSelector, Service};
+use orrery_api::{Codec, Collection, Key, Object, Resource, Value};
+use orrery_cluster::Cluster;
+use orrery_cni::{View, Way};
+use orrery_kubelet::workload;
+use orrery_view::network::{Deserted, Guard};
+use orrery_view::picture::Picture;
+use orrery_view::pod::{PodId, PodLook, PodView};
+use orrery_view::subject::ObjectId;
 
 /// A Service and who is behind it.
 #[derive(Clone, Debug)]

@@ -4,16 +4,16 @@ use std::net::Ipv4Addr;
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::api::types::Service;
-use crate::api::{Key, Resource};
-use crate::cluster::{Cluster, Component, Hop, Trouble};
-use crate::view::engine::inspect::follow::beat;
-use crate::view::engine::names::place_of;
-use crate::view::inspector::StoryView;
-use crate::view::network::Outcome;
-use crate::view::subject::ObjectId;
-use crate::view::telling::{Beat, Step, Told};
-use crate::view::words::Lang;
+use crate::inspect::follow::beat;
+use crate::names::place_of;
+use orrery_api::types::Service;
+use orrery_api::{Key, Resource};
+use orrery_cluster::{Cluster, Component, Hop, Trouble};
+use orrery_view::inspector::StoryView;
+use orrery_view::network::Outcome;
+use orrery_view::subject::ObjectId;
+use orrery_view::telling::{Beat, Step, Told};
+use orrery_view::words::Lang;
 
 use super::calls::Call;
 

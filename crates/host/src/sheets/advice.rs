@@ -1,12 +1,12 @@
 //! What to do about a pod, a claim or a Service that waits for storage or for the cloud.
 
-use crate::api::types::{Event, Pod};
-use crate::api::{Key, Object, Resource};
-use crate::cluster::Cluster;
-use crate::view::pod::PodLook;
-use crate::view::sheet::{Block, Head};
-use crate::view::subject::Subject;
-use crate::view::words::Lang;
+use orrery_api::types::{Event, Pod};
+use orrery_api::{Key, Object, Resource};
+use orrery_cluster::Cluster;
+use orrery_view::pod::PodLook;
+use orrery_view::sheet::{Block, Head};
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 /// The reason of an event, a part of its message, and what helps. The first that fits counts.
 type Advice = (&'static str, &'static str, fn(Lang) -> &'static str);

@@ -1,14 +1,14 @@
 //! What a cluster has in its cloud, what that costs, and what can be done to it.
 
-use crate::cluster::Cluster;
-use crate::cluster::rooms::cloud::tool::{AUTOSCALER, MANAGER};
-use crate::cluster::rooms::cloud::{Balancer, Calls, Cloud};
-use crate::view::document::{Machines, Make};
-use crate::view::intent::Intent;
-use crate::view::pod::PodLook;
-use crate::view::sheet::{Block, Cell, Head, Press, runs};
-use crate::view::subject::{ObjectId, Subject};
-use crate::view::words::Lang;
+use orrery_cloud::tool::{AUTOSCALER, MANAGER};
+use orrery_cloud::{Balancer, Calls, Cloud};
+use orrery_cluster::Cluster;
+use orrery_view::document::{Machines, Make};
+use orrery_view::intent::Intent;
+use orrery_view::pod::PodLook;
+use orrery_view::sheet::{Block, Cell, Head, Press, runs};
+use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::words::Lang;
 
 const ROWS_MAX: usize = 100;
 

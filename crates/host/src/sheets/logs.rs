@@ -4,14 +4,14 @@
 
 use std::cmp::Reverse;
 
-use crate::cluster::{Component, Record, Search, Session, Time};
-use crate::sim::{Duration, RecordId};
-use crate::view::engine::names::{instant, place_of};
-use crate::view::format;
-use crate::view::intent::{Intent, SeekTo};
-use crate::view::sheet::{Block, Cell, Choice, Filter, Head, Press, Sheet};
-use crate::view::subject::ObjectId;
-use crate::view::words::Lang;
+use crate::names::{instant, place_of};
+use orrery_cluster::{Component, Record, Search, Session, Time};
+use orrery_sim::{Duration, RecordId};
+use orrery_view::format;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::sheet::{Block, Cell, Choice, Filter, Head, Press, Sheet};
+use orrery_view::subject::ObjectId;
+use orrery_view::words::Lang;
 
 const LINES_MAX: usize = 150;
 /// So many of the latest records are searched for what components have said.

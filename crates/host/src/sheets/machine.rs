@@ -1,17 +1,17 @@
 //! A machine as somebody on it finds it, what is wrong with it, and the drill that broke it.
 
-use crate::api::{Key, Resource};
-use crate::cluster::rooms::kubelet::Kubelet;
-use crate::cluster::rooms::machines::diagnosis::{Ailment, Finding};
-use crate::cluster::rooms::machines::tools::{Look, Service, Unit, journal};
-use crate::cluster::{Cluster, Engine};
-use crate::sim::HostId;
-use crate::view::intent::Intent;
-use crate::view::manuscript::FileView;
-use crate::view::pod::PodLook;
-use crate::view::sheet::{Block, Cell, Head, Press, runs};
-use crate::view::subject::{ObjectId, Place, Subject};
-use crate::view::words::Lang;
+use orrery_api::{Key, Resource};
+use orrery_cluster::{Cluster, Engine};
+use orrery_kubelet::Kubelet;
+use orrery_machines::diagnosis::{Ailment, Finding};
+use orrery_machines::tools::{Look, Service, Unit, journal};
+use orrery_sim::HostId;
+use orrery_view::intent::Intent;
+use orrery_view::manuscript::FileView;
+use orrery_view::pod::PodLook;
+use orrery_view::sheet::{Block, Cell, Head, Press, runs};
+use orrery_view::subject::{ObjectId, Place, Subject};
+use orrery_view::words::Lang;
 
 const CONTAINERS_MAX: usize = 30;
 const JOURNAL_LINES: usize = 4;
@@ -83,7 +83,7 @@ pub fn beneath(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<B
 /// A finding, with the way to its line.
 fn told(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> Head {
     let machine = cluster.places().name(host);
-    let (title, text) = lang.ailment(finding.ailment, &finding.program, machine);
+    let (title, text) = lang.ailment(ailment_view(finding.ailment), &finding.program, machine);
     let open = finding.place.as_ref().and_then(|(path, line)| {
         let name = format!("{machine}:{path}");
         let file =
@@ -195,4 +195,20 @@ pub fn runtime(kubelet: &Kubelet, lang: Lang) -> Vec<Block> {
         .into_iter()
         .chain(shim)
         .collect()
+}
+
+const fn ailment_view(ailment: Ailment) -> orrery_view::sheet::Ailment {
+    use orrery_view::sheet::Ailment as View;
+    match ailment {
+        Ailment::NotJoined => View::NotJoined,
+        Ailment::Stopped => View::Stopped,
+        Ailment::Fails => View::Fails,
+        Ailment::Unreadable => View::Unreadable,
+        Ailment::NoManifest => View::NoManifest,
+        Ailment::WrongServer => View::WrongServer,
+        Ailment::Expired => View::Expired,
+        Ailment::NoNetwork => View::NoNetwork,
+        Ailment::FullDisk => View::FullDisk,
+        Ailment::NoEffect => View::NoEffect,
+    }
 }

@@ -9,9 +9,9 @@ mod tables;
 mod tests;
 mod usage;
 
-use crate::cluster::{Session, Time};
-use crate::view::sheet::{Sheet, Topic};
-use crate::view::words::Lang;
+use orrery_cluster::{Session, Time};
+use orrery_view::sheet::{Sheet, Topic};
+use orrery_view::words::Lang;
 
 /// While time runs, a sheet stands for so many frames.
 const FRAMES: u64 = 45;

@@ -1,11 +1,11 @@
 //! The objects of any kind, in the columns that the API server gives them.
 
-use crate::api::{Clock, Object, Resource};
-use crate::cluster::{Cluster, Search};
-use crate::view::engine::names::object_id;
-use crate::view::sheet::{Block, Cell, Choice, Filter, Sheet, runs};
-use crate::view::subject::ObjectId;
-use crate::view::words::Lang;
+use crate::names::object_id;
+use orrery_api::{Clock, Object, Resource};
+use orrery_cluster::{Cluster, Search};
+use orrery_view::sheet::{Block, Cell, Choice, Filter, Sheet, runs};
+use orrery_view::subject::ObjectId;
+use orrery_view::words::Lang;
 
 const ROWS_MAX: usize = 100;
 

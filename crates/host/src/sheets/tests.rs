@@ -1,10 +1,10 @@
 //! What sheets say of clusters that scripts have brought about.
 
 use super::*;
-use crate::cluster::Command;
-use crate::scenario::{Runner, Script};
-use crate::view::sheet::Filter;
-use crate::view::subject::{ObjectId, Subject};
+use orrery_cluster::Command;
+use orrery_scenario::{Runner, Script};
+use orrery_view::sheet::Filter;
+use orrery_view::subject::{ObjectId, Subject};
 
 fn played(text: &str) -> Session {
     let (script, problems) = Script::parse(text);
@@ -132,6 +132,6 @@ wait 20s",
     check(&session, &of("PersistentVolumeClaim", "data"), &["a.io/b", "install its driver"]);
     check(&session, &of("Service", "web"), &["quota exceeded", "or use a NodePort"]);
     session.execute(Command::Type { line: "cloud ok".into() });
-    session.play(session.cluster().now() + crate::sim::Duration::from_secs(60), u64::MAX);
+    session.play(session.cluster().now() + orrery_sim::Duration::from_secs(60), u64::MAX);
     check(&session, &of("Service", "web"), &["!What to do"]);
 }

@@ -5,18 +5,18 @@
 
 use std::collections::BTreeMap;
 
-use crate::api::resources::{pod_limits, pod_requests};
-use crate::api::types::{Node, Pod, ResourceList};
-use crate::api::{Key, Quantity, Resource, Typed};
-use crate::cluster::rooms::kubelet::Used;
-use crate::cluster::{Cluster, Search, Session, Time};
-use crate::sim::{Duration, HostId};
-use crate::view::engine::names::instant;
-use crate::view::format;
-use crate::view::pod::PodLook;
-use crate::view::sheet::{Block, Filter, Gauge, Head};
-use crate::view::subject::Subject;
-use crate::view::words::Lang;
+use crate::names::instant;
+use orrery_api::resources::{pod_limits, pod_requests};
+use orrery_api::types::{Node, Pod, ResourceList};
+use orrery_api::{Key, Quantity, Resource, Typed};
+use orrery_cluster::{Cluster, Search, Session, Time};
+use orrery_kubelet::Used;
+use orrery_sim::{Duration, HostId};
+use orrery_view::format;
+use orrery_view::pod::PodLook;
+use orrery_view::sheet::{Block, Filter, Gauge, Head};
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 const NODES_MAX: usize = 12;
 const POINTS_MAX: usize = 40;

@@ -1,11 +1,11 @@
 //! The network: what is sent, where it comes to, and why it does not.
 
 use super::Page;
-use crate::view::intent::Intent;
-use crate::view::network::{Deserted, Freshness, Outcome, Station, When};
-use crate::view::story::plain;
-use crate::view::subject::Subject;
-use crate::view::words::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::network::{Deserted, Freshness, Outcome, Station, When};
+use orrery_view::story::plain;
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 /// A page that looks at the network, with an example applied and its pods running.
 fn looking_at(example: &str) -> Page {
@@ -63,7 +63,7 @@ fn a_request_is_walked_hop_by_hop_and_its_rule_is_marked() {
         page.send(Intent::Beat { back });
         page.work();
         let steps = &page.inspector.as_ref().unwrap().story.as_ref().unwrap().steps;
-        stands.extend(crate::view::telling::present(steps, page.clock.stand()));
+        stands.extend(orrery_view::telling::present(steps, page.clock.stand()));
     }
     assert_eq!(stands, [2, 1, 0, 1, 2, 3]);
 

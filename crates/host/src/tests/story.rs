@@ -1,13 +1,13 @@
 //! Stories and causes, walked through step by step.
 
 use super::Page;
-use crate::sim::Duration;
-use crate::view::clock::Grain;
-use crate::view::document::{Desk, Stand};
-use crate::view::host::Host;
-use crate::view::intent::{Intent, SeekTo};
-use crate::view::subject::{ObjectId, Subject};
-use crate::view::telling::present;
+use orrery_sim::Duration;
+use orrery_view::clock::Grain;
+use orrery_view::document::{Desk, Stand};
+use orrery_view::host::Host;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::telling::present;
 
 #[test]
 fn a_command_is_followed_step_by_step() {

@@ -9,21 +9,21 @@ mod server_side;
 pub mod set_last_applied;
 pub mod view_last_applied;
 
-use crate::api::rpc::{Call, DeleteOptions, FieldValidation, Part, Patch};
-use crate::api::{List, Resource, Str, Value, patch};
-use crate::manifest;
-use crate::sim::Duration;
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::delete;
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Flags, Kind};
-use crate::terminal::kubectl::last_applied::{self, LAST_APPLIED};
-use crate::terminal::kubectl::manifests::{Manifest, unborn};
-use crate::terminal::kubectl::options::{self, DryRun};
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::resources::{self, Finding, Target, Targets};
-use crate::terminal::kubectl::script::{self, Ctx, Env, Flow, How, Next};
-use crate::terminal::kubectl::task::Task;
+use crate::command::{Command, Invocation};
+use crate::delete;
+use crate::error::Error;
+use crate::flags::{Flag, Flags, Kind};
+use crate::last_applied::{self, LAST_APPLIED};
+use crate::manifests::{Manifest, unborn};
+use crate::options::{self, DryRun};
+use crate::output::{self, Format};
+use crate::resources::{self, Finding, Target, Targets};
+use crate::script::{self, Ctx, Env, Flow, How, Next};
+use crate::task::Task;
+use orrery_api::rpc::{Call, DeleteOptions, FieldValidation, Part, Patch};
+use orrery_api::{List, Resource, Str, Value, patch};
+use orrery_manifest as manifest;
+use orrery_sim::Duration;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -3,15 +3,15 @@
 //! Models kubectl/pkg/cmd/apply/prune.go. Invariant: what carries no annotation of `kubectl apply`
 //! is left alone.
 
-use crate::api::labels::Selector;
-use crate::api::rpc::{Call, DeleteOptions, Selection};
-use crate::api::{Object, Resource, Str};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flags;
-use crate::terminal::kubectl::last_applied::LAST_APPLIED;
-use crate::terminal::kubectl::options::DryRun;
-use crate::terminal::kubectl::output;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::error::Error;
+use crate::flags::Flags;
+use crate::last_applied::LAST_APPLIED;
+use crate::options::DryRun;
+use crate::output;
+use crate::script::{Ctx, Flow};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::{Call, DeleteOptions, Selection};
+use orrery_api::{Object, Resource, Str};
 
 /// The kinds that are looked through when none is named.
 const KINDS: [(&str, &str); 16] = [
@@ -66,7 +66,7 @@ impl Prune {
                 _ => format!("{group}/{version}"),
             };
             let resource = Resource::of_kind(&group_version, kind).ok_or_else(|| {
-                let (kind, version) = (crate::api::quote(kind), crate::api::quote(&group_version));
+                let (kind, version) = (orrery_api::quote(kind), orrery_api::quote(&group_version));
                 Error::plain(format!("no matches for kind {kind} in version {version}"))
             })?;
             resources.push(resource);

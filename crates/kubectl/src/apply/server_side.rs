@@ -4,13 +4,13 @@
 //! An object that was applied by the client before is taken over, its annotation included.
 
 use super::Apply;
-use crate::api::rpc::{Call, Patch};
-use crate::api::{Value, managed};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::last_applied::LAST_APPLIED;
-use crate::terminal::kubectl::manifests::Manifest;
-use crate::terminal::kubectl::options::DryRun;
-use crate::terminal::kubectl::script::{self, Ctx, Flow, How};
+use crate::error::Error;
+use crate::last_applied::LAST_APPLIED;
+use crate::manifests::Manifest;
+use crate::options::DryRun;
+use crate::script::{self, Ctx, Flow, How};
+use orrery_api::rpc::{Call, Patch};
+use orrery_api::{Value, managed};
 
 /// The manager of who applies without another name.
 const MANAGER: &str = "kubectl";

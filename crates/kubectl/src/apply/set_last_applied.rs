@@ -3,19 +3,19 @@
 //! Models kubectl/pkg/cmd/apply/apply_set_last_applied.go. Invariant: nothing is changed unless
 //! every file has been found good.
 
-use crate::api::Value;
-use crate::api::rpc::{Call, Part, Patch};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::last_applied::{self, LAST_APPLIED};
-use crate::terminal::kubectl::manifests::Manifest;
-use crate::terminal::kubectl::options::{self, DryRun};
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::resources::{self, Finding, Target};
-use crate::terminal::kubectl::script::{self, Ctx, Env, Flow, Next};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::walk::Walk;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::last_applied::{self, LAST_APPLIED};
+use crate::manifests::Manifest;
+use crate::options::{self, DryRun};
+use crate::output::{self, Format};
+use crate::resources::{self, Finding, Target};
+use crate::script::{self, Ctx, Env, Flow, Next};
+use crate::task::Task;
+use crate::walk::Walk;
+use orrery_api::Value;
+use orrery_api::rpc::{Call, Part, Patch};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -2,16 +2,16 @@
 //!
 //! Models kubectl/pkg/cmd/apply/apply_view_last_applied.go.
 
-use crate::manifest;
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::last_applied::LAST_APPLIED;
-use crate::terminal::kubectl::options;
-use crate::terminal::kubectl::resources::{self, Finding};
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, Next};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::walk::Walk;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::last_applied::LAST_APPLIED;
+use crate::options;
+use crate::resources::{self, Finding};
+use crate::script::{Ctx, Env, Flow, Next};
+use crate::task::Task;
+use crate::walk::Walk;
+use orrery_manifest as manifest;
 
 /// The command.
 pub const COMMAND: Command = Command {

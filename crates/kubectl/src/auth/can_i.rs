@@ -1,17 +1,17 @@
 //! `kubectl auth can-i VERB RESOURCE`. Models kubectl/pkg/cmd/auth/cani.go.
 
 use super::subject;
-use crate::api::rpc::{Access, Call, Review};
-use crate::api::{Str, discovery};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::options;
-use crate::terminal::kubectl::rules;
-use crate::terminal::kubectl::script::{self, Ctx, Env, Flow, How, Next};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::printers::tabwriter::TabWriter;
-use crate::terminal::text::Text;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::options;
+use crate::rules;
+use crate::script::{self, Ctx, Env, Flow, How, Next};
+use crate::task::Task;
+use orrery_api::rpc::{Access, Call, Review};
+use orrery_api::{Str, discovery};
+use orrery_cli_runtime::printers::tabwriter::TabWriter;
+use orrery_cli_runtime::text::Text;
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -172,7 +172,7 @@ impl CanI {
         Ok(Next::Exit(i32::from(!allowed)))
     }
 
-    fn table(&self, rules: &[crate::api::Value]) -> Text {
+    fn table(&self, rules: &[orrery_api::Value]) -> Text {
         let mut writer = TabWriter::table();
         if self.headed {
             let headings = ["Resources", "Non-Resource URLs", "Resource Names", "Verbs"];

@@ -7,8 +7,8 @@ pub mod reconcile;
 pub mod whoami;
 
 use super::script::Env;
-use crate::api::List;
-use crate::api::rpc::Subject;
+use orrery_api::List;
+use orrery_api::rpc::Subject;
 
 /// Who asks, as the flags say.
 fn subject(env: &Env) -> Subject {

@@ -3,20 +3,20 @@
 //! Models kubectl/pkg/cmd/auth/reconcile.go and component-helpers/auth/rbac/reconciliation.
 //! Invariant: nobody loses a right unless that is asked for.
 
-use crate::api::rights::{self, Operation, Plan};
-use crate::api::rpc::{Call, DeleteOptions, Part, Payload};
-use crate::api::{Key, Resource, Value};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::manifests::Manifest;
-use crate::terminal::kubectl::options::{self, DryRun};
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::resources::{self, Finding, Target};
-use crate::terminal::kubectl::rules;
-use crate::terminal::kubectl::script::{self, Ctx, Env, Flow, How, Next};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::walk::Walk;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::manifests::Manifest;
+use crate::options::{self, DryRun};
+use crate::output::{self, Format};
+use crate::resources::{self, Finding, Target};
+use crate::rules;
+use crate::script::{self, Ctx, Env, Flow, How, Next};
+use crate::task::Task;
+use crate::walk::Walk;
+use orrery_api::rights::{self, Operation, Plan};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
+use orrery_api::{Key, Resource, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {

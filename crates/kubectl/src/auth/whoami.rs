@@ -1,15 +1,15 @@
 //! `kubectl auth whoami`. Models kubectl/pkg/cmd/auth/whoami.go.
 
 use super::subject;
-use crate::api::rpc::{Call, Review};
-use crate::api::{Reason, Str, Timestamp, Value};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::script::{self, Ctx, Env, Flow, How, Next};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::printers::tabwriter::TabWriter;
-use crate::terminal::text::Text;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::output::{self, Format};
+use crate::script::{self, Ctx, Env, Flow, How, Next};
+use crate::task::Task;
+use orrery_api::rpc::{Call, Review};
+use orrery_api::{Reason, Str, Timestamp, Value};
+use orrery_cli_runtime::printers::tabwriter::TabWriter;
+use orrery_cli_runtime::text::Text;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -5,15 +5,15 @@
 
 use std::collections::VecDeque;
 
-use crate::api::rpc::Selection;
-use crate::api::{Connect, Key, LogOptions, Object, Resource, Str, Value};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Kind};
-use crate::terminal::kubectl::options;
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, Next};
-use crate::terminal::kubectl::task::Task;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Kind};
+use crate::options;
+use crate::output::{self, Format};
+use crate::script::{Ctx, Env, Flow, Next};
+use crate::task::Task;
+use orrery_api::rpc::Selection;
+use orrery_api::{Connect, Key, LogOptions, Object, Resource, Str, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -6,9 +6,9 @@ use super::command::{Command, Invocation};
 use super::error::Error;
 use super::script::{Ctx, Env, Flow, Next};
 use super::task::Task;
-use crate::api::Resource;
-use crate::api::labels::Selector;
-use crate::api::rpc::Selection;
+use orrery_api::Resource;
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Selection;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -4,11 +4,11 @@
 
 use super::set::Section;
 use super::{FILE, KubeConfig};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::help;
-use crate::terminal::kubectl::script::{Env, Next};
-use crate::terminal::kubectl::task::{Local, Task};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::help;
+use crate::script::{Env, Next};
+use crate::task::{Local, Task};
 
 /// `config delete-cluster`.
 pub const CLUSTER: Command = Command {

@@ -1,13 +1,13 @@
 //! `kubectl config get-contexts`. Models kubectl/pkg/cmd/config/get_contexts.go.
 
 use super::Entry;
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::script::{Env, Next};
-use crate::terminal::kubectl::task::{Local, Task};
-use crate::terminal::printers::tabwriter::TabWriter;
-use crate::terminal::text::Text;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::script::{Env, Next};
+use crate::task::{Local, Task};
+use orrery_cli_runtime::printers::tabwriter::TabWriter;
+use orrery_cli_runtime::text::Text;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -1,9 +1,9 @@
 //! `kubectl config get-users`. Models kubectl/pkg/cmd/config/get_users.go.
 
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::script::{Env, Next};
-use crate::terminal::kubectl::task::{Local, Task};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::script::{Env, Next};
+use crate::task::{Local, Task};
 
 /// The command.
 pub const COMMAND: Command = Command {

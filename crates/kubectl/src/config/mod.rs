@@ -23,7 +23,7 @@ use super::command::Invocation;
 use super::error::Error;
 use super::help;
 use super::task::{Local, Task};
-use crate::api::{Fields, Str, Value};
+use orrery_api::{Fields, Str, Value};
 
 /// Where the file is, as messages name it.
 pub const FILE: &str = "/home/user/.kube/config";
@@ -157,5 +157,5 @@ fn misused(invocation: &Invocation) -> Task {
 
 /// Reads a switch as Go does.
 fn read_bool(text: &str) -> Result<bool, Error> {
-    crate::api::parse_bool(text).map_err(Error::plain)
+    orrery_api::parse_bool(text).map_err(Error::plain)
 }

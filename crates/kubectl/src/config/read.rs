@@ -6,10 +6,10 @@
 use std::sync::Arc;
 
 use super::{Entry, FILE, KubeConfig, entry};
-use crate::api::{Fields, Value, base64, quote};
-use crate::manifest;
-use crate::terminal::files::Files;
-use crate::terminal::kubectl::error::Error;
+use crate::error::Error;
+use orrery_api::{Fields, Value, base64, quote};
+use orrery_cli_runtime::files::Files;
+use orrery_manifest as manifest;
 
 impl KubeConfig {
     /// Reads the text of a file. Whatever it does not say is empty.
@@ -65,7 +65,7 @@ pub fn named(file: &str, files: &Files, known: &Arc<KubeConfig>) -> Result<Arc<K
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest::to_yaml;
+    use orrery_manifest::to_yaml;
 
     #[test]
     fn what_is_printed_is_read_again() {

@@ -3,12 +3,12 @@
 //! Models kubectl/pkg/cmd/config/{set,navigation_step_parser}.go.
 
 use super::{KubeConfig, entry, misused, read_bool};
-use crate::api::{Str, Value, base64, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::{Local, Task};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::script::Env;
+use crate::task::{Local, Task};
+use orrery_api::{Str, Value, base64, quote};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -3,12 +3,12 @@
 
 use super::set_cluster::certificate;
 use super::{KubeConfig, entry, misused};
-use crate::api::{Fields, Value, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Flags, Kind};
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::{Local, Task};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Flags, Kind};
+use crate::script::Env;
+use crate::task::{Local, Task};
+use orrery_api::{Fields, Value, quote};
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -91,7 +91,7 @@ fn pairs(words: &[String]) -> Fields {
 fn plugin(flags: &Flags) -> Value {
     let args: Value = flags.list("exec-arg").iter().map(|arg| Value::from(arg.as_str())).collect();
     let variables = pairs(flags.list("exec-env"));
-    let variable = |(name, value): (&crate::api::Str, &Value)| {
+    let variable = |(name, value): (&orrery_api::Str, &Value)| {
         Value::map([("name", name.clone().into()), ("value", value.clone())])
     };
     let variables: Value = variables.iter().map(variable).collect();

@@ -2,11 +2,11 @@
 
 use super::set::Property;
 use super::{KubeConfig, misused};
-use crate::api::{Str, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::{Local, Task};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::script::Env;
+use crate::task::{Local, Task};
+use orrery_api::{Str, quote};
 
 /// The command.
 pub const COMMAND: Command = Command {

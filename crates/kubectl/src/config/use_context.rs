@@ -1,11 +1,11 @@
 //! `kubectl config use-context NAME`. Models kubectl/pkg/cmd/config/use_context.go.
 
 use super::{KubeConfig, misused};
-use crate::api::quote;
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::{Local, Task};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::script::Env;
+use crate::task::{Local, Task};
+use orrery_api::quote;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -1,11 +1,11 @@
 //! `kubectl config view`. Models kubectl/pkg/cmd/config/view.go.
 
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::script::{Env, Next};
-use crate::terminal::kubectl::task::{Local, Task};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::output::{self, Format};
+use crate::script::{Env, Next};
+use crate::task::{Local, Task};
 
 /// The command.
 pub const COMMAND: Command = Command {

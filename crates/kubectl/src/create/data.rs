@@ -4,11 +4,11 @@
 //! AddFromEnvFile. Invariant: no key is given twice.
 
 use super::hash;
-use crate::api::{Fields, Str, quote};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Flags, Kind};
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::set::env::variable_name;
+use crate::error::Error;
+use crate::flags::{Flag, Flags, Kind};
+use crate::script::Env;
+use crate::set::env::variable_name;
+use orrery_api::{Fields, Str, quote};
 
 /// The flags that say what the data is.
 pub const FLAGS: &[Flag] = &[

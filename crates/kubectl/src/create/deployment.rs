@@ -3,15 +3,15 @@
 //! Models kubectl/pkg/cmd/create/create_deployment.go.
 
 use super::generator;
-use crate::api::{Fields, Resource, Value};
-use crate::sim::Fingerprint;
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Kind};
-use crate::terminal::kubectl::options;
-use crate::terminal::kubectl::output;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::Task;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Kind};
+use crate::options;
+use crate::output;
+use crate::script::Env;
+use crate::task::Task;
+use orrery_api::{Fields, Resource, Value};
+use orrery_sim::Fingerprint;
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -4,17 +4,17 @@
 //! `--dry-run=client -o yaml` shows.
 
 use super::Create;
-use crate::api::rpc::FieldValidation;
-use crate::api::{Key, Resource, Value};
-use crate::terminal::kubectl::command::Invocation;
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Tables};
-use crate::terminal::kubectl::manifests::Manifest;
-use crate::terminal::kubectl::options::{self, DryRun};
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::resources::Target;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::Task;
+use crate::command::Invocation;
+use crate::error::Error;
+use crate::flags::{Flag, Tables};
+use crate::manifests::Manifest;
+use crate::options::{self, DryRun};
+use crate::output::{self, Format};
+use crate::resources::Target;
+use crate::script::Env;
+use crate::task::Task;
+use orrery_api::rpc::FieldValidation;
+use orrery_api::{Key, Resource, Value};
 
 /// The flags they all take.
 pub const FLAGS: Tables = &[options::DRY_RUN, options::VALIDATE, output::FLAGS, SAVES];

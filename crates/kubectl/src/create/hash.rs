@@ -5,8 +5,8 @@
 
 use sha2::{Digest, Sha256};
 
-use crate::api::{Fields, Resource, Value};
-use crate::terminal::kubectl::flags::{Flag, Flags};
+use crate::flags::{Flag, Flags};
+use orrery_api::{Fields, Resource, Value};
 
 /// The flag.
 pub const FLAG: Flag = Flag::switch("append-hash", "Add a hash of its content to its name.");
@@ -48,7 +48,7 @@ pub fn digest(content: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Str;
+    use orrery_api::Str;
 
     #[track_caller]
     fn check(resource: Resource, data: &[&str], expected: &str) {

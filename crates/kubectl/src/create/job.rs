@@ -3,13 +3,13 @@
 //! Models kubectl/pkg/cmd/create/{create_job,create_cronjob}.go.
 
 use super::{Create, generator};
-use crate::api::{Fields, Key, Resource, Value};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, Next};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::{options, output, resources};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::script::{Ctx, Env, Flow, Next};
+use crate::task::Task;
+use crate::{options, output, resources};
+use orrery_api::{Fields, Key, Resource, Value};
 
 /// `create job`.
 pub const JOB: Command = Command {

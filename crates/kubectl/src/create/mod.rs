@@ -33,8 +33,8 @@ use super::resources::Targets;
 use super::resources::{self, Finding, Target};
 use super::script::{self, Ctx, Env, Flow, How, Next};
 use super::task::Task;
-use crate::api::rpc::{Call, FieldValidation};
-use crate::api::{List, Value};
+use orrery_api::rpc::{Call, FieldValidation};
+use orrery_api::{List, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -3,13 +3,13 @@
 //! Models kubectl/pkg/cmd/create/create_priorityclass.go.
 
 use super::generator;
-use crate::api::{Resource, Value};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::{options, output};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::script::Env;
+use crate::task::Task;
+use crate::{options, output};
+use orrery_api::{Resource, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {

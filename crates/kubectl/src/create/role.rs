@@ -6,13 +6,13 @@
 use std::collections::BTreeMap;
 
 use super::generator;
-use crate::api::{Fields, Resource, Str, Value, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Flags, Kind};
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::{options, output};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Flags, Kind};
+use crate::script::Env;
+use crate::task::Task;
+use crate::{options, output};
+use orrery_api::{Fields, Resource, Str, Value, quote};
 
 /// `create role`.
 pub const ROLE: Command = Command {

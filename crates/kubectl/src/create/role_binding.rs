@@ -3,14 +3,14 @@
 //! Models kubectl/pkg/cmd/create/{create_rolebinding,create_clusterrolebinding}.go.
 
 use super::generator;
-use crate::api::{Resource, Value};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Flags, Kind};
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::subjects::{self, GROUP};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::{options, output};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Flags, Kind};
+use crate::script::Env;
+use crate::subjects::{self, GROUP};
+use crate::task::Task;
+use crate::{options, output};
+use orrery_api::{Resource, Value};
 
 /// `create rolebinding`.
 pub const ROLE_BINDING: Command = Command {

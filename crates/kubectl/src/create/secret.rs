@@ -3,14 +3,14 @@
 //! Models kubectl/pkg/cmd/create/create_secret*.go. Invariant: values are encoded, not hidden.
 
 use super::{data, generator, hash};
-use crate::api::{Fields, Resource, Value, base64};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Kind};
-use crate::terminal::kubectl::options;
-use crate::terminal::kubectl::output;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::Task;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Kind};
+use crate::options;
+use crate::output;
+use crate::script::Env;
+use crate::task::Task;
+use orrery_api::{Fields, Resource, Value, base64};
 
 /// `create secret generic`.
 pub const GENERIC: Command = Command {

@@ -3,13 +3,13 @@
 //! Models kubectl/pkg/cmd/create/create_service.go.
 
 use super::generator;
-use crate::api::{Fields, Resource, Value, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Kind, Tables};
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::{options, output};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Kind, Tables};
+use crate::script::Env;
+use crate::task::Task;
+use crate::{options, output};
+use orrery_api::{Fields, Resource, Value, quote};
 
 /// `create service clusterip`.
 pub const CLUSTER_IP: Command = Command {

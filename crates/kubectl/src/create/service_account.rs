@@ -1,11 +1,11 @@
 //! `kubectl create serviceaccount NAME`. Models kubectl/pkg/cmd/create/create_serviceaccount.go.
 
 use super::generator;
-use crate::api::{Resource, Value};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::task::Task;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::script::Env;
+use crate::task::Task;
+use orrery_api::{Resource, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {

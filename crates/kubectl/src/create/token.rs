@@ -1,13 +1,13 @@
 //! `kubectl create token NAME`. Models kubectl/pkg/cmd/create/create_token.go.
 
-use crate::api::rpc::{Answer, Call};
-use crate::api::{Key, Value};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Kind};
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, How, Next};
-use crate::terminal::kubectl::task::Task;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Kind};
+use crate::output::{self, Format};
+use crate::script::{Ctx, Env, Flow, How, Next};
+use crate::task::Task;
+use orrery_api::rpc::{Answer, Call};
+use orrery_api::{Key, Value};
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -49,7 +49,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         flags.list("audience").iter().map(|own| Value::from(own.as_str())).collect();
     let mut spec = Value::map([("audiences", audiences)]);
     if flags.is_given("duration") {
-        let duration = crate::api::parse_duration(flags.text("duration")).map_err(Error::plain)?;
+        let duration = orrery_api::parse_duration(flags.text("duration")).map_err(Error::plain)?;
         *spec.entry("expirationSeconds") = (duration.as_secs() as i64).into();
     }
     let [kind, bound, uid] =

@@ -14,9 +14,9 @@ use super::script::{self, Ctx, Env, Flow, How, Next};
 use super::task::Task;
 use super::walk::Walk;
 use super::{attach, until};
-use crate::api::rpc::{Call, DeleteOptions, Part, Patch, Payload};
-use crate::api::{Key, Object, Resource, Str, Value, names, patch, quote};
-use crate::sim::{Duration, Fingerprint, Rng};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload};
+use orrery_api::{Key, Object, Resource, Str, Value, names, patch, quote};
+use orrery_sim::{Duration, Fingerprint, Rng};
 use profile::{Profile, Style};
 
 /// The command.

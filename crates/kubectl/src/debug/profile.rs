@@ -2,9 +2,9 @@
 //!
 //! Models kubectl/pkg/cmd/debug/profiles.go. Pure: pods in, pods out.
 
-use crate::api::{Fields, Object, Value};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flags;
+use crate::error::Error;
+use crate::flags::Flags;
+use orrery_api::{Fields, Object, Value};
 
 /// A set of rights.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -220,7 +220,7 @@ fn mount_root(pod: &mut Value, name: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     #[test]
     fn profiles_give_rights() {

@@ -2,8 +2,8 @@
 //! Models kubectl/pkg/describe describeServiceCIDRV1 and describeIPAddressV1.
 
 use super::sheet::{Sheet, joined, moment};
-use crate::api::Object;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::Object;
 
 /// Writes a range of addresses down.
 pub fn describe_range(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

@@ -1,8 +1,8 @@
 //! A HorizontalPodAutoscaler. Models kubectl/pkg/describe describeHorizontalPodAutoscalerV2.
 
 use super::sheet::{Sheet, scalar};
-use crate::api::{Object, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, Value};
 
 const UNKNOWN: &str = "<unknown>";
 

@@ -1,8 +1,8 @@
 //! A ConfigMap. Models kubectl/pkg/describe ConfigMapDescriber.
 
 use super::sheet::Sheet;
-use crate::api::{Object, Value, base64};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, Value, base64};
 
 /// Writes a config map down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
@@ -23,6 +23,6 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-fn entry((key, value): (&crate::api::Str, &Value)) -> (String, String) {
+fn entry((key, value): (&orrery_api::Str, &Value)) -> (String, String) {
     (key.to_string(), value.text().to_owned())
 }

@@ -1,7 +1,7 @@
 //! The containers of a pod or of a template. Models kubectl/pkg/describe describeContainers.
 
 use super::sheet::{Sheet, joined, moment, or_none, scalar, truth};
-use crate::api::{Quantity, Value};
+use orrery_api::{Quantity, Value};
 
 /// Writes containers down; with their statuses and pod, if there is one. `space` moves those of a
 /// template in.

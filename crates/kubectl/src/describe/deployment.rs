@@ -2,9 +2,9 @@
 
 use super::sheet::{Sheet, or_none, scalar};
 use super::{replicas, template};
-use crate::api::{Object, Value};
-use crate::terminal::kubectl::revisions;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::revisions;
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, Value};
 
 /// Writes a deployment down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

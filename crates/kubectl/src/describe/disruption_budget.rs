@@ -2,8 +2,8 @@
 
 use super::sheet::{Sheet, scalar};
 use super::template;
-use crate::api::Object;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::Object;
 
 /// Writes a budget down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

@@ -1,8 +1,8 @@
 //! An EndpointSlice. Models kubectl/pkg/describe describeEndpointSliceV1.
 
 use super::sheet::{Sheet, joined, scalar, truth};
-use crate::api::{Object, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, Value};
 
 const UNSET: &str = "<unset>";
 

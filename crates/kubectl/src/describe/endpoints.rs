@@ -1,8 +1,8 @@
 //! Endpoints. Models kubectl/pkg/describe describeEndpoints.
 
 use super::sheet::{Sheet, or_none, scalar};
-use crate::api::{Object, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, Value};
 
 /// Writes endpoints down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

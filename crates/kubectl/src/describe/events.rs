@@ -3,11 +3,11 @@
 //! Models kubectl/pkg/describe searchEvents and DescribeEvents. Invariant: the oldest come first.
 
 use super::sheet::Sheet;
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::Selection;
-use crate::api::{Codec, MicroTime, Object, Resource, Timestamp, Value, age};
-use crate::sim::Time;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::Selection;
+use orrery_api::{Codec, MicroTime, Object, Resource, Timestamp, Value, age};
+use orrery_sim::Time;
 
 /// Asks for the events about `object` and shows them.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

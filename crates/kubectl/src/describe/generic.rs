@@ -3,8 +3,8 @@
 //! Models kubectl/pkg/describe genericDescriber. Invariant: it goes no deeper than the object.
 
 use super::sheet::{Sheet, scalar};
-use crate::api::{Object, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, Value};
 
 /// Writes an object down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

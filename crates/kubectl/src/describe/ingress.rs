@@ -2,8 +2,8 @@
 
 use super::service::endpoints_of_port;
 use super::sheet::{Sheet, joined, or_none, scalar};
-use crate::api::{Key, Object, Resource, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Key, Object, Resource, Value};
 
 /// Writes an ingress class down.
 pub fn describe_class(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

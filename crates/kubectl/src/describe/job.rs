@@ -2,8 +2,8 @@
 
 use super::sheet::{Sheet, controlled_by, moment, scalar, truth};
 use super::template;
-use crate::api::{Codec, Object, Timestamp, Value, age};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Codec, Object, Timestamp, Value, age};
 
 const UNSET: &str = "<unset>";
 

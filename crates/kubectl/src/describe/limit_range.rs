@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::sheet::{Sheet, scalar};
-use crate::api::{Object, Str, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, Str, Value};
 
 /// The columns, and where each looks in a limit.
 const PARTS: [&str; 5] = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];

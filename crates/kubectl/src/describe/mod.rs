@@ -43,8 +43,8 @@ use super::resources::{self, Finding, Keys, Target};
 use super::script::{Ctx, Env, Flow, Next};
 use super::task::Task;
 use super::walk::Walk;
-use crate::api::rpc::Selection;
-use crate::api::{Key, Object, Resource};
+use orrery_api::rpc::Selection;
+use orrery_api::{Key, Object, Resource};
 use sheet::Sheet;
 
 /// The command.

@@ -2,9 +2,9 @@
 
 use super::sheet::{Sheet, moment};
 use super::{limit_range, quota};
-use crate::api::rpc::Selection;
-use crate::api::{Object, Resource, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::rpc::Selection;
+use orrery_api::{Object, Resource, Value};
 
 /// Writes a namespace down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

@@ -2,8 +2,8 @@
 
 use super::sheet::{Sheet, joined, scalar};
 use super::template;
-use crate::api::{Codec, Object, Timestamp, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Codec, Object, Timestamp, Value};
 
 /// Writes a network policy down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

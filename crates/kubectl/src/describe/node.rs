@@ -1,12 +1,12 @@
 //! A node with its pods and what they ask for. Models kubectl/pkg/describe describeNode.
 
 use super::sheet::{Sheet, moment, or_none, scalar, truth};
-use crate::api::labels::FieldSelector;
-use crate::api::resources::{pod_limits, pod_requests};
-use crate::api::rpc::Selection;
-use crate::api::types::{Pod, ResourceList};
-use crate::api::{Key, Object, Quantity, Resource, Value, age};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::labels::FieldSelector;
+use orrery_api::resources::{pod_limits, pod_requests};
+use orrery_api::rpc::Selection;
+use orrery_api::types::{Pod, ResourceList};
+use orrery_api::{Key, Object, Quantity, Resource, Value, age};
 
 /// The labels that say what a node is for.
 const ROLE: &str = "node-role.kubernetes.io/";
@@ -197,7 +197,7 @@ fn allocated(amounts: &Value, sums: &Sums, sheet: &mut Sheet) {
     }
 }
 
-const ZERO: Quantity = Quantity::new(0, crate::api::Format::DecimalSi);
+const ZERO: Quantity = Quantity::new(0, orrery_api::Format::DecimalSi);
 
 /// What all pods of a node ask for together.
 #[derive(Default)]

@@ -2,9 +2,10 @@
 
 use super::sheet::{Sheet, controlled_by, or_none, terminating};
 use super::{containers, template, volumes};
-use crate::api::{Object, Value, qos::QosClass};
-use crate::sim::Time;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::qos::QosClass;
+use orrery_api::{Object, Value};
+use orrery_sim::Time;
 
 /// Writes a pod down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

@@ -3,9 +3,10 @@
 
 use super::sheet::{Sheet, joined, or_none, selector_of};
 use super::{replicas, template};
-use crate::api::types::LabelSelector;
-use crate::api::{Codec, Object, Value, labels::Selector};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::labels::Selector;
+use orrery_api::types::LabelSelector;
+use orrery_api::{Codec, Object, Value};
 
 fn count(status: &Value, field: &str) -> i64 {
     status.at(field).as_int().unwrap_or(0)

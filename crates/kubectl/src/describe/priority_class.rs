@@ -1,8 +1,8 @@
 //! A PriorityClass. Models kubectl/pkg/describe describePriorityClass.
 
 use super::sheet::{Sheet, or_none, scalar, truth};
-use crate::api::Object;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::Object;
 
 /// Writes a priority class down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

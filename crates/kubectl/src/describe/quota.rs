@@ -1,8 +1,8 @@
 //! A ResourceQuota. Models kubectl/pkg/describe describeQuota.
 
 use super::sheet::{Sheet, scalar};
-use crate::api::{Object, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, Value};
 
 /// Writes a quota down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

@@ -4,10 +4,11 @@
 
 use super::sheet::{Sheet, controlled_by, selector_of};
 use super::template;
-use crate::api::rpc::Selection;
-use crate::api::types::{LabelSelector, Pod};
-use crate::api::{Codec, Object, Resource, StrMap, labels::Selector};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Selection;
+use orrery_api::types::{LabelSelector, Pod};
+use orrery_api::{Codec, Object, Resource, StrMap};
 
 /// Writes it down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
@@ -54,7 +55,7 @@ pub fn pods(ctx: &mut Ctx<'_>, owner: &Object, labels: Selector) -> Flow<String>
 }
 
 /// Conditions with their reasons.
-pub fn conditions(conditions: &[crate::api::Value], sheet: &mut Sheet) {
+pub fn conditions(conditions: &[orrery_api::Value], sheet: &mut Sheet) {
     if conditions.is_empty() {
         return;
     }

@@ -1,9 +1,9 @@
 //! Roles and their bindings. Models kubectl/pkg/describe RoleDescriber and its siblings.
 
 use super::sheet::Sheet;
-use crate::api::Object;
-use crate::terminal::kubectl::rules;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::rules;
+use crate::script::{Ctx, Flow};
+use orrery_api::Object;
 
 /// Writes a role down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

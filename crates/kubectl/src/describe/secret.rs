@@ -2,8 +2,8 @@
 //! SecretDescriber.
 
 use super::sheet::Sheet;
-use crate::api::{Object, base64};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, base64};
 
 /// The type whose values are shown: who can read them has them already.
 const TOKEN: &str = "kubernetes.io/service-account-token";

@@ -1,9 +1,10 @@
 //! A Service. Models kubectl/pkg/describe describeService.
 
 use super::sheet::{Sheet, joined, or_none, scalar, selector_of, truth};
-use crate::api::rpc::Selection;
-use crate::api::{Object, Resource, Str, StrMap, Value, labels::Selector};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Selection;
+use orrery_api::{Object, Resource, Str, StrMap, Value};
 
 /// How many endpoints are shown of a port.
 const SHOWN_MAX: usize = 3;

@@ -1,8 +1,8 @@
 //! A ServiceAccount. Models kubectl/pkg/describe describeServiceAccount.
 
 use super::sheet::{Sheet, or_none};
-use crate::api::Object;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::Object;
 
 /// Writes a service account down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {

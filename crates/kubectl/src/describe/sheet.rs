@@ -4,11 +4,12 @@
 
 use std::fmt::Display;
 
-use crate::api::{Codec, Timestamp, Value, age};
-use crate::sim::Time;
-use crate::terminal::kubectl::last_applied::LAST_APPLIED;
-use crate::terminal::printers::{escaped, tabwriter::TabWriter};
-use crate::terminal::text::Text;
+use crate::last_applied::LAST_APPLIED;
+use orrery_api::{Codec, Timestamp, Value, age};
+use orrery_cli_runtime::printers::escaped;
+use orrery_cli_runtime::printers::tabwriter::TabWriter;
+use orrery_cli_runtime::text::Text;
+use orrery_sim::Time;
 
 /// How long an annotation may be before it gets lines of its own, cut to this length.
 const ANNOTATION_MAX: usize = 140;

@@ -3,9 +3,9 @@
 use std::net::{Ipv4Addr, Ipv6Addr};
 
 use super::sheet::{Sheet, selector_of};
-use crate::api::{Object, SigningRequest, Value, age};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::error::Error;
+use crate::script::{Ctx, Flow};
+use orrery_api::{Object, SigningRequest, Value, age};
 
 /// Parts of a subject, by their numbers.
 const SUBJECT: [(&str, u8); 7] = [

@@ -3,10 +3,10 @@
 
 use super::sheet::{Sheet, joined, scalar, selector_of, terminating};
 use super::volumes;
-use crate::api::rpc::Selection;
-use crate::api::volumes::short_modes;
-use crate::api::{Fields, Object, Resource, Value};
-use crate::terminal::kubectl::script::{Ctx, Flow};
+use crate::script::{Ctx, Flow};
+use orrery_api::rpc::Selection;
+use orrery_api::volumes::short_modes;
+use orrery_api::{Fields, Object, Resource, Value};
 
 fn status(object: &Value, ctx: &Ctx<'_>) -> String {
     let phase = object.at_path(&["status", "phase"]).text();

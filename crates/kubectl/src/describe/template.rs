@@ -2,7 +2,9 @@
 
 use super::sheet::Sheet;
 use super::{containers, volumes};
-use crate::api::{Codec, Value, labels::Selector, types::LabelSelector};
+use orrery_api::labels::Selector;
+use orrery_api::types::LabelSelector;
+use orrery_api::{Codec, Value};
 
 /// Writes a template down.
 pub fn describe(template: &Value, sheet: &mut Sheet) {

@@ -1,7 +1,7 @@
 //! The volumes of a pod or of a template. Models kubectl/pkg/describe describeVolumes.
 
 use super::sheet::{Sheet, or_none, scalar, truth};
-use crate::api::{Fields, Value};
+use orrery_api::{Fields, Value};
 
 /// Writes volumes down. `space` moves those of a template in.
 pub fn describe(volumes: &[Value], space: &str, sheet: &mut Sheet) {

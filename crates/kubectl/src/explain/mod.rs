@@ -10,8 +10,8 @@ use super::error::Error;
 use super::flags::Flag;
 use super::script::{Ctx, Env, Flow, Next};
 use super::task::Task;
-use crate::api::schema::Type;
-use crate::api::{Key, Resource, quote};
+use orrery_api::schema::Type;
+use orrery_api::{Key, Resource, quote};
 use schema::Schema;
 
 /// The command.

@@ -4,9 +4,9 @@
 //! Models the helpers of kubectl/pkg/explain/v2/templates/plaintext.tmpl: typeGuess, description,
 //! and the way through lists and maps to the fields of what is in them.
 
-use crate::api::schema::{Field, Ty, Type, TypeId, descriptions};
-use crate::api::{Fields, Resource, Str, Value};
-use crate::terminal::kubectl::describe::sheet::scalar;
+use crate::describe::sheet::scalar;
+use orrery_api::schema::{Field, Ty, Type, TypeId, descriptions};
+use orrery_api::{Fields, Resource, Str, Value};
 
 /// What is to be explained.
 #[derive(Clone, Debug)]

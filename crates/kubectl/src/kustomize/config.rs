@@ -7,8 +7,8 @@ use super::fields;
 use super::id::Gvk;
 use super::place::Place;
 use super::resource;
-use crate::api::{Str, Value};
-use crate::manifest;
+use orrery_api::{Str, Value};
+use orrery_manifest as manifest;
 
 /// Lines of paths, and behind a colon the kinds that have them: `KIND.VERSION.GROUP`, of which the
 /// last may be left out. `+` is a path that is made where it is missing, `^` one within the spec of

@@ -4,7 +4,7 @@
 //! names may be written in small or big letters, and a field that is not known is an error.
 //! Invariant: what comes out has only known fields, by their own names, and none is `null`.
 
-use crate::api::{Fields, Str, Value, quote};
+use orrery_api::{Fields, Str, Value, quote};
 
 /// The structs: their names, then `name:type` for each field. What stands before the last dot of a
 /// name are the structs that it comes from. Types are `s` text, `b` a boolean, `i` a whole number,
@@ -152,7 +152,7 @@ fn go_type(ty: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest;
+    use orrery_manifest as manifest;
 
     #[track_caller]
     fn check(text: &str, expected: &str) {

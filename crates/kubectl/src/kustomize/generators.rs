@@ -4,7 +4,7 @@
 
 use super::loader::Loader;
 use super::resource::Resource;
-use crate::api::{Fields, Str, Value, base64, quote};
+use orrery_api::{Fields, Str, Value, base64, quote};
 
 /// What a secret's text in base64 is cut into, in characters.
 const LINE: usize = 70;

@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use crate::api::{Resource, Str, Value};
+use orrery_api::{Resource, Str, Value};
 
 /// A kind with its group and version. As a selector, what is empty means any.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -7,7 +7,7 @@ use super::config::Config;
 use super::place::{self, Made};
 use super::resource::scalar;
 use super::resources::Resources;
-use crate::api::Value;
+use orrery_api::Value;
 
 /// Puts other images in the place of those that are named.
 pub fn replace(resources: &mut Resources, config: &Config, settings: &Value) -> Result<(), String> {

@@ -6,7 +6,7 @@ use super::config::{self, Config};
 use super::id::Gvk;
 use super::place::{self, Made, Place};
 use super::resources::Resources;
-use crate::api::{Fields, Str, Value};
+use orrery_api::{Fields, Str, Value};
 
 /// Adds the labels and annotations that a kustomization says.
 pub fn add(resources: &mut Resources, config: &Config, settings: &Value) -> Result<(), String> {

@@ -3,8 +3,8 @@
 //! Models kustomize/api/internal/loader. Invariant: no folder is read again while what it leads to
 //! is being read, so that folders cannot lead in circles.
 
-use crate::api::{Str, quote};
-use crate::terminal::files::Files;
+use orrery_api::{Str, quote};
+use orrery_cli_runtime::files::Files;
 
 /// The folder of a kustomization.
 #[derive(Clone, Debug)]

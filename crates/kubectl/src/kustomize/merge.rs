@@ -6,8 +6,8 @@
 
 use super::place::wrong_kind;
 use super::resource::scalar;
-use crate::api::schema::{ListType, Merge, Ty, Type};
-use crate::api::{Fields, Resource, Str, Value};
+use orrery_api::schema::{ListType, Merge, Ty, Type};
+use orrery_api::{Fields, Resource, Str, Value};
 
 const DIRECTIVE: &str = "$patch";
 /// Longer lists are not merged: each item is compared with all others.

@@ -31,8 +31,8 @@ use super::error::Error;
 use super::flags::{Flag, Kind};
 use super::script::{Env, Next};
 use super::task::{Local, Task};
-use crate::api::quote;
-use crate::manifest;
+use orrery_api::quote;
+use orrery_manifest as manifest;
 
 const ONLY_INSIDE: &str = "LoadRestrictionsRootOnly";
 const FREE: &str = "LoadRestrictionsNone";

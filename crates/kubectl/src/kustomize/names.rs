@@ -8,8 +8,8 @@ use super::id::Gvk;
 use super::place::{self, Made};
 use super::resource::{Resource, scalar};
 use super::resources::Resources;
-use crate::api::Value;
-use crate::terminal::kubectl::create::hash;
+use crate::create::hash;
+use orrery_api::Value;
 
 /// Kinds whose names stay.
 const UNNAMED: [(&str, &str); 3] =

@@ -4,7 +4,7 @@
 
 use super::id::{Gvk, Id};
 use super::resources::Resources;
-use crate::api::{Str, Value};
+use orrery_api::{Str, Value};
 
 const FIRST: [&str; 22] = [
     "Namespace",

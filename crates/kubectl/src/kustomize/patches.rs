@@ -8,8 +8,8 @@ use super::merge;
 use super::resource::{self, Resource};
 use super::resources::Resources;
 use super::target::misconfigured;
-use crate::api::{Fields, Str, Value, patch};
-use crate::manifest;
+use orrery_api::{Fields, Str, Value, patch};
+use orrery_manifest as manifest;
 
 /// A patch that has been read.
 #[derive(Clone, PartialEq, Debug)]

@@ -4,8 +4,8 @@
 //! each item.
 
 use super::id::{Gvk, Id};
-use crate::api::{Fields, Str, Value};
-use crate::manifest;
+use orrery_api::{Fields, Str, Value};
+use orrery_manifest as manifest;
 
 /// A place that kustomizations change.
 #[derive(Clone, PartialEq, Eq, Debug)]

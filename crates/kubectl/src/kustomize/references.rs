@@ -7,8 +7,8 @@ use super::id::{Gvk, Id};
 use super::place::{self, Made, Place};
 use super::resource::{Resource, scalar};
 use super::resources::Resources;
-use crate::api::{Str, Value};
-use crate::manifest;
+use orrery_api::{Str, Value};
+use orrery_manifest as manifest;
 
 /// What is asked of an object that others may name. None of it changes while names follow.
 struct Known {

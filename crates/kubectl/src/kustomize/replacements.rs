@@ -10,8 +10,8 @@ use super::place;
 use super::resource::{self, scalar};
 use super::resources::{Meant, Resources};
 use super::target::misconfigured;
-use crate::api::{Value, quote};
-use crate::manifest;
+use orrery_api::{Value, quote};
+use orrery_manifest as manifest;
 
 /// Reads the replacements of a kustomization, and those in files that it names.
 pub fn read(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {

@@ -4,8 +4,8 @@
 //! it takes away at the end; here that stands beside the object.
 
 use super::id::Id;
-use crate::api::{Fields, Str, Value};
-use crate::manifest;
+use orrery_api::{Fields, Str, Value};
+use orrery_manifest as manifest;
 
 /// An object, and what is remembered of it.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -188,7 +188,7 @@ fn check(value: &Value) -> Result<(), String> {
     };
     let map = |field| match meta.at(field) {
         Value::Null => "map[]".to_owned(),
-        value => crate::api::patch::printed(value),
+        value => orrery_api::patch::printed(value),
     };
     let (labels, annotations) = (map("labels"), map("annotations"));
     Err(format!(

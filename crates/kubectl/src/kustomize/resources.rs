@@ -4,8 +4,8 @@
 
 use super::id::{Gvk, Id};
 use super::resource::Resource;
-use crate::api::labels::Selector;
-use crate::api::{Codec, StrMap, Value};
+use orrery_api::labels::Selector;
+use orrery_api::{Codec, StrMap, Value};
 
 /// More objects are not put together.
 const RESOURCES_MAX: usize = 1000;

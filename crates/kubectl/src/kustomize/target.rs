@@ -11,8 +11,8 @@ use super::resource;
 use super::resources::Resources;
 use super::variables::{self, Variable};
 use super::{fields, generators, images, labels, order, patches, references, replacements};
-use crate::api::{Fields, Str, Value, quote};
-use crate::manifest;
+use orrery_api::{Fields, Str, Value, quote};
+use orrery_manifest as manifest;
 
 const FOLDERS_MAX: usize = 200;
 const DEPTH_MAX: usize = 30;

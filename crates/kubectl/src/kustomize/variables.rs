@@ -8,7 +8,7 @@ use super::id::{Gvk, Id};
 use super::place::Made;
 use super::replacements;
 use super::resources::Resources;
-use crate::api::{Str, Value};
+use orrery_api::{Str, Value};
 
 /// A variable.
 #[derive(Clone, PartialEq, Debug)]

@@ -4,16 +4,16 @@
 //! polymorphichelpers/object{restarter,pauser,resumer}.go.
 
 use super::{nothing_left, walk};
-use crate::api::rpc::{Call, Part, Patch};
-use crate::api::{Key, Resource, Timestamp, Value, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Tables;
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, How, Next, Stop};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::walk::Walk;
-use crate::terminal::kubectl::{options, revisions, script};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Tables;
+use crate::output::{self, Format};
+use crate::script::{Ctx, Env, Flow, How, Next, Stop};
+use crate::task::Task;
+use crate::walk::Walk;
+use crate::{options, revisions, script};
+use orrery_api::rpc::{Call, Part, Patch};
+use orrery_api::{Key, Resource, Timestamp, Value, quote};
 
 /// `rollout restart`.
 pub const RESTART: Command = Command {

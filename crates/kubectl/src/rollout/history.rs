@@ -3,17 +3,18 @@
 //! Models kubectl/pkg/cmd/rollout/rollout_history.go and polymorphichelpers/history.go.
 
 use super::{is_visited, of_group, walk};
-use crate::api::{Key, Object, Resource, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::describe::{sheet::Sheet, template};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, Next, Stop};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::walk::Walk;
-use crate::terminal::kubectl::{options, revisions};
-use crate::terminal::text::Text;
+use crate::command::{Command, Invocation};
+use crate::describe::sheet::Sheet;
+use crate::describe::template;
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::output::{self, Format};
+use crate::script::{Ctx, Env, Flow, Next, Stop};
+use crate::task::Task;
+use crate::walk::Walk;
+use crate::{options, revisions};
+use orrery_api::{Key, Object, Resource, quote};
+use orrery_cli_runtime::text::Text;
 
 /// The annotation that says why a revision was made.
 pub const CAUSE: &str = "kubernetes.io/change-cause";
@@ -122,7 +123,7 @@ impl History {
 
 /// Each revision with why it was made.
 fn table(sets: &[Object]) -> Text {
-    let mut writer = crate::terminal::printers::tabwriter::TabWriter::description();
+    let mut writer = orrery_cli_runtime::printers::tabwriter::TabWriter::description();
     writer.line(vec!["REVISION".into(), "CHANGE-CAUSE".into()]);
     for set in sets.iter().filter(|set| revisions::number(set) > 0) {
         let cause = set.meta().annotation(CAUSE).unwrap_or("<none>");

@@ -14,7 +14,7 @@ use super::options;
 use super::resources::{self, Finding};
 use super::script::{Ctx, Env, Flow, Next};
 use super::walk::Walk;
-use crate::api::{Resource, quote};
+use orrery_api::{Resource, quote};
 
 /// What a subcommand is about.
 fn walk(invocation: &Invocation, env: &Env) -> Result<Walk, Error> {

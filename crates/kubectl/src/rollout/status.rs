@@ -3,17 +3,17 @@
 //! Models kubectl/pkg/cmd/rollout/rollout_status.go and polymorphichelpers/rollout_status.go.
 
 use super::{nothing_left, walk};
-use crate::api::labels::FieldSelector;
-use crate::api::rpc::{Selection, WatchEvent};
-use crate::api::{Key, Resource, Value, quote};
-use crate::sim::{Duration, Time};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Kind};
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, Heard, How, Next, Stop};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::walk::Walk;
-use crate::terminal::kubectl::{options, revisions};
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Kind};
+use crate::script::{Ctx, Env, Flow, Heard, How, Next, Stop};
+use crate::task::Task;
+use crate::walk::Walk;
+use crate::{options, revisions};
+use orrery_api::labels::FieldSelector;
+use orrery_api::rpc::{Selection, WatchEvent};
+use orrery_api::{Key, Resource, Value, quote};
+use orrery_sim::{Duration, Time};
 
 /// The command.
 pub const COMMAND: Command = Command {

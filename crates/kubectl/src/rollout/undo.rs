@@ -3,18 +3,18 @@
 //! Models kubectl/pkg/cmd/rollout/rollout_undo.go and polymorphichelpers/rollback.go.
 
 use super::{history, is_visited, of_group, walk};
-use crate::api::rpc::{Call, Part, Patch};
-use crate::api::{Key, Object, Resource, Value, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::Flag;
-use crate::terminal::kubectl::last_applied;
-use crate::terminal::kubectl::options::{self, DryRun};
-use crate::terminal::kubectl::output::{self, Format};
-use crate::terminal::kubectl::revisions;
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, Next, Stop};
-use crate::terminal::kubectl::task::Task;
-use crate::terminal::kubectl::walk::Walk;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::Flag;
+use crate::last_applied;
+use crate::options::{self, DryRun};
+use crate::output::{self, Format};
+use crate::revisions;
+use crate::script::{Ctx, Env, Flow, Next, Stop};
+use crate::task::Task;
+use crate::walk::Walk;
+use orrery_api::rpc::{Call, Part, Patch};
+use orrery_api::{Key, Object, Resource, Value, quote};
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -163,7 +163,7 @@ fn patch(object: &Object, set: &Object) -> Value {
         "deployment.kubernetes.io/max-replicas",
         "deprecated.deployment.rollback.to",
     ];
-    let mut annotations = crate::api::Fields::new();
+    let mut annotations = orrery_api::Fields::new();
     for key in KEPT {
         if let Some(value) = object.meta().annotation(key) {
             annotations.insert(key, value.into());

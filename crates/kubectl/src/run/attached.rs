@@ -4,18 +4,18 @@
 //! Models kubectl/pkg/cmd/run/run.go, from where the pod has been created. Invariant: with `--rm`
 //! everything is deleted once all of it has been created, whatever goes wrong after that.
 
-use crate::api::rpc::{Call, DeleteOptions};
-use crate::api::types::Pod;
-use crate::api::{Key, Object, Resource, Str, Value, quote};
-use crate::sim::Duration;
-use crate::terminal::kubectl::create::generator;
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::exec::{self, Told};
-use crate::terminal::kubectl::flags::Flags;
-use crate::terminal::kubectl::manifests::unborn;
-use crate::terminal::kubectl::output;
-use crate::terminal::kubectl::script::{Ctx, Env, Flow, How, Next, Stop};
-use crate::terminal::kubectl::{attach, delete, until};
+use crate::create::generator;
+use crate::error::Error;
+use crate::exec::{self, Told};
+use crate::flags::Flags;
+use crate::manifests::unborn;
+use crate::output;
+use crate::script::{Ctx, Env, Flow, How, Next, Stop};
+use crate::{attach, delete, until};
+use orrery_api::rpc::{Call, DeleteOptions};
+use orrery_api::types::Pod;
+use orrery_api::{Key, Object, Resource, Str, Value, quote};
+use orrery_sim::Duration;
 
 /// What an attached `run` still has to do.
 #[derive(Clone, Debug)]

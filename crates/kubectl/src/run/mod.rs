@@ -12,9 +12,9 @@ use super::options::{self, DryRun};
 use super::output;
 use super::script::Env;
 use super::task::Task;
-use crate::api::{Fields, Resource, Value, patch, quote};
-use crate::manifest;
 pub use attached::Attached;
+use orrery_api::{Fields, Resource, Value, patch, quote};
+use orrery_manifest as manifest;
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -107,7 +107,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let port = match flags.text("port") {
         "" => None,
         text => Some(text.parse::<i64>().map_err(|_| {
-            let text = crate::api::quote(text);
+            let text = orrery_api::quote(text);
             Error::plain(format!("strconv.Atoi: parsing {text}: invalid syntax"))
         })?),
     };

@@ -1,16 +1,16 @@
 //! `kubectl set env`: the environment variables of a template. Models kubectl/pkg/cmd/set/env.
 
 use super::{ALL, COMMON, Set, begin, matching};
-use crate::api::rpc::Selection;
-use crate::api::{Key, Object, Resource, Str, Value, base64, quote};
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Kind};
-use crate::terminal::kubectl::options;
-use crate::terminal::kubectl::pairs::{self, Pairs};
-use crate::terminal::kubectl::resources;
-use crate::terminal::kubectl::script::{Ctx, Env, Flow};
-use crate::terminal::kubectl::task::Task;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Kind};
+use crate::options;
+use crate::pairs::{self, Pairs};
+use crate::resources;
+use crate::script::{Ctx, Env, Flow};
+use crate::task::Task;
+use orrery_api::rpc::Selection;
+use orrery_api::{Key, Object, Resource, Str, Value, base64, quote};
 
 /// The command.
 pub const COMMAND: Command = Command {

@@ -16,10 +16,10 @@ use super::pairs;
 use super::resources::{self, Finding};
 use super::script::{Ctx, Env, Flow};
 use super::task::Task;
-use crate::api::labels::{Operator, Requirement, Selector};
-use crate::api::rpc::Patch;
-use crate::api::{Fields, Quantity, Resource, Str, Value, patch, quote};
-use crate::programs::glob;
+use orrery_api::labels::{Operator, Requirement, Selector};
+use orrery_api::rpc::Patch;
+use orrery_api::{Fields, Quantity, Resource, Str, Value, patch, quote};
+use orrery_programs::glob;
 
 /// `set image`.
 pub const IMAGE: Command = Command {

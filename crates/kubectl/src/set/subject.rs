@@ -1,17 +1,17 @@
 //! `kubectl set subject`: whom a binding is for. Models kubectl/pkg/cmd/set/set_subject.go.
 
 use super::{ALL, COMMON, Set, begin, named};
-use crate::api::rpc::Patch;
-use crate::api::{Resource, Value, patch};
-use crate::terminal::kubectl::change::Edited;
-use crate::terminal::kubectl::command::{Command, Invocation};
-use crate::terminal::kubectl::error::Error;
-use crate::terminal::kubectl::flags::{Flag, Kind};
-use crate::terminal::kubectl::options;
-use crate::terminal::kubectl::resources;
-use crate::terminal::kubectl::script::Env;
-use crate::terminal::kubectl::subjects;
-use crate::terminal::kubectl::task::Task;
+use crate::change::Edited;
+use crate::command::{Command, Invocation};
+use crate::error::Error;
+use crate::flags::{Flag, Kind};
+use crate::options;
+use crate::resources;
+use crate::script::Env;
+use crate::subjects;
+use crate::task::Task;
+use orrery_api::rpc::Patch;
+use orrery_api::{Resource, Value, patch};
 
 /// The command.
 pub const COMMAND: Command = Command {

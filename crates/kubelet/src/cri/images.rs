@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use super::Reference;
 use super::registry::{self, Image, PullError};
-use crate::api::Str;
-use crate::api::types::ContainerImage;
-use crate::sim::{Duration, Map, Set};
+use orrery_api::Str;
+use orrery_api::types::ContainerImage;
+use orrery_sim::{Duration, Map, Set};
 
 /// How many images a node lists in its status. Models nodeStatusMaxImages.
 const LISTED_MAX: usize = 50;

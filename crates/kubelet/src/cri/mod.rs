@@ -11,14 +11,13 @@ mod catalog;
 mod engine;
 mod images;
 mod processes;
-mod reference;
 mod registry;
 mod runtime;
 
 pub use engine::Engine;
 pub use images::{ImageStore, Pull, StoredImage};
+pub use orrery_workload::Reference;
 pub use processes::{Failure, Processes, pid};
-pub use reference::Reference;
 pub use registry::{Image, PullError, digest_text, resolve};
 pub use runtime::{
     Container, ContainerId, Ending, NOT_STARTED, Note, Plugins, PodRuntime, Run, Runtime, Sandbox,

@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::api::Str;
-use crate::sim::{Duration, Fingerprint, Time};
+use orrery_api::Str;
+use orrery_sim::{Duration, Fingerprint, Time};
 
 /// How many logs are kept of processes that have failed.
 const LOGS_MAX: usize = 16;

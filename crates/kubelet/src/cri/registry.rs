@@ -8,8 +8,8 @@ use super::Reference;
 use std::fmt::Write as _;
 
 use super::catalog::{self, ALPINE_KILOBYTES, DEBIAN_KILOBYTES, Known};
-use crate::api::Str;
-use crate::sim::Fingerprint;
+use orrery_api::Str;
+use orrery_sim::Fingerprint;
 
 /// An image as a registry describes it.
 #[derive(Clone, PartialEq, Eq, Debug)]

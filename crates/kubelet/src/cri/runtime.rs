@@ -5,6 +5,7 @@
 //! Invariant: a container's end is decided when it is started or told to stop; [`Runtime::advance`]
 //! lets what has happened by a time have happened.
 
+mod deprecated;
 mod id;
 mod inside;
 mod network;
@@ -16,11 +17,11 @@ pub use self::id::ContainerId;
 use self::network::Network;
 use super::images::{ImageStore, StoredImage};
 use super::processes::Processes;
-use crate::api::types::Uid;
-use crate::api::{Str, volumes};
-use crate::kubelet::workload::{Disks, Inside, Program};
-use crate::kubelet::{Calls, Turn};
-use crate::sim::{Map, Time};
+use crate::{Calls, Turn};
+use orrery_api::types::Uid;
+use orrery_api::{Str, volumes};
+use orrery_sim::{Map, Time};
+use orrery_workload::{Disks, Inside, Program};
 
 /// What containers exit with when the machine loses its power under them, as containerd tells
 /// after the next start.
@@ -485,10 +486,10 @@ impl Ending {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{Container as Spec, ContainerSettings, PodSpec};
-    use crate::kubelet::cri::{Reference, resolve};
-    use crate::kubelet::workload::{Named, Scene, words};
-    use crate::programs::Input;
+    use crate::cri::{Reference, resolve};
+    use orrery_api::types::{Container as Spec, ContainerSettings, PodSpec};
+    use orrery_programs::Input;
+    use orrery_workload::{Named, Scene, words};
 
     const POD: Uid = Uid(7);
 

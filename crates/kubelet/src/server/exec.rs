@@ -6,15 +6,15 @@
 //! ended over the last of them.
 
 use super::{Flow, LOOK, Stream, TEXT, Work, answer_with, end, more};
-use crate::api::channel::{CLOSE, END, ERROR, INTERRUPT, STDERR, STDIN, STDOUT};
-use crate::api::{Connect, ExecOptions, HttpResponse, Str, Value};
-use crate::kubelet::Kubelet;
-use crate::kubelet::host::Out;
-use crate::kubelet::text::exec_error;
-use crate::kubelet::worker::{PodWorker, nth};
-use crate::kubelet::workload::Inside;
-use crate::programs::{Input, Stream as Channel};
-use crate::sim::Time;
+use crate::Kubelet;
+use crate::host::Out;
+use crate::text::exec_error;
+use crate::worker::{PodWorker, nth};
+use orrery_api::channel::{CLOSE, END, ERROR, INTERRUPT, STDERR, STDIN, STDOUT};
+use orrery_api::{Connect, ExecOptions, HttpResponse, Str, Value};
+use orrery_programs::{Input, Stream as Channel};
+use orrery_sim::Time;
+use orrery_workload::Inside;
 
 /// How much is kept that a program has not read.
 const INPUT_MAX: usize = 1 << 20;

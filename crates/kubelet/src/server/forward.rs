@@ -7,9 +7,9 @@
 //! Invariant: bytes are carried here, each as the character of that number.
 
 use super::{Flow, LOOK, Stream, TEXT, Work, answer_with, end, more};
-use crate::api::{HttpRequest, HttpResponse, Str};
-use crate::kubelet::Kubelet;
-use crate::kubelet::host::Out;
+use crate::Kubelet;
+use crate::host::Out;
+use orrery_api::{HttpRequest, HttpResponse, Str};
 
 /// How much may be sent to a port that makes no whole request.
 const HEARD_MAX: usize = 1 << 20;

@@ -6,17 +6,17 @@
 use std::sync::Arc;
 
 use super::{Flow, Found, LOOK, Stream, TEXT, Work, answer_with, end, last_run, more};
-use crate::api::rpc::NodeRequest;
-use crate::api::types::Uid;
-use crate::api::{Connect, HttpResponse, Key, LogOptions, MicroTime, Str, quote};
-use crate::kubelet::Kubelet;
-use crate::kubelet::cri::{Container as Run, PodRuntime};
-use crate::kubelet::host::Out;
-use crate::kubelet::surroundings;
-use crate::kubelet::worker::{PodWorker, nth};
-use crate::kubelet::workload::{self, Inside};
-use crate::programs::{Input, Stream as Channel};
-use crate::sim::{Address, Duration, HostId, Time};
+use crate::Kubelet;
+use crate::cri::{Container as Run, PodRuntime};
+use crate::host::Out;
+use crate::surroundings;
+use crate::worker::{PodWorker, nth};
+use orrery_api::rpc::NodeRequest;
+use orrery_api::types::Uid;
+use orrery_api::{Connect, HttpResponse, Key, LogOptions, MicroTime, Str, quote};
+use orrery_programs::{Input, Stream as Channel};
+use orrery_sim::{Address, Duration, HostId, Time};
+use orrery_workload::{self as workload, Inside};
 
 /// How far a log has been read.
 #[derive(Clone, Default, Debug)]
@@ -254,7 +254,7 @@ fn shown(lines: &[Line], options: &LogOptions, now: Time, is_first: bool) -> Str
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Timestamp;
+    use orrery_api::Timestamp;
 
     #[test]
     fn options_choose_lines() {

@@ -25,10 +25,10 @@ use super::host::Out;
 use super::message::Timer;
 use super::start::HEAR;
 use super::worker::PodWorker;
-use crate::api::rpc::{FromNode, NodeRequest, ToNode};
-use crate::api::types::Uid;
-use crate::api::{Connect, HttpResponse, Str, quote};
-use crate::sim::{Address, Duration, Time};
+use orrery_api::rpc::{FromNode, NodeRequest, ToNode};
+use orrery_api::types::Uid;
+use orrery_api::{Connect, HttpResponse, Str, quote};
+use orrery_sim::{Address, Duration, Time};
 
 /// How many requests are served at once.
 const STREAMS_MAX: usize = 256;

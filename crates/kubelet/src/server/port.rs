@@ -6,14 +6,14 @@
 use std::sync::Arc;
 
 use super::{Flow, Stream, answer_with};
-use crate::api::rpc::FromNode;
-use crate::api::types::Uid;
-use crate::api::{Connect, HttpRequest, HttpResponse, Key};
-use crate::dns;
-use crate::kubelet::Kubelet;
-use crate::kubelet::host::Out;
-use crate::kubelet::workload;
-use crate::sim::Time;
+use crate::Kubelet;
+use crate::host::Out;
+use orrery_api::rpc::FromNode;
+use orrery_api::types::Uid;
+use orrery_api::{Connect, HttpRequest, HttpResponse, Key};
+use orrery_dns as dns;
+use orrery_sim::Time;
+use orrery_workload as workload;
 
 /// From where requests of apiservers seem to come.
 const CLIENT: &str = "10.244.0.1";

@@ -5,13 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::api::prometheus::Page;
-use crate::api::types::Pod;
-use crate::api::{Key, Timestamp, Value};
-use crate::kubelet::Kubelet;
-use crate::kubelet::container;
-use crate::kubelet::workload::usage;
-use crate::sim::{Duration, Time};
+use crate::Kubelet;
+use crate::container;
+use orrery_api::prometheus::Page;
+use orrery_api::types::Pod;
+use orrery_api::{Key, Timestamp, Value};
+use orrery_sim::{Duration, Time};
+use orrery_workload::usage;
 
 /// What a machine uses beside its pods: thousandths of a processor, and bytes.
 const SYSTEM: (u32, u64) = (45, 620 << 20);

@@ -17,11 +17,11 @@ use std::sync::Arc;
 
 use self::statuses::Recent;
 use super::record::Record;
-use crate::api::rpc::{Call, Request, Response, Selection, ToClient, ToServer};
-use crate::api::types::{HostIp, Lease, ResourceList, Taint};
-use crate::api::{Key, List, Resource, Str, StrMap, Typed};
-use crate::client::{Client, Identity, Inbound, Informer, Progress};
-use crate::sim::{Address, Duration, Map, Outbox, Rng, Time};
+use orrery_api::rpc::{Call, Request, Response, Selection, ToClient, ToServer};
+use orrery_api::types::{HostIp, Lease, ResourceList, Taint};
+use orrery_api::{Key, List, Resource, Str, StrMap, Typed};
+use orrery_client::{Client, Identity, Inbound, Informer, Progress};
+use orrery_sim::{Address, Duration, Map, Outbox, Rng, Time};
 
 /// The program that kubelets say they are.
 const AGENT: Str = Str::new_static("kubelet");

@@ -1,12 +1,12 @@
 //! The nodes of a bare cluster: their objects, their leases, stopping and starting them.
 
 use super::{Out, StandIns, Token, statuses};
-use crate::api::rpc::{Answer, Call, Part, Patch, Payload};
-use crate::api::types::{Lease, LeaseSpec, Node, ObjectMeta, Pod};
-use crate::api::{Key, MicroTime, Object, Resource, Status, Str, Typed};
-use crate::client::Delta;
-use crate::kubelet::record::{NodeRecord, Record};
-use crate::sim::Causes;
+use crate::record::{NodeRecord, Record};
+use orrery_api::rpc::{Answer, Call, Part, Patch, Payload};
+use orrery_api::types::{Lease, LeaseSpec, Node, ObjectMeta, Pod};
+use orrery_api::{Key, MicroTime, Object, Resource, Status, Str, Typed};
+use orrery_client::Delta;
+use orrery_sim::Causes;
 
 /// How long leases hold.
 const LEASE_SECS: i32 = 40;

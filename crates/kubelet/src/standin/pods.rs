@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use super::{Out, StandIns, State, Timer, Token, statuses};
-use crate::api::rpc::{Call, DeleteOptions, Part, Patch};
-use crate::api::types::{Pod, PodStatus};
-use crate::api::{Key, Object, Resource, Typed};
-use crate::client::Delta;
-use crate::kubelet::record::{About, PodRecord, Record};
-use crate::sim::{Causes, Duration, RecordId};
+use crate::record::{About, PodRecord, Record};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Patch};
+use orrery_api::types::{Pod, PodStatus};
+use orrery_api::{Key, Object, Resource, Typed};
+use orrery_client::Delta;
+use orrery_sim::{Causes, Duration, RecordId};
 
 /// How long after it was bound a pod runs.
 const START: Duration = Duration::from_millis(500);

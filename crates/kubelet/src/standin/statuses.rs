@@ -4,13 +4,13 @@
 //! container statuses; they share them, which is what lets a hundred thousand of them fit.
 
 use super::Profile;
-use crate::api::types::{
+use crate::node_status;
+use orrery_api::types::{
     ContainerState, ContainerStateRunning, ContainerStateTerminated, ContainerStatus, HostIp, Node,
     NodeAddress, NodeSpec, NodeStatus, ObjectMeta, Pod, PodCondition, PodStatus,
 };
-use crate::api::{List, Object, Str, StrMap, Timestamp};
-use crate::kubelet::node_status;
-use crate::sim::Time;
+use orrery_api::{List, Object, Str, StrMap, Timestamp};
+use orrery_sim::Time;
 
 /// The identity that every container of a bare cluster shows.
 const CONTAINER_ID: &str = "containerd://x";

@@ -1,13 +1,13 @@
 //! A bare cluster of two nodes against a small apiserver.
 
 use super::*;
-use crate::api::rpc::{DeleteOptions, Payload};
-use crate::api::types::{
+use orrery_api::rpc::{DeleteOptions, Payload};
+use orrery_api::types::{
     Container, ContainerSettings, Node, ObjectMeta, Pod, PodSettings, PodSpec, PodStatus,
 };
-use crate::api::{Object, Quantity};
-use crate::client::fake::FakeServer;
-use crate::sim::{Effect, Queue, RecordId};
+use orrery_api::{Object, Quantity};
+use orrery_sim::{Effect, Queue, RecordId};
+use orrery_testkit::FakeServer;
 
 struct Lab {
     now: Time,
@@ -150,7 +150,7 @@ impl Lab {
         let mut conditions = status.conditions.to_vec();
         conditions.iter_mut().for_each(|condition| condition.status = "Unknown".into());
         status.conditions = conditions.into();
-        let patch = crate::api::rpc::Patch::Status(object.with_body(body));
+        let patch = orrery_api::rpc::Patch::Status(object.with_body(body));
         let (resource, part) = (Resource::NODES, Default::default());
         self.ask(Call::Patch { resource, key, part, patch });
     }

@@ -2,8 +2,8 @@
 //!
 //! Models containerd's default list, and how Linux tells them in `/proc`.
 
-use crate::api::{Str, Value};
-use crate::programs::Place;
+use orrery_api::{Str, Value};
+use orrery_programs::Place;
 
 /// The capabilities that people give and take, with their numbers.
 const NAMES: [(&str, u32); 22] = [

@@ -3,13 +3,13 @@
 //! Models pkg/volume (configmap, secret, downwardapi, projected, emptydir).
 
 use super::Around;
-use crate::api::{Quantity, Resource, Str, Value, token};
-use crate::kubelet::given::Given;
-use crate::kubelet::host::Host;
-use crate::kubelet::worker::{PodWorker, nth};
-use crate::kubelet::workload::{Disk, Disks, MACHINE, Mount, expanded};
-use crate::programs::files::Entry;
-use crate::sim::Time;
+use crate::given::Given;
+use crate::host::Host;
+use crate::worker::{PodWorker, nth};
+use orrery_api::{Quantity, Resource, Str, Value, token};
+use orrery_programs::files::Entry;
+use orrery_sim::Time;
+use orrery_workload::{Disk, Disks, MACHINE, Mount, expanded};
 
 /// Writes into the volumes of a pod what has changed of what they are made of, as far as anybody
 /// has looked into them; whether something has.

@@ -4,7 +4,7 @@ use super::*;
 
 fn conditions(status: &PodStatus) -> Vec<String> {
     let line =
-        |c: &crate::api::types::PodCondition| format!("{} {} {}", c.kind, c.status, c.reason);
+        |c: &orrery_api::types::PodCondition| format!("{} {} {}", c.kind, c.status, c.reason);
     status.conditions.iter().map(line).collect()
 }
 

@@ -181,7 +181,7 @@ fn a_status_that_others_changed_is_told_again() {
     let key = Key::new("default", "web");
     let mut object = lab.server.get(Resource::PODS, &key).unwrap().get::<Pod>().unwrap().clone();
     let status = Arc::make_mut(&mut object.status);
-    let foreign = crate::api::types::PodCondition {
+    let foreign = orrery_api::types::PodCondition {
         kind: "DisruptionTarget".into(),
         status: "True".into(),
         ..Default::default()

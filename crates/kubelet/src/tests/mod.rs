@@ -10,11 +10,11 @@ use std::sync::Arc;
 
 use super::cri::Runtime;
 use super::*;
-use crate::api::rpc::{Call, DeleteOptions, Patch, Payload, ToClient, ToServer};
-use crate::api::types::{ContainerStatus, Event, EventBody, Pod, PodStatus};
-use crate::api::{Key, Object, Quantity, Resource, Str, StrMap, Value};
-use crate::client::fake::FakeServer;
-use crate::sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
+use orrery_api::rpc::{Call, DeleteOptions, Patch, Payload, ToClient, ToServer};
+use orrery_api::types::{ContainerStatus, Event, EventBody, Pod, PodStatus};
+use orrery_api::{Key, Object, Quantity, Resource, Str, StrMap, Value};
+use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
+use orrery_testkit::FakeServer;
 
 /// A node with 4 CPUs and 8 GiB.
 pub fn config(name: &str) -> Config {
@@ -23,7 +23,7 @@ pub fn config(name: &str) -> Config {
     let quantity = |(name, text): (&str, &str)| (Str::from(name), Quantity::parse(text).unwrap());
     Config {
         is_external: false,
-        restarts: crate::kubelet::Waits::USUAL,
+        restarts: crate::Waits::USUAL,
         name: name.into(),
         address: "192.168.1.101".into(),
         pod_network: [10, 244, 1],
@@ -207,7 +207,7 @@ impl Lab {
         object.get::<Pod>().unwrap().status.clone()
     }
 
-    fn uid(&self, name: &str) -> crate::api::Uid {
+    fn uid(&self, name: &str) -> orrery_api::Uid {
         self.server.get(Resource::PODS, &Key::new("default", name)).expect(name).uid()
     }
 

@@ -1,8 +1,8 @@
 //! Nodes: registering, heartbeats, restarts of kubelets and machines, static pods.
 
 use super::*;
-use crate::api::Typed;
-use crate::api::types::{Lease, Node, ObjectMeta};
+use orrery_api::Typed;
+use orrery_api::types::{Lease, Node, ObjectMeta};
 
 impl Lab {
     fn node(&self) -> Node {

@@ -8,12 +8,12 @@ mod store;
 pub mod values;
 
 use super::manifest::Visible;
-use crate::api::types::Pod;
-use crate::api::{Str, Typed, klog, quote};
-use crate::kubelet::cri::Failure;
-use crate::kubelet::workload::words;
-use crate::programs::files::{Entry, Fault, Files};
-use crate::sim::{Duration, Time};
+use orrery_api::types::Pod;
+use orrery_api::{Str, Typed, klog, quote};
+use orrery_kubelet::cri::Failure;
+use orrery_kubelet::workload::words;
+use orrery_programs::files::{Entry, Fault, Files};
+use orrery_sim::{Duration, Time};
 
 /// The flags that each program has.
 const FLAGS: &str = include_str!("flags.txt");

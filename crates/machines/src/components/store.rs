@@ -4,11 +4,11 @@
 //! and when one of the two does not believe the other's certificate.
 
 use super::{Flag, OPENED, UNREACHABLE, failed, log};
-use crate::kubelet::cri::Failure;
-use crate::machines::Certificate;
-use crate::machines::manifest::Visible;
-use crate::programs::files::{Entry, Fault, Kind};
-use crate::sim::Time;
+use crate::Certificate;
+use crate::manifest::Visible;
+use orrery_kubelet::cri::Failure;
+use orrery_programs::files::{Entry, Fault, Kind};
+use orrery_sim::Time;
 
 /// What the member of a master shows, and the authority that it believes.
 const SERVER: &str = "/etc/kubernetes/pki/etcd/server.crt";

@@ -3,11 +3,11 @@
 //! Models pflag, and Validate of the programs' options.
 
 use super::{Flag, flags_of};
-use crate::api::gates::Gates;
-use crate::api::{Value, parse_duration, quote};
-use crate::machines::manifest::Visible;
-use crate::manifest;
-use crate::programs::files::Kind;
+use crate::manifest::Visible;
+use orrery_api::gates::Gates;
+use orrery_api::{Value, parse_duration, quote};
+use orrery_manifest as manifest;
+use orrery_programs::files::Kind;
 
 /// What the programs say of a cloud that is named in `--cloud-provider`.
 pub fn foreign_cloud(name: &str) -> Option<String> {

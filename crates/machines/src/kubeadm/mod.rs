@@ -10,9 +10,9 @@ use std::net::Ipv4Addr;
 
 use super::certificate::{Certificate, Name, Usage, key, public_key};
 use super::{About, Disk, VERSION};
-use crate::api::{Str, base64};
-use crate::programs::files::{Entry, Kind};
-use crate::sim::{Duration, Time};
+use orrery_api::{Str, base64};
+use orrery_programs::files::{Entry, Kind};
+use orrery_sim::{Duration, Time};
 
 pub use objects::{Kept, config_map, configuration, first_token, objects, usual_terms};
 
@@ -208,7 +208,7 @@ fn kubelet(about: &About, disk: &mut Disk) {
     let label = format!("kubelet of {}", about.name);
     let (issuer, now) = (Name::new("kubernetes"), disk.now);
     let client = Certificate::new(Name::of("system:nodes", user), issuer, Usage::Client, now);
-    let time = crate::api::Timestamp::at(now).to_string();
+    let time = orrery_api::Timestamp::at(now).to_string();
     let file = format!(
         "{HOME}/pki/kubelet-client-{}.pem",
         time.trim_end_matches('Z').replace(['T', ':'], "-")

@@ -5,10 +5,10 @@
 //! Secret, here as there.
 
 use super::{Authority, KUBELET_CONFIG, filled};
-use crate::api::base64;
-use crate::api::bootstrap::{Terms, Token};
-use crate::machines::About;
-use crate::sim::{Duration, Time};
+use crate::About;
+use orrery_api::base64;
+use orrery_api::bootstrap::{Terms, Token};
+use orrery_sim::{Duration, Time};
 
 const CONFIGURATION: &str = include_str!("cluster-configuration.yaml");
 const DNS: &str = include_str!("coredns.yaml");
@@ -201,11 +201,11 @@ pub fn objects(master: &About) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest;
+    use orrery_manifest as manifest;
 
     #[test]
     fn every_object_can_be_read() {
-        let about = crate::machines::tests::master();
+        let about = crate::sample_master();
         let (documents, error) = manifest::read(&objects(&about));
         assert_eq!(error, None);
         let names: Vec<String> = documents

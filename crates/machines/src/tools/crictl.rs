@@ -5,11 +5,11 @@
 
 use super::text::{ago, size, table};
 use super::{Deed, Look, Outcome, pods};
-use crate::api::{Timestamp, Value, quote};
-use crate::kubelet::cri::Container;
-use crate::kubelet::{Kubelet, Seen};
-use crate::programs::regex::Regex;
-use crate::sim::Time;
+use orrery_api::{Timestamp, Value, quote};
+use orrery_kubelet::cri::Container;
+use orrery_kubelet::{Kubelet, Seen};
+use orrery_programs::regex::Regex;
+use orrery_sim::Time;
 
 /// What stands in columns of identities.
 const SHORT: usize = 13;
@@ -262,7 +262,7 @@ fn images(args: &Args<'_>, kubelet: &Kubelet) -> Outcome {
     let all = kubelet.runtime().images.list();
     let found: Vec<_> =
         all.iter().filter(|image| image.names.iter().any(|it| it.contains(wanted))).collect();
-    let id = |names: &[crate::api::Str]| {
+    let id = |names: &[orrery_api::Str]| {
         names.first().map(|it| digest(it).to_owned()).unwrap_or_default()
     };
     if args.has(&["-q", "--quiet"]) {
@@ -320,7 +320,7 @@ fn logs(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     let tail = args.value(&["--tail"]).and_then(|count| count.parse::<usize>().ok());
     let from = lines.len().saturating_sub(tail.unwrap_or(lines.len()));
     let stream = |is_error| {
-        if is_error { crate::programs::Stream::Err } else { crate::programs::Stream::Out }
+        if is_error { orrery_programs::Stream::Err } else { orrery_programs::Stream::Out }
     };
     let said = lines[from..].iter().map(|line| (stream(line.is_error), line.text.clone()));
     Outcome { said: said.collect(), ..Outcome::default() }
@@ -403,7 +403,7 @@ fn stop(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
         let Some((seen, run)) = kubelet.containers_called(id).next() else {
             return missing(id, now);
         };
-        outcome.said.push((crate::programs::Stream::Out, format!("{}\n", run.id)));
+        outcome.said.push((orrery_programs::Stream::Out, format!("{}\n", run.id)));
         if run.is_running() {
             outcome.deeds.push(Deed::StopContainer(seen.uid(), run.name.clone()));
         }

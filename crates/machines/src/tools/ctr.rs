@@ -5,8 +5,8 @@
 
 use super::foreign::{self, Listed};
 use super::{Deed, Look, Outcome, crictl};
-use crate::kubelet::cri::{self, Engine};
-use crate::sim::Duration;
+use orrery_kubelet::cri::{self, Engine};
+use orrery_sim::Duration;
 
 const RUNTIME: &str = "io.containerd.runc.v2";
 const MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";

@@ -7,9 +7,9 @@ use super::ctr::{self, head};
 use super::foreign::{self, Listed};
 use super::text::{ago, columns, size};
 use super::{Deed, Look, Outcome, crictl};
-use crate::api::{Str, Timestamp, Value};
-use crate::kubelet::cri::Engine;
-use crate::sim::Duration;
+use orrery_api::{Str, Timestamp, Value};
+use orrery_kubelet::cri::Engine;
+use orrery_sim::Duration;
 
 /// Flags that have a value.
 const VALUED: [&str; 8] = ["--env", "--name", "--network", "--restart", "--tail", "-e", "-p", "-v"];

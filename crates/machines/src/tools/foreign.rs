@@ -2,12 +2,12 @@
 //! made past Kubernetes, of which the kubelet and `crictl` know nothing.
 
 use super::{Deed, Look, Outcome, ctr, processes};
-use crate::api::types::Uid;
-use crate::api::{Str, quote};
-use crate::kubelet::Seen;
-use crate::kubelet::cri::{Engine, Reference, digest_text, resolve};
-use crate::machines::containers::Foreign;
-use crate::sim::{Duration, Fingerprint, Time};
+use crate::containers::Foreign;
+use orrery_api::types::Uid;
+use orrery_api::{Str, quote};
+use orrery_kubelet::Seen;
+use orrery_kubelet::cri::{Engine, Reference, digest_text, resolve};
+use orrery_sim::{Duration, Fingerprint, Time};
 
 /// How many containers people may make on one machine.
 const MADE_MAX: usize = 50;
@@ -131,7 +131,7 @@ pub fn attend(mut new: Foreign, is_removed: bool, look: &Look<'_>) -> Outcome {
     (outcome.code, outcome.takes) = (code, until.since(look.now));
     if new.ended.is_none() {
         let note = "the container goes on in the background: staying attached is not simulated\n";
-        outcome.said.push((crate::programs::Stream::Err, note.to_owned()));
+        outcome.said.push((orrery_programs::Stream::Err, note.to_owned()));
     }
     outcome.deeds.extend((new.ended.is_none() || !is_removed).then_some(Deed::Keep(new)));
     outcome

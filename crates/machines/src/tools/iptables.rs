@@ -4,9 +4,9 @@
 //! kube-proxy's, and change with the Services.
 
 use super::{Look, Outcome};
-use crate::api::Timestamp;
-use crate::proxy::iptables::{Table, Tables};
-use crate::proxy::{Agent, Rules};
+use orrery_api::Timestamp;
+use orrery_proxy::iptables::{Table, Tables};
+use orrery_proxy::{Agent, Rules};
 
 /// What is said to who wants to change rules by hand.
 const FIXED: &str = "the rules follow the Services here, and are not changed by hand: that is not \

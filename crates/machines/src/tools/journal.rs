@@ -5,12 +5,12 @@
 
 use super::text::journal_date;
 use super::{Look, Outcome, Service, Trouble, Unit};
-use crate::api::{Str, klog, quote};
-use crate::kubelet::Seen;
-use crate::kubelet::cri;
-use crate::machines::kubelet::{KUBECONFIG, server};
-use crate::machines::manifest::{self, Unreadable};
-use crate::sim::{Duration, Time};
+use crate::kubelet::{KUBECONFIG, server};
+use crate::manifest::{self, Unreadable};
+use orrery_api::{Str, klog, quote};
+use orrery_kubelet::Seen;
+use orrery_kubelet::cri;
+use orrery_sim::{Duration, Time};
 
 /// How long the kubelet takes before it follows its pods.
 const BEGIN: Duration = Duration::from_millis(900);

@@ -21,15 +21,15 @@ pub mod text;
 mod units;
 mod users;
 
-use crate::api::types::Uid;
-use crate::api::{Collection, Resource, Str};
-use crate::kubelet::Kubelet;
-use crate::machines::containers::Foreign;
-use crate::machines::{About, runtime};
-use crate::programs::Stream;
-use crate::programs::files::{Entry, Files, whole};
-use crate::proxy;
-use crate::sim::{Duration, Rng, Time};
+use crate::containers::Foreign;
+use crate::{About, runtime};
+use orrery_api::types::Uid;
+use orrery_api::{Collection, Resource, Str};
+use orrery_kubelet::Kubelet;
+use orrery_programs::Stream;
+use orrery_programs::files::{Entry, Files, whole};
+use orrery_proxy as proxy;
+use orrery_sim::{Duration, Rng, Time};
 
 pub use service::{Service, Trouble, Unit};
 
@@ -187,7 +187,7 @@ pub fn run(words: &[Str], look: &Look<'_>) -> Outcome {
         "iptables-save" => iptables::save(&args, look),
         "journalctl" => journal::journalctl(&args, look),
         "kubelet" if args.contains(&"--version") => {
-            let version = crate::machines::packages::version("kubelet", look.files);
+            let version = crate::packages::version("kubelet", look.files);
             Outcome::said(format!("Kubernetes v{version}\n"))
         }
         "kubeadm" => kubeadm::kubeadm(&args, look),

@@ -4,11 +4,9 @@
 //! what runs goes on as it was until it is started again.
 
 use super::{Deed, Look, Outcome};
-use crate::machines::packages::{
-    NAMES, Package, SOURCES, STATUS, available, installed, number, written,
-};
-use crate::programs::{Stream, glob};
-use crate::sim::Duration;
+use crate::packages::{NAMES, Package, SOURCES, STATUS, available, installed, number, written};
+use orrery_programs::{Stream, glob};
+use orrery_sim::Duration;
 
 const READ: &str = "Reading package lists... Done\nBuilding dependency tree... Done\nReading state \
                     information... Done\n";

@@ -3,15 +3,15 @@
 use super::crictl::{Args, complaint, digest, short, state};
 use super::text::{size, table};
 use super::{Look, Outcome};
-use crate::api::{Timestamp, Value, quote};
-use crate::kubelet::Kubelet;
-use crate::sim::{Fingerprint, Time};
+use orrery_api::{Timestamp, Value, quote};
+use orrery_kubelet::Kubelet;
+use orrery_sim::{Fingerprint, Time};
 
 /// `crictl inspectp ID...`: how a sandbox is, as far as it is simulated.
 pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, look: &Look<'_>) -> Outcome {
     let mut text = String::new();
     for id in args.words() {
-        let is_it = |it: &crate::kubelet::Seen<'_>| {
+        let is_it = |it: &orrery_kubelet::Seen<'_>| {
             it.sandbox().is_some_and(|sandbox| sandbox.id.to_string().starts_with(id))
         };
         let Some(seen) = kubelet.seen().find(is_it) else {

@@ -4,11 +4,11 @@
 //! its shim.
 
 use super::{Look, Outcome, Service, ctr, foreign};
-use crate::kubelet::Seen;
-use crate::kubelet::cri::Engine;
-use crate::kubelet::cri::{self, Container};
-use crate::kubelet::workload;
-use crate::sim::{Duration, Time};
+use orrery_kubelet::Seen;
+use orrery_kubelet::cri::Engine;
+use orrery_kubelet::cri::{self, Container};
+use orrery_kubelet::workload;
+use orrery_sim::{Duration, Time};
 
 /// A process.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -94,7 +94,7 @@ pub fn ps(args: &[&str], look: &Look<'_>) -> Outcome {
         _ => "    PID TTY          TIME CMD\n".to_owned(),
     };
     for Process { pid, parent, since, command } in all(look).into_iter().filter(|_| is_all) {
-        let clock = crate::api::Timestamp::at(since).to_string();
+        let clock = orrery_api::Timestamp::at(since).to_string();
         let clock = clock.get(11..16).unwrap_or_default().to_owned();
         out += &match (columns, letters.contains('f'), letters.contains('u')) {
             (Some(columns), ..) => {
@@ -164,7 +164,7 @@ pub fn uptime(look: &Look<'_>) -> Outcome {
         0..60 => format!("{minutes} min"),
         _ => format!("{:>2}:{:02}", minutes / 60, minutes % 60),
     };
-    let clock = crate::api::Timestamp::at(look.now).to_string();
+    let clock = orrery_api::Timestamp::at(look.now).to_string();
     let clock = clock.get(11..19).unwrap_or_default();
     Outcome::said(format!(" {clock} up {up},  1 user,  load average: 0.21, 0.18, 0.12\n"))
 }

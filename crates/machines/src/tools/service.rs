@@ -1,8 +1,8 @@
 //! The services that machines have, and how each of them is.
 
 use super::Look;
-use crate::kubelet::cri::Engine;
-use crate::sim::Time;
+use orrery_kubelet::cri::Engine;
+use orrery_sim::Time;
 
 /// The services of container runtimes: name, description, manual and command.
 const DAEMONS: [[&str; 4]; 4] = [
@@ -131,7 +131,7 @@ impl Trouble {
     /// Its exit status, as systemd names it.
     pub(super) fn status(&self) -> &'static str {
         match self.why.as_str() {
-            crate::machines::systemd::NO_USER => "217/USER",
+            crate::systemd::NO_USER => "217/USER",
             why if why.starts_with("Failed to locate executable") => "203/EXEC",
             _ => "1/FAILURE",
         }

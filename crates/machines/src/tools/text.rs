@@ -2,8 +2,8 @@
 //!
 //! Models text/tabwriter as crictl and kubeadm use it, go-units and systemd.
 
-use crate::api::Timestamp;
-use crate::sim::{Duration, Time};
+use orrery_api::Timestamp;
+use orrery_sim::{Duration, Time};
 
 /// Rows in columns that are at least 20 wide, as crictl prints them.
 pub fn table(rows: &[Vec<String>]) -> String {

@@ -7,10 +7,10 @@ use super::journal;
 use super::processes::{self, Process};
 use super::text::{date, lasting};
 use super::{Deed, Look, Outcome, Service, Unit};
-use crate::api::Str;
-use crate::kubelet::cri;
-use crate::machines::systemd::Units;
-use crate::programs::Stream;
+use crate::systemd::Units;
+use orrery_api::Str;
+use orrery_kubelet::cri;
+use orrery_programs::Stream;
 
 /// `systemctl COMMAND [UNIT]...`.
 pub fn systemctl(args: &[&str], look: &Look<'_>) -> Outcome {

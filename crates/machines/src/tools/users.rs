@@ -3,7 +3,7 @@
 //! Models shadow-utils. Every user gets a group of the same name and number.
 
 use super::{Deed, Look, Outcome};
-use crate::programs::files::account;
+use orrery_programs::files::account;
 
 /// `useradd [FLAG...] NAME`.
 pub fn useradd(args: &[&str], look: &Look<'_>) -> Outcome {

@@ -10,8 +10,8 @@ mod tests;
 
 use super::diagnose::{all_kinds, type_at};
 use super::place::{Pos, Span};
-use crate::api::schema::{Field, Ty, Type};
-use crate::api::{Path, Resource, Step, Str};
+use orrery_api::schema::{Field, Ty, Type};
+use orrery_api::{Path, Resource, Step, Str};
 use outline::{Outline, Target};
 
 /// What may be written at a place.

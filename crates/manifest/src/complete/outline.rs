@@ -2,8 +2,8 @@
 //!
 //! Lines are read one by one for their indentation, `-`, keys and brackets; nothing is refused.
 
-use crate::api::{Path, Step, Str};
-use crate::manifest::place::{Pos, Span};
+use crate::place::{Pos, Span};
+use orrery_api::{Path, Step, Str};
 
 /// What is known of a place.
 #[derive(Debug)]

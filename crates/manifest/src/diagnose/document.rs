@@ -3,11 +3,11 @@
 use super::known::{self, Service};
 use super::suggest::nearest;
 use super::{Diagnostic, Hint, Issue, Severity};
-use crate::api::decode::{Mistake, examine};
-use crate::api::schema::{Ty, Type};
-use crate::api::{Path, Resource, Step, Str, Value};
-use crate::manifest::place::{Pos, Span};
-use crate::manifest::read::Document;
+use crate::place::{Pos, Span};
+use crate::read::Document;
+use orrery_api::decode::{Mistake, examine};
+use orrery_api::schema::{Ty, Type};
+use orrery_api::{Path, Resource, Step, Str, Value};
 
 /// Adds what is wrong with `document` to `found`.
 pub(super) fn check(document: &Document, found: &mut Vec<Diagnostic>) {
@@ -176,7 +176,7 @@ impl Checker<'_> {
 }
 
 /// The type of what is at `path` in a `ty`.
-pub(in crate::manifest) fn type_at(ty: &'static Type, path: &[Step]) -> Option<&'static Ty> {
+pub(crate) fn type_at(ty: &'static Type, path: &[Step]) -> Option<&'static Ty> {
     let (first, rest) = path.split_first()?;
     let Step::Key(key) = first else { return None };
     rest.iter().try_fold(&ty.field(key)?.ty, |ty, step| match (ty, step) {

@@ -1,7 +1,7 @@
 //! Kinds that Kubernetes v1.36 serves, whether they are served here or not: a manifest of one is
 //! right, even where the simulation does nothing with it.
 
-use crate::api::Resource;
+use orrery_api::Resource;
 
 /// What becomes of the objects of a kind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -40,7 +40,7 @@ fn is_read(resource: Resource) -> bool {
 }
 
 /// Every known pair of API version and kind.
-pub(in crate::manifest) fn all() -> impl Iterator<Item = (String, &'static str)> {
+pub(crate) fn all() -> impl Iterator<Item = (String, &'static str)> {
     let served = Resource::served().map(|r| (r.api_version(), r.info().kind));
     let others = others().filter(|(version, kind)| Resource::of_kind(version, kind).is_none());
     served.chain(others.map(|(version, kind)| (version.to_owned(), kind)))

@@ -17,7 +17,7 @@ use std::fmt;
 use super::place::{Pos, Span};
 use super::read::{Document, Documents, Piece, SyntaxError};
 use super::yaml;
-use crate::api::{Path, Str, quote};
+use orrery_api::{Path, Str, quote};
 
 pub(super) use document::type_at;
 pub(super) use known::all as all_kinds;

@@ -9,8 +9,8 @@ mod scalar;
 mod style;
 
 use super::number;
-use crate::api::{Fields, Str, Value};
 use order::sorted;
+use orrery_api::{Fields, Str, Value};
 use style::Style;
 
 /// `value` as a YAML document, its last line ended.

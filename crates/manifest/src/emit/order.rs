@@ -1,7 +1,7 @@
 //! The order of keys: numbers in them count as numbers, and letters come last. Models
 //! gopkg.in/yaml.v2 sorter.go.
 
-use crate::api::{Fields, Str, Value};
+use orrery_api::{Fields, Str, Value};
 
 /// The entries of a map in the order they are printed.
 pub(super) fn sorted(fields: &Fields) -> Vec<(&Str, &Value)> {

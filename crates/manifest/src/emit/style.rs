@@ -2,7 +2,7 @@
 //! yaml_emitter_analyze_scalar.
 
 use super::is_break;
-use crate::manifest::yaml::{Scalar, plain};
+use crate::yaml::{Scalar, plain};
 
 /// How a text is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,7 +1,7 @@
 //! What kubectl prints, on a few lines each.
 
 use super::*;
-use crate::manifest::read;
+use crate::read;
 
 #[track_caller]
 fn check(value: impl Into<Value>, text: &str) {

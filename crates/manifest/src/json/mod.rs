@@ -8,7 +8,7 @@ use std::fmt;
 use super::cursor::{Cursor, Mark};
 use super::number;
 use super::place::{Duplicate, MapBuilder, Pos, Spot};
-use crate::api::{Str, Value, quote};
+use orrery_api::{Str, Value, quote};
 
 /// Why a text is no JSON.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -7,7 +7,7 @@
 use super::json::{JsonError, Reader};
 use super::place::{Duplicate, Pos, Span, Spot};
 use super::yaml::{self, Words};
-use crate::api::{Path, Value};
+use orrery_api::{Path, Value};
 
 /// The most bytes a text may have: what the API server takes in one request.
 pub const BYTES_MAX: usize = 3 * 1024 * 1024;

@@ -11,9 +11,9 @@ use super::node::{Anchor, ListNode, MapNode, Node, check_depth};
 use super::resolve::{self, Scalar};
 use super::scan::{Result, Scanner};
 use super::token::{By, Kind, Problem, Style, Tag, Token};
-use crate::api::{Str, Value};
-use crate::manifest::cursor::Mark;
-use crate::manifest::place::{Duplicate, Pos, Spot};
+use crate::cursor::Mark;
+use crate::place::{Duplicate, Pos, Spot};
+use orrery_api::{Str, Value};
 
 /// A document of YAML text.
 #[derive(Debug, Default)]

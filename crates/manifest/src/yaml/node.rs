@@ -4,9 +4,9 @@ use super::compose::Composer;
 use super::resolve;
 use super::scan::{DEPTH_MAX, Result};
 use super::token::Problem;
-use crate::api::{Str, Value};
-use crate::manifest::cursor::Mark;
-use crate::manifest::place::{MapBuilder, Spot};
+use crate::cursor::Mark;
+use crate::place::{MapBuilder, Spot};
+use orrery_api::{Str, Value};
 
 #[derive(Clone)]
 pub(super) enum Anchor {

@@ -2,7 +2,7 @@
 
 use super::scan::{Result, Scanner};
 use super::token::{Kind, Problem, Tag, Token};
-use crate::manifest::cursor::Mark;
+use crate::cursor::Mark;
 
 impl<'a> Scanner<'a> {
     /// An anchor `&a`, an alias `*a` or a tag `!a`.
@@ -16,7 +16,7 @@ impl<'a> Scanner<'a> {
         Ok(Token { kind, from, to: self.cursor.mark() })
     }
 
-    fn scan_anchor_name(&mut self, from: Mark) -> Result<crate::api::Str> {
+    fn scan_anchor_name(&mut self, from: Mark) -> Result<orrery_api::Str> {
         self.cursor.bump();
         let name = self.scan_word(is_name_byte);
         let ends = self.cursor.is_gap(0)

@@ -4,12 +4,12 @@
 //! numbers. Models gopkg.in/yaml.v2 resolve.go.
 
 use super::Words;
-use crate::api::{Str, Value, quote};
-use crate::manifest::number;
+use crate::number;
+use orrery_api::{Str, Value, quote};
 
 /// A scalar by its meaning.
 #[derive(Clone, PartialEq, Debug)]
-pub(in crate::manifest) enum Scalar {
+pub(crate) enum Scalar {
     Null,
     Bool(bool),
     Int(i64),
@@ -23,7 +23,7 @@ pub(in crate::manifest) enum Scalar {
 }
 
 /// The meaning of an untagged plain scalar.
-pub(in crate::manifest) fn plain(text: Str) -> Scalar {
+pub(crate) fn plain(text: Str) -> Scalar {
     match text.as_bytes().first() {
         None => Scalar::Null,
         Some(b'+' | b'-' | b'0'..=b'9') if is_timestamp(&text) => Scalar::Timestamp(text),
@@ -285,7 +285,7 @@ fn take_number(rest: &mut &str, least: usize, most: usize) -> Option<u32> {
 }
 
 fn decode_binary(text: &str) -> Result<Scalar, String> {
-    let bytes = crate::api::base64::decode(text)
+    let bytes = orrery_api::base64::decode(text)
         .map_err(|_| "!!binary value contains invalid base64 data".to_owned())?;
     Ok(Scalar::Text(String::from_utf8_lossy(&bytes).into()))
 }

@@ -2,8 +2,8 @@
 
 use super::scan::{Result, Scanner};
 use super::token::{Kind, Problem, Style, Token};
-use crate::api::Str;
-use crate::manifest::cursor::{Cursor, Mark};
+use crate::cursor::{Cursor, Mark};
+use orrery_api::Str;
 
 /// Spaces or line breaks between two words of a scalar: spaces are kept, one line break becomes a
 /// space, more become one fewer.

@@ -9,7 +9,7 @@
 use std::collections::VecDeque;
 
 use super::token::{Kind, Problem, Token};
-use crate::manifest::cursor::{Cursor, Mark};
+use crate::cursor::{Cursor, Mark};
 
 /// How deep collections may nest. Real manifests stay below 40; go-yaml stops at 10,000.
 pub(super) const DEPTH_MAX: usize = 100;

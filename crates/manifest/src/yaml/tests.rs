@@ -1,7 +1,7 @@
 //! What go-yaml reads and refuses, on a few lines each.
 
 use super::super::read;
-use crate::api::Value;
+use orrery_api::Value;
 
 /// The value of a text that is one document.
 #[track_caller]

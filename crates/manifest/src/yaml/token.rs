@@ -1,7 +1,7 @@
 //! What the scanner makes of a text, and how its complaints read.
 
-use crate::api::Str;
-use crate::manifest::cursor::Mark;
+use crate::cursor::Mark;
+use orrery_api::Str;
 
 /// A token and where it stands.
 #[derive(Debug)]

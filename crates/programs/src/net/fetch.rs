@@ -3,10 +3,10 @@
 use std::net::Ipv4Addr;
 
 use super::{Heard, Said};
-use crate::api::{HttpRequest, HttpResponse, Str};
-use crate::programs::Stream;
-use crate::programs::files::{Files, Kind, whole};
-use crate::sim::Duration;
+use crate::Stream;
+use crate::files::{Files, Kind, whole};
+use orrery_api::{HttpRequest, HttpResponse, Str};
+use orrery_sim::Duration;
 
 /// A request that one of the two makes.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -13,8 +13,8 @@ pub use reach::Reach;
 
 use super::files::Files;
 use super::{Start, Stream};
-use crate::api::{HttpResponse, Str};
-use crate::sim::Duration;
+use orrery_api::{HttpResponse, Str};
+use orrery_sim::Duration;
 
 /// What a program wants to know.
 #[derive(Clone, PartialEq, Debug)]

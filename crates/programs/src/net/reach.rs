@@ -6,9 +6,9 @@
 use std::net::Ipv4Addr;
 
 use super::{Heard, Said};
-use crate::api::Str;
-use crate::programs::Stream;
-use crate::sim::Duration;
+use crate::Stream;
+use orrery_api::Str;
+use orrery_sim::Duration;
 
 /// Who is to be reached, by which program.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -5,9 +5,9 @@
 use std::sync::Arc;
 
 use super::{Flow, Job, Kernel, Process};
-use crate::api::Str;
-use crate::programs::BYTES_MAX;
-use crate::programs::tools::{Call, find_tool};
+use crate::BYTES_MAX;
+use crate::tools::{Call, find_tool};
+use orrery_api::Str;
 
 impl Process {
     /// Runs a program that takes no time, with what there is to read.

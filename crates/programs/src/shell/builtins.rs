@@ -9,11 +9,11 @@ use super::lex::is_name;
 use super::state::Var;
 use super::tree::Dialect;
 use super::work::Work;
-use crate::api::Str;
-use crate::programs::Stream;
-use crate::programs::files::{Kind, whole};
-use crate::programs::process::{Flow, Job, Kernel, Process};
-use crate::programs::tools::find_tool;
+use crate::Stream;
+use crate::files::{Kind, whole};
+use crate::process::{Flow, Job, Kernel, Process};
+use crate::tools::find_tool;
+use orrery_api::Str;
 
 /// What bash knows and what does nothing here.
 const QUIET: [&str; 11] = [
@@ -55,7 +55,7 @@ impl Process {
             "." | "source" => return self.source_file(args, kernel),
             "exec" => {
                 self.exit(0);
-                self.shell.traps = crate::sim::Map::new();
+                self.shell.traps = orrery_sim::Map::new();
                 self.program(args, kernel);
                 return true;
             }

@@ -9,14 +9,14 @@ use super::lex::is_name;
 use super::state::{Shell, Var};
 use super::tree::{Dialect, Node, Script};
 use super::work::Work;
-use crate::api::Str;
-use crate::programs::files::{Fault, Kind, whole};
-use crate::programs::glob;
-use crate::programs::machine::Sink;
-use crate::programs::process::{Job, Kernel, Process};
-use crate::programs::tools::{find_tool, words_of};
-use crate::programs::{Flavour, Start, Stream, World};
-use crate::sim::Duration;
+use crate::files::{Fault, Kind, whole};
+use crate::glob;
+use crate::machine::Sink;
+use crate::process::{Job, Kernel, Process};
+use crate::tools::{find_tool, words_of};
+use crate::{Flavour, Start, Stream, World};
+use orrery_api::Str;
+use orrery_sim::Duration;
 
 /// Programs that a shell has within itself.
 const OWN: [&str; 8] = ["[", "[[", "echo", "false", "printf", "pwd", "test", "true"];

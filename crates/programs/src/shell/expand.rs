@@ -13,9 +13,9 @@ use super::lex::is_name;
 use super::state::{Shell, Var};
 use super::sum;
 use super::tree::{Change, Part, Redirect, Script, Value, Word};
-use crate::api::Str;
-use crate::programs::files::{Files, whole};
-use crate::programs::{BYTES_MAX, glob};
+use crate::files::{Files, whole};
+use crate::{BYTES_MAX, glob};
+use orrery_api::Str;
 
 /// Why words cannot be had yet, or at all.
 pub enum Pause {

@@ -3,10 +3,10 @@
 //! Models the job control of bash. Invariant: no more than [`JOBS_MAX`] are remembered.
 
 use super::work::Work;
-use crate::api::Str;
-use crate::programs::Stream;
-use crate::programs::process::{Job, Kernel, Process};
-use crate::sim::Map;
+use crate::Stream;
+use crate::process::{Job, Kernel, Process};
+use orrery_api::Str;
+use orrery_sim::Map;
 
 /// How many are remembered.
 const JOBS_MAX: usize = 1000;

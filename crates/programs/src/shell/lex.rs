@@ -5,7 +5,7 @@
 
 use super::problem::{Mistake, Problem};
 use super::tree::{Change, Dialect, Part, Script, Value, Word};
-use crate::api::Str;
+use orrery_api::Str;
 
 /// How deep a script may nest.
 const DEPTH_MAX: u32 = 60;
@@ -15,8 +15,11 @@ const ENDS: [char; 11] = [' ', '\t', '\r', '\n', ';', '&', '|', '(', ')', '<', '
 /// Reads a text from its beginning to its end.
 #[derive(Clone, Debug)]
 pub struct Reader<'a> {
+    /// The source text.
     pub text: &'a str,
+    /// The byte offset of the next character.
     pub at: usize,
+    /// The shell dialect.
     pub dialect: Dialect,
     /// Where this line ends and the next one begins, when texts of `<<` stand between them.
     pub below: Option<(usize, usize)>,

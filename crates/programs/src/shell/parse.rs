@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::lex::{Reader, is_name};
 use super::problem::{Mistake, Problem};
 use super::tree::{Dialect, Joint, Node, Part, Redirect, Script};
-use crate::api::Str;
+use orrery_api::Str;
 
 /// Words that end a list where a command could begin.
 const CLOSING: [&str; 9] = ["do", "done", "then", "else", "elif", "fi", "}", "esac", ";;"];

@@ -1,7 +1,7 @@
 //! Mistakes in scripts, in the words of the shell that finds them.
 
 use super::tree::Dialect;
-use crate::api::Str;
+use orrery_api::Str;
 
 /// A mistake in a script.
 #[derive(Clone, PartialEq, Eq, Debug)]

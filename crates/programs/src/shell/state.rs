@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use super::lex::is_name;
 use super::tree::{Dialect, Script};
-use crate::api::Str;
-use crate::programs::BYTES_MAX;
-use crate::sim::{Fingerprint, Map};
+use crate::BYTES_MAX;
+use orrery_api::Str;
+use orrery_sim::{Fingerprint, Map};
 
 /// How many variables there may be.
 const VARIABLES_MAX: usize = 10_000;

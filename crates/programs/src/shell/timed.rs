@@ -3,12 +3,12 @@
 //! Models coreutils and findutils.
 
 use super::work::Work;
-use crate::api::Str;
-use crate::programs::files::{Kind, whole};
-use crate::programs::process::{Job, Kernel, Process};
-use crate::programs::tools::words_of;
-use crate::programs::{Flavour, Stream, replaced};
-use crate::sim::Duration;
+use crate::files::{Kind, whole};
+use crate::process::{Job, Kernel, Process};
+use crate::tools::words_of;
+use crate::{Flavour, Stream, replaced};
+use orrery_api::Str;
+use orrery_sim::Duration;
 
 /// Programs that read a file to its end before they say anything.
 const GREEDY: [&str; 5] = ["sort", "tac", "tail", "wc", "rev"];

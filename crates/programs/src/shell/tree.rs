@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::api::Str;
+use orrery_api::Str;
 
 /// A script, or a part of one.
 pub type Script = Arc<Node>;

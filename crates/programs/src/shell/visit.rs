@@ -5,9 +5,9 @@
 
 use super::state::Shell;
 use super::work::Work;
-use crate::api::Str;
-use crate::programs::machine::Seat;
-use crate::programs::process::{Kernel, Process};
+use crate::machine::Seat;
+use crate::process::{Kernel, Process};
+use orrery_api::Str;
 
 impl Process {
     /// Goes on at another machine, as a shell there that runs `text`, or reads lines where there is

@@ -9,11 +9,11 @@ use std::sync::Arc;
 use super::parse::{Spot, next_line, parse, parse_typed};
 use super::state::{Shell, Var};
 use super::tree::{Dialect, Joint, Node, Script};
-use crate::api::{Str, channel};
-use crate::programs::machine::{Io, Seat, Sink};
-use crate::programs::process::{Job, Kernel, Process};
-use crate::programs::{BYTES_MAX, Stream};
-use crate::sim::{Duration, Fingerprint, Map, Time};
+use crate::machine::{Io, Seat, Sink};
+use crate::process::{Job, Kernel, Process};
+use crate::{BYTES_MAX, Stream};
+use orrery_api::{Str, channel};
+use orrery_sim::{Duration, Fingerprint, Map, Time};
 
 /// How much a shell may have to do at once before it counts as one that calls itself for ever.
 const WORK_MAX: usize = 5000;
@@ -59,7 +59,12 @@ pub enum Work {
     /// To run commands that are ready.
     Words(VecDeque<Vec<Str>>),
     /// To read lines and run them: what is read of one, and whether it has been asked for.
-    Lines { text: String, has_asked: bool },
+    Lines {
+        /// The part of the line that has been read.
+        text: String,
+        /// Whether the prompt has been shown.
+        has_asked: bool,
+    },
     /// To wait until somebody hands over a text to be run.
     Rest,
     /// To end the shell if what came first has failed.

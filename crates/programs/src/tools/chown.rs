@@ -3,7 +3,7 @@
 //! Models coreutils and busybox.
 
 use super::{Args, Call, Outcome};
-use crate::programs::files::{account, walk};
+use crate::files::{account, walk};
 
 /// `chown [-R] [USER][:GROUP] FILE...`.
 pub fn chown(call: &mut Call<'_>) -> Outcome {

@@ -3,13 +3,13 @@
 //! Models the builtins of bash and busybox.
 
 use super::{Call, Outcome};
-use crate::api::Str;
-use crate::programs::BYTES_MAX;
+use crate::BYTES_MAX;
+use orrery_api::Str;
 
 /// `echo [-neE] [TEXT]...`.
 pub fn echo(call: &mut Call<'_>) -> Outcome {
     // dash knows no flag but `-n`, and reads backslashes always.
-    let is_dash = call.shell.dialect == crate::programs::shell::Dialect::Dash;
+    let is_dash = call.shell.dialect == crate::shell::Dialect::Dash;
     let letters = if is_dash { "n" } else { "neE" };
     let is_flag = |arg: &&Str| {
         let flags = arg.strip_prefix('-').filter(|flags| !flags.is_empty());

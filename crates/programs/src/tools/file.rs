@@ -3,8 +3,8 @@
 //! Models coreutils and busybox.
 
 use super::{Args, Call, Outcome};
-use crate::api::Str;
-use crate::programs::files::{Fault, Kind, link_at, walk};
+use crate::files::{Fault, Kind, link_at, walk};
+use orrery_api::Str;
 
 /// Says what could not be done with a file, as GNU's programs or busybox's do.
 fn refuse(call: &mut Call<'_>, what: &str, name: &str, fault: Fault) {
@@ -428,7 +428,7 @@ pub fn dd(call: &mut Call<'_>) -> Outcome {
         shown(written),
         shown(written.saturating_mul(100)),
     );
-    call.said.push((crate::programs::Stream::Err, text));
+    call.said.push((crate::Stream::Err, text));
     Ok(code)
 }
 

@@ -4,8 +4,8 @@
 //! Models coreutils and busybox.
 
 use super::{Args, Call, Outcome};
-use crate::api::{Str, base64 as coding};
-use crate::programs::files::Kind;
+use crate::files::Kind;
+use orrery_api::{Str, base64 as coding};
 
 /// `cat [-n] [FILE]...`.
 pub fn cat(call: &mut Call<'_>) -> Outcome {

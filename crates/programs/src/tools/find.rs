@@ -1,9 +1,9 @@
 //! `find`: files below folders. Models findutils and busybox with the tests people use.
 
 use super::{Call, Outcome};
-use crate::api::Str;
-use crate::programs::files::{Entry, Kind, walk};
-use crate::programs::glob;
+use crate::files::{Entry, Kind, walk};
+use crate::glob;
+use orrery_api::Str;
 
 /// `find [FOLDER]... [-name PATTERN] [-iname PATTERN] [-path PATTERN] [-type f|d|l] [-maxdepth N]
 /// [-mindepth N] [-empty] [-print]`.
@@ -87,13 +87,7 @@ fn read(args: &[Str]) -> Result<Vec<Test>, String> {
 }
 
 impl Test {
-    fn holds(
-        &self,
-        path: &str,
-        entry: &Entry,
-        depth: usize,
-        world: &dyn crate::programs::World,
-    ) -> bool {
+    fn holds(&self, path: &str, entry: &Entry, depth: usize, world: &dyn crate::World) -> bool {
         let name = path.trim_end_matches('/').rsplit('/').next().unwrap_or(path);
         match self {
             Self::Name(pattern, true) => glob::matches(pattern, &name.to_lowercase()),

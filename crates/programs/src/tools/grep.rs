@@ -1,8 +1,8 @@
 //! `grep`: the lines that match. Models GNU grep and busybox with the flags people use.
 
 use super::{Args, Call, Outcome};
-use crate::programs::files::walk;
-use crate::programs::regex::Regex;
+use crate::files::walk;
+use crate::regex::Regex;
 
 /// `grep [-ivcnowxqlLrsE] [-e PATTERN] [-m N] [-A N] [-B N] PATTERN [FILE]...`.
 pub fn grep(call: &mut Call<'_>) -> Outcome {

@@ -4,8 +4,8 @@
 
 use super::machine::name_in;
 use super::{Args, Call, Outcome};
-use crate::api::{Str, Timestamp};
-use crate::programs::files::{Entry, Fault, Kind, folder_of, link_at, walk};
+use crate::files::{Entry, Fault, Kind, folder_of, link_at, walk};
+use orrery_api::{Str, Timestamp};
 
 /// How a file is shown.
 #[derive(Clone, Copy)]
@@ -279,12 +279,12 @@ pub fn realpath(call: &mut Call<'_>) -> Outcome {
 /// `fallocate -l SIZE FILE`: a file that takes room and holds nothing.
 pub fn fallocate(call: &mut Call<'_>) -> Outcome {
     let (size, name) = match call.args {
-        [flag, size, name] if *flag == "-l" => (crate::programs::bytes(size), name.to_string()),
+        [flag, size, name] if *flag == "-l" => (crate::bytes(size), name.to_string()),
         _ => return call.fail(1, "no length argument specified"),
     };
     let Some(size) = size else { return call.fail(1, "invalid length value specified") };
     let path = call.path(&name);
-    match call.world.write(&path, crate::programs::files::Kind::Bytes(size)) {
+    match call.world.write(&path, crate::files::Kind::Bytes(size)) {
         Ok(()) => Ok(0),
         Err(Fault::Full) => call.fail(1, "fallocate failed: No space left on device"),
         Err(fault) => call.fail(1, &format!("cannot open {name}: {}", fault.text())),

@@ -3,8 +3,8 @@
 //! Models coreutils, procps and busybox.
 
 use super::{Args, Call, Outcome};
-use crate::api::Str;
-use crate::programs::Place;
+use crate::Place;
+use orrery_api::Str;
 
 /// What `uname -r` says.
 const KERNEL: &str = "6.1.0";

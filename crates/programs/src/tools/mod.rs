@@ -24,7 +24,7 @@ mod time;
 use super::files::{Fault, Kind, whole};
 use super::shell::state::Shell;
 use super::{Flavour, Stream, World};
-use crate::api::Str;
+use orrery_api::Str;
 
 /// It wants to read more before it can say anything.
 pub struct Wants;

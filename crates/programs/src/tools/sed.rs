@@ -1,9 +1,9 @@
 //! `sed`: replaces, prints and deletes lines. Models GNU sed with the commands people use.
 
 use super::{Args, Call, Outcome};
-use crate::programs::BYTES_MAX;
-use crate::programs::files::Kind;
-use crate::programs::regex::Regex;
+use crate::BYTES_MAX;
+use crate::files::Kind;
+use crate::regex::Regex;
 
 /// `sed [-n] [-i] [-E] [-e SCRIPT] SCRIPT [FILE]...`; commands `s`, `y`, `p`, `d`, `q`, `=`, `a`,
 /// `i` and `c` with lines or patterns before them, separated by `;`.

@@ -4,9 +4,9 @@
 //! POSIX, so that real clients read them. Nothing is compressed, whatever is asked for.
 
 use super::{Args, Call, Outcome};
-use crate::api::Str;
-use crate::programs::BYTES_MAX;
-use crate::programs::files::{Entry, Fault, Kind, walk};
+use crate::BYTES_MAX;
+use crate::files::{Entry, Fault, Kind, walk};
+use orrery_api::Str;
 
 /// What an archive is made of.
 const BLOCK: usize = 512;
@@ -44,7 +44,7 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, here: &str, archive: Option<String
     let (mut text, mut code, mut listed) = (String::new(), 0, String::new());
     let mut is_told = false;
     for name in &args.words {
-        let path = crate::programs::files::whole(here, name);
+        let path = crate::files::whole(here, name);
         let Ok(entry) = call.world.entry(&path) else {
             let why = Fault::Missing.text();
             call.complain(&match call.is_busybox() {
@@ -67,7 +67,7 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, here: &str, archive: Option<String
             // A link is stored as what it leads to.
             let entry = match entry.kind {
                 Kind::Link(_) => {
-                    let path = crate::programs::files::whole(here, &name);
+                    let path = crate::files::whole(here, &name);
                     call.world.entry(&path).unwrap_or(entry)
                 }
                 _ => entry,
@@ -81,7 +81,7 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, here: &str, archive: Option<String
     }
     text += &"\0".repeat(2 * BLOCK);
     if args.has('v') {
-        call.said.push((crate::programs::Stream::Err, listed));
+        call.said.push((crate::Stream::Err, listed));
     }
     match archive {
         None => call.say(text),
@@ -177,7 +177,7 @@ fn unpack(call: &mut Call<'_>, args: &Args<'_>, here: &str, text: &str) -> Outco
         if args.has('t') {
             continue;
         }
-        let path = crate::programs::files::whole(here, short.trim_start_matches('/'));
+        let path = crate::files::whole(here, short.trim_start_matches('/'));
         for (end, _) in path.match_indices('/').skip(1) {
             _ = call.world.make_folder(&path[..end]);
         }

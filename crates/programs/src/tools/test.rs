@@ -3,10 +3,10 @@
 //! Models POSIX test(1) and expr(1), with `=~` and patterns of bash's `[[`.
 
 use super::{Call, Outcome};
-use crate::api::Str;
-use crate::programs::files::link_at;
-use crate::programs::glob;
-use crate::programs::regex::Regex;
+use crate::files::link_at;
+use crate::glob;
+use crate::regex::Regex;
+use orrery_api::Str;
 
 /// `test EXPRESSION`, `[ EXPRESSION ]` and `[[ EXPRESSION ]]`.
 pub fn test(call: &mut Call<'_>) -> Outcome {
@@ -143,7 +143,7 @@ pub fn expr(call: &mut Call<'_>) -> Outcome {
             let compares = args.contains(&"=");
             let text = if compares { text.replace(" = ", " == ") } else { text };
             let mut nothing = Shellless;
-            match crate::programs::shell::sum::evaluate(&text, &mut nothing) {
+            match crate::shell::sum::evaluate(&text, &mut nothing) {
                 Ok(value) => value.to_string(),
                 Err(_) if args.len() == 1 => args[0].to_owned(),
                 Err(_) => return call.fail(2, "syntax error"),
@@ -158,7 +158,7 @@ pub fn expr(call: &mut Call<'_>) -> Outcome {
 /// A sum in which names stand for nothing.
 struct Shellless;
 
-impl crate::programs::shell::sum::Names for Shellless {
+impl crate::shell::sum::Names for Shellless {
     fn get(&self, _: &str) -> String {
         String::new()
     }

@@ -3,7 +3,7 @@
 //! Models coreutils and busybox. The zone is UTC, as in containers.
 
 use super::{Args, Call, Outcome};
-use crate::api::{Timestamp, parse_rfc3339};
+use orrery_api::{Timestamp, parse_rfc3339};
 
 /// `date [-u] [-d TIME] [+FORMAT]`.
 pub fn date(call: &mut Call<'_>) -> Outcome {

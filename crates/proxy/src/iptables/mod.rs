@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 pub use rule::{Listed, Match, Rule, Side, Target};
 
 use super::{Endpoint, Node, Portal};
-use crate::api::Str;
-use crate::network::Cidr;
+use orrery_api::Str;
+use orrery_network::Cidr;
 
 /// From so many endpoints on, rules have no comments where each has its own.
 const COMMENTED_MAX: usize = 1000;

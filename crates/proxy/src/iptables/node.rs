@@ -4,7 +4,7 @@
 //! has flushed the tables, and a hint for programs that look for the right iptables.
 
 use super::{LOCALNET, Table, Tables, Target};
-use crate::api::Str;
+use orrery_api::Str;
 
 /// The chain that the kubelet looks for.
 const KUBELET: &str = "KUBE-KUBELET-CANARY";

@@ -6,8 +6,8 @@
 use std::fmt;
 use std::sync::OnceLock;
 
-use crate::api::Str;
-use crate::network::{Cidr, Protocol};
+use orrery_api::Str;
+use orrery_network::{Cidr, Protocol};
 
 /// A rule of a chain.
 #[derive(Clone, PartialEq, Debug, Default)]

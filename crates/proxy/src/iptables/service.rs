@@ -9,9 +9,9 @@ use super::{
     EXTERNAL, Endpoint, FIREWALL, MARK, Match, NODE_PORTS, Node, Portal, Rule, SERVICES, Side,
     Tables, Target,
 };
-use crate::api::Str;
-use crate::network::{Cidr, Protocol};
-use crate::proxy::{Reachable, ServicePort, names};
+use crate::{Reachable, ServicePort, names};
+use orrery_api::Str;
+use orrery_network::{Cidr, Protocol};
 
 /// Writes the rules of one port; `is_commented` says whether each endpoint is named in words too.
 pub(super) fn write(tables: &mut Tables, node: &Node, portal: &Portal, is_commented: bool) {

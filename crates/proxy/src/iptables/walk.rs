@@ -4,10 +4,10 @@
 //! FORWARD, and what is for itself PREROUTING and INPUT; in each, `nat` comes before `filter`.
 
 use super::{Match, Rule, Side, Table, Tables, Target};
-use crate::api::Str;
-use crate::network::Flow;
-use crate::proxy::kernel::Packet;
-use crate::proxy::{Fate, Hit, Kernel, Node, Passage};
+use crate::kernel::Packet;
+use crate::{Fate, Hit, Kernel, Node, Passage};
+use orrery_api::Str;
+use orrery_network::Flow;
 
 /// How many chains may call each other. Ours are four deep.
 const DEPTH_MAX: usize = 16;

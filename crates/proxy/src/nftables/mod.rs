@@ -14,8 +14,8 @@ use std::net::Ipv4Addr;
 pub use rule::{Rule, Verdict};
 
 use super::{Endpoint, Node, Portal};
-use crate::api::Str;
-use crate::network::Protocol;
+use orrery_api::Str;
+use orrery_network::Protocol;
 
 /// What maps look for: an address, a protocol and a port.
 type Portals = BTreeMap<(Ipv4Addr, Protocol, u16), Entry>;

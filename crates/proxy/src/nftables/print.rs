@@ -57,7 +57,7 @@ impl Table {
             (map.iter().map(entry).collect::<Vec<_>>(), 1)
         };
         let ports = |map: &std::collections::BTreeMap<_, Entry>| {
-            let entry = |((protocol, port), entry): (&(crate::network::Protocol, u16), &Entry)| {
+            let entry = |((protocol, port), entry): (&(orrery_network::Protocol, u16), &Entry)| {
                 element(format!("{protocol} . {port}"), entry)
             };
             (map.iter().map(entry).collect::<Vec<_>>(), 1)

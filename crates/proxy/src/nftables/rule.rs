@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use crate::api::Str;
-use crate::network::{Cidr, Protocol};
-use crate::proxy::Endpoint;
+use crate::Endpoint;
+use orrery_api::Str;
+use orrery_network::{Cidr, Protocol};
 
 /// Where a packet goes on.
 #[derive(Clone, PartialEq, Debug)]

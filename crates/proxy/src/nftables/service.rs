@@ -6,9 +6,9 @@
 use std::net::Ipv4Addr;
 
 use super::{Endpoint, Entry, Node, Portal, Rule, Table, Verdict};
-use crate::api::Str;
-use crate::network::Cidr;
-use crate::proxy::{Reachable, ServicePort, names};
+use crate::{Reachable, ServicePort, names};
+use orrery_api::Str;
+use orrery_network::Cidr;
 
 /// Writes what one port adds.
 pub(super) fn write(table: &mut Table, node: &Node, portal: &Portal) {

@@ -7,10 +7,10 @@ use std::net::Ipv4Addr;
 
 use super::rule::Map;
 use super::{Entry, Rule, Table, Verdict};
-use crate::api::Str;
-use crate::network::Flow;
-use crate::proxy::kernel::Packet;
-use crate::proxy::{Fate, Hit, Kernel, Node, Passage};
+use crate::kernel::Packet;
+use crate::{Fate, Hit, Kernel, Node, Passage};
+use orrery_api::Str;
+use orrery_network::Flow;
 
 /// How many chains may call each other. Ours are four deep.
 const DEPTH_MAX: usize = 16;

@@ -7,9 +7,9 @@
 use std::fmt;
 
 use super::{ConfChangeSingle, ConfChangeType};
-use crate::etcd::raft::progress::Progress;
-use crate::etcd::raft::quorum::MajorityConfig;
-use crate::etcd::raft::tracker::{Config, Limits, ProgressMap};
+use crate::progress::Progress;
+use crate::quorum::MajorityConfig;
+use crate::tracker::{Config, Limits, ProgressMap};
 
 /// Why a change cannot be made.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -217,7 +217,7 @@ mod tests {
     /// as applying them one by one, whenever the latter is possible at all.
     #[test]
     fn joint_and_simple_changes_agree() {
-        let mut rng = crate::sim::Rng::new(11);
+        let mut rng = orrery_sim::Rng::new(11);
         for _ in 0..1000 {
             let start = Changer {
                 config: Config::default(),

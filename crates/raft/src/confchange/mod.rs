@@ -11,7 +11,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use super::entry::{EntryData, bytes_len, uint_len};
-use crate::sim::Fingerprint;
+use orrery_sim::Fingerprint;
 
 pub use changer::{ChangeError, Changer};
 pub(super) use restore::restore;

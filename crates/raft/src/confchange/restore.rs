@@ -4,12 +4,12 @@
 //! what it was rebuilt from.
 
 use super::{ChangeError, Changer, ConfChangeSingle, ConfChangeType, ConfState};
-use crate::etcd::raft::tracker::{Config, Limits, ProgressMap};
+use crate::tracker::{Config, Limits, ProgressMap};
 
 /// Rebuilds `state` as changes to an empty configuration: the outgoing voters are added one by
 /// one and then replaced in one joint change, or when there are none, the members are added one
 /// by one.
-pub(in crate::etcd::raft) fn restore(
+pub(crate) fn restore(
     state: &ConfState,
     limits: Limits,
     last_index: u64,

@@ -7,8 +7,8 @@ use std::fmt::Write as _;
 
 use super::Runner;
 use super::script::Command;
-use crate::etcd::raft::confchange::{Changer, ConfChangeSingle};
-use crate::etcd::raft::tracker::{Config, Limits, ProgressMap};
+use crate::confchange::{Changer, ConfChangeSingle};
+use crate::tracker::{Config, Limits, ProgressMap};
 
 /// Runs such scripts, each command on the configuration that the one before has left.
 pub struct Changes {

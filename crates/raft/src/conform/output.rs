@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use crate::etcd::raft::{Level, Line};
+use crate::{Level, Line};
 
 /// The output of one command.
 #[derive(Debug)]

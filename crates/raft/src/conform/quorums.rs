@@ -9,7 +9,7 @@ use std::fmt;
 
 use super::Runner;
 use super::script::{Arg, Command};
-use crate::etcd::raft::{JointConfig, MajorityConfig};
+use crate::{JointConfig, MajorityConfig};
 
 /// Runs such scripts. Nothing is kept from command to command.
 pub struct Quorums;

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::{Rule, Scope, View, Violation};
-use crate::etcd::raft::entry::{EntryData, EntryId};
-use crate::etcd::raft::machine::Role;
-use crate::etcd::raft::message::NONE;
-use crate::etcd::raft::node::RawNode;
-use crate::sim::Map;
+use crate::entry::{EntryData, EntryId};
+use crate::machine::Role;
+use crate::message::NONE;
+use crate::node::RawNode;
+use orrery_sim::Map;
 
 /// How many committed and applied entries, and how many leaders, are remembered: what is older is
 /// beyond anything a cluster can still get wrong without a later entry showing it.

@@ -1,10 +1,10 @@
 //! The rules that hold at any one moment, of one node or between two.
 
 use super::{Rule, Scope, View, Violation};
-use crate::etcd::raft::entry::{EntryData, EntryId};
-use crate::etcd::raft::machine::Role;
-use crate::etcd::raft::node::RawNode;
-use crate::etcd::raft::quorum::VoteResult;
+use crate::entry::{EntryData, EntryId};
+use crate::machine::Role;
+use crate::node::RawNode;
+use crate::quorum::VoteResult;
 
 /// Checks what must hold of one node.
 pub(super) fn check_alone<D: EntryData>(

@@ -7,7 +7,7 @@ use super::super::{
     RawNode, Snapshot, Storage,
 };
 use super::*;
-use crate::sim::Rng;
+use orrery_sim::Rng;
 
 const SCOPE: Scope = Scope { depth: 100, leaders_store_first: true };
 

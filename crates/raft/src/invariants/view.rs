@@ -1,8 +1,8 @@
 //! What the rules look at: a running node, or what is left of one that has stopped.
 
-use crate::etcd::raft::entry::{EntryData, EntryId};
-use crate::etcd::raft::node::RawNode;
-use crate::etcd::raft::storage::Storage;
+use crate::entry::{EntryData, EntryId};
+use crate::node::RawNode;
+use crate::storage::Storage;
 
 /// A member of the cluster as the rules see it.
 #[derive(Clone, Copy, Debug)]

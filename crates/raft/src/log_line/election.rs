@@ -5,8 +5,8 @@
 use std::fmt;
 
 use super::Level;
-use crate::etcd::raft::entry::EntryId;
-use crate::etcd::raft::message::MessageType;
+use crate::entry::EntryId;
+use crate::message::MessageType;
 
 /// What a node says of roles, terms and votes.
 #[derive(Clone, Debug)]

@@ -5,8 +5,8 @@
 use std::fmt;
 
 use super::Level;
-use crate::etcd::raft::entry::EntryId;
-use crate::etcd::raft::progress::ProgressView;
+use crate::entry::EntryId;
+use crate::progress::ProgressView;
 
 /// What a leader says of its sending.
 #[derive(Clone, Debug)]

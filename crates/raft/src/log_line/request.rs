@@ -7,10 +7,10 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::Level;
-use crate::etcd::raft::confchange::{ConfChangeSingle, ConfChangeTransition};
-use crate::etcd::raft::entry::{EntryData, Payload};
-use crate::etcd::raft::machine::{Role, StepError};
-use crate::etcd::raft::tracker::Config;
+use crate::confchange::{ConfChangeSingle, ConfChangeTransition};
+use crate::entry::{EntryData, Payload};
+use crate::machine::{Role, StepError};
+use crate::tracker::Config;
 
 /// What a node says of what it is asked for.
 #[derive(Clone, Debug)]
@@ -161,7 +161,7 @@ pub struct ChangeText {
 
 impl ChangeText {
     /// What `payload`, a change of configuration, consists of.
-    pub(in crate::etcd::raft) fn of<D: EntryData>(payload: &Payload<D>) -> Self {
+    pub(crate) fn of<D: EntryData>(payload: &Payload<D>) -> Self {
         let (transition, changes, id) = match payload {
             Payload::ConfChange(change) => (None, vec![change.change], change.id),
             Payload::ConfChangeV2(Some(change)) => {

@@ -7,10 +7,10 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::Level;
-use crate::etcd::raft::confchange::ConfState;
-use crate::etcd::raft::entry::EntryId;
-use crate::etcd::raft::message::MessageType;
-use crate::etcd::raft::tracker::Config;
+use crate::confchange::ConfState;
+use crate::entry::EntryId;
+use crate::message::MessageType;
+use crate::tracker::Config;
 
 /// What a node says of what it keeps.
 #[derive(Clone, Debug)]

@@ -71,7 +71,7 @@ mod tests {
     /// does not matter.
     #[test]
     fn quorums_intersect_and_halves_are_equal() {
-        let mut rng = crate::sim::Rng::new(9);
+        let mut rng = orrery_sim::Rng::new(9);
         for _ in 0..500 {
             let mut half = || -> MajorityConfig {
                 let ids = 1..=5;

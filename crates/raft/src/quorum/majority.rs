@@ -126,7 +126,7 @@ mod tests {
     /// on both sides of what fits on the stack.
     #[test]
     fn committed_index_is_what_a_majority_has_reached() {
-        let mut rng = crate::sim::Rng::new(5);
+        let mut rng = orrery_sim::Rng::new(5);
         for _ in 0..2000 {
             let count = 1 + rng.below(10);
             let config: MajorityConfig = (1..=count).collect();

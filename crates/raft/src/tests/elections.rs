@@ -1,8 +1,8 @@
 //! Terms, votes and roles: sections 5.1, 5.2, 5.4 and 9.6 of the thesis.
 
 use super::*;
-use crate::sim::Fingerprint;
 use Role::{Candidate, Follower, Leader, PreCandidate};
+use orrery_sim::Fingerprint;
 
 /// A vote goes to one candidate a term, and only to one whose log is not behind.
 #[test]

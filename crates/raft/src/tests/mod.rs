@@ -7,7 +7,7 @@ mod requests;
 use std::sync::Arc;
 
 use super::*;
-use crate::sim::Rng;
+use orrery_sim::Rng;
 
 type Node = RawNode<Bytes>;
 type Mail = Message<Bytes>;

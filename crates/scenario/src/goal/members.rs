@@ -17,13 +17,14 @@
 //! event.
 
 use super::take_is;
-use crate::api::{Stored, Str};
-use crate::cluster::rooms::etcd::mvcc::Op;
-use crate::cluster::rooms::etcd::raft::{Entry, MessageType, Payload, Role};
-use crate::cluster::rooms::etcd::{self, Command, Disk, Proposal};
-use crate::cluster::{Cluster, Payload as Packed, Places};
-use crate::scenario::words::{Word, Words};
-use crate::scenario::{Problem, escape};
+use crate::Problem;
+use crate::words::{Word, Words};
+use orrery_api::{Stored, Str};
+use orrery_bundle::escape;
+use orrery_cluster::{Cluster, Payload as Packed, Places};
+use orrery_etcd::mvcc::Op;
+use orrery_etcd::raft::{Entry, MessageType, Payload, Role};
+use orrery_etcd::{self as etcd, Command, Disk, Proposal};
 
 type Member = etcd::Member<Stored>;
 

@@ -16,9 +16,9 @@ mod objects;
 
 use super::Problem;
 use super::words::Words;
-use crate::cluster::{Cluster, Places};
 use members::Members;
 use objects::Objects;
+use orrery_cluster::{Cluster, Places};
 
 pub use objects::resource;
 
@@ -86,7 +86,7 @@ fn take_is(words: &mut Words<'_>) -> Result<(), Problem> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::Config;
+    use orrery_cluster::Config;
 
     #[test]
     fn mistakes_are_told_at_their_place() {

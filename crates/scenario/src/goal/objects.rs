@@ -2,10 +2,10 @@
 //! field.
 
 use super::take_is;
-use crate::api::{Object, Resource, Value};
-use crate::cluster::Cluster;
-use crate::scenario::Problem;
-use crate::scenario::words::{Word, Words};
+use crate::Problem;
+use crate::words::{Word, Words};
+use orrery_api::{Object, Resource, Value};
+use orrery_cluster::Cluster;
 
 /// Which objects.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -15,7 +15,7 @@ use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 
-use crate::api::base64;
+use orrery_api::base64;
 
 /// Texts that most scripts have something of, the likeliest last.
 const DICTIONARY: &[u8] = include_bytes!("dictionary.txt");

@@ -5,7 +5,7 @@ use sha2::{Digest, Sha256};
 use super::*;
 
 /// Links that were once written, with their scripts.
-const SAMPLES: &str = include_str!("../../../tests/recordings/links.txt");
+const SAMPLES: &str = include_str!("../../../../tests/recordings/links.txt");
 
 /// The samples: each link, and the lines of its script behind `| `.
 fn samples() -> Vec<(&'static str, String)> {

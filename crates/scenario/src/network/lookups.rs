@@ -3,13 +3,11 @@
 use std::net::Ipv4Addr;
 
 use super::{Difference, Files, compare, objects};
-use crate::api::labels::Selector;
-use crate::api::types::Service;
-use crate::api::{Collection, Object, Resource, Value};
-use crate::cluster::rooms::controllers;
-use crate::cluster::rooms::dns::{
-    Answer, Corefile, KUBEADM, Kind, Question, Resolver, Server, View, tools,
-};
+use orrery_api::labels::Selector;
+use orrery_api::types::Service;
+use orrery_api::{Collection, Object, Resource, Value};
+use orrery_controllers as controllers;
+use orrery_dns::{Answer, Corefile, KUBEADM, Kind, Question, Resolver, Server, View, tools};
 
 /// What the cluster of the recordings held beside the objects that were applied.
 const CLUSTER: &str = "

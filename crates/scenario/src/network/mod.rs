@@ -6,8 +6,9 @@
 mod lookups;
 mod rules;
 
-use crate::api::{Object, Resource, Value, defaults};
-use crate::cluster::rooms::manifest;
+use orrery_api::{Object, Resource, Value};
+use orrery_manifest as manifest;
+use orrery_validation::defaults;
 
 pub use lookups::{Lookups, lookups};
 pub use rules::rules;

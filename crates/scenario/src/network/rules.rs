@@ -1,10 +1,10 @@
 //! The rules of kube-proxy in both modes.
 
 use super::{Difference, Files, compare, objects};
-use crate::api::{Object, Value};
-use crate::cluster::rooms::manifest::parse_json;
-use crate::cluster::rooms::network::Cidr;
-use crate::cluster::rooms::proxy::{Node, Portal, iptables, nftables};
+use orrery_api::{Object, Value};
+use orrery_manifest::parse_json;
+use orrery_network::Cidr;
+use orrery_proxy::{Node, Portal, iptables, nftables};
 
 /// The Service that every cluster has, whose endpoint is a master.
 const KUBERNETES: &str = "

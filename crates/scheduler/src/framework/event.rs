@@ -3,8 +3,8 @@
 //! Models pkg/scheduler/framework/events.go and the queueing hints of
 //! staging/src/k8s.io/kube-scheduler/framework/types.go.
 
-use crate::api::types::{Node, Pod};
-use crate::api::{Object, Typed};
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Object, Typed};
 
 /// Something that happened in the cluster.
 #[derive(Clone, Copy, Debug)]

@@ -19,10 +19,10 @@ pub use status::{Code, Diagnosis, Status};
 
 use std::collections::BTreeSet;
 
-use crate::api::labels::Selector;
-use crate::api::rpc::Call;
-use crate::api::{Collection, Key, Str};
-use crate::sim::{Rng, Time};
+use orrery_api::labels::Selector;
+use orrery_api::rpc::Call;
+use orrery_api::{Collection, Key, Str};
+use orrery_sim::{Rng, Time};
 
 use super::cache::Cache;
 use super::cycle::Search;

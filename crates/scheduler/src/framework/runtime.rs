@@ -8,11 +8,11 @@ use super::{
     Ctx, Diagnosis, Event, EventKind, Filter, Help, Hint, Listers, Plugin, PostFiltered,
     PreFiltered, Preemption, SCORE_MAX, Status,
 };
-use crate::api::Str;
-use crate::api::rpc::Call;
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::PodInfo;
-use crate::sim::Time;
+use crate::node_info::NodeInfo;
+use crate::pod::PodInfo;
+use orrery_api::Str;
+use orrery_api::rpc::Call;
+use orrery_sim::Time;
 
 /// The plugins of a scheduler in their order, with the weights of those that score.
 #[derive(Clone, Copy)]
@@ -271,8 +271,8 @@ fn nothing_left(plugins: &[&'static str]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::framework::{PreFilter, PreScore, Reserve, Score};
-    use crate::scheduler::testing::{cache, plain_node, pod, with_ctx};
+    use crate::framework::{PreFilter, PreScore, Reserve, Score};
+    use crate::testing::{cache, plain_node, pod, with_ctx};
 
     /// Lets only the node pass whose name it has, and scores it.
     struct OnlyA;

@@ -3,9 +3,9 @@
 //! Models pkg/scheduler/framework/plugins/noderesources/balanced_allocation.go as of 1.36, which
 //! compares the node with the pod on it to the node without.
 
-use crate::scheduler::framework::{Ctx, Plugin, PreScore, SCORE_MAX, Score};
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::resources::{CpuMemory, Resources};
+use crate::framework::{Ctx, Plugin, PreScore, SCORE_MAX, Score};
+use crate::node_info::NodeInfo;
+use crate::resources::{CpuMemory, Resources};
 
 /// See the module.
 pub struct BalancedAllocation;
@@ -58,7 +58,7 @@ fn evenness(taken: CpuMemory, has: &Resources) -> i64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::testing::{bound, score_among};
+    use crate::plugins::testing::{bound, score_among};
 
     #[test]
     fn evening_out_is_better_than_tilting() {

@@ -2,10 +2,10 @@
 //!
 //! Models pkg/scheduler/framework/plugins/defaultbinder/default_binder.go.
 
-use crate::api::Str;
-use crate::api::rpc::Call;
-use crate::scheduler::framework::{Bind, Plugin};
-use crate::scheduler::pod::PodInfo;
+use crate::framework::{Bind, Plugin};
+use crate::pod::PodInfo;
+use orrery_api::Str;
+use orrery_api::rpc::Call;
 
 /// See the module.
 pub struct DefaultBinder;
@@ -29,7 +29,7 @@ impl Bind for DefaultBinder {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::testing::pod;
+    use crate::testing::pod;
 
     #[test]
     fn names_the_very_pod() {

@@ -6,15 +6,15 @@
 
 use std::cmp::Reverse;
 
-use crate::api::labels::Selector;
-use crate::api::types::{LabelSelector, Pod};
-use crate::api::{Codec, Fields, Object, Str, Timestamp};
-use crate::scheduler::cache::Cache;
-use crate::scheduler::cycle::Search;
-use crate::scheduler::framework::{
+use crate::cache::Cache;
+use crate::cycle::Search;
+use crate::framework::{
     Budget, Code, Ctx, Diagnosis, Help, Plugin, PostFilter, PostFiltered, Preemption, Status,
 };
-use crate::scheduler::pod::Placed;
+use crate::pod::Placed;
+use orrery_api::labels::Selector;
+use orrery_api::types::{LabelSelector, Pod};
+use orrery_api::{Codec, Fields, Object, Str, Timestamp};
 
 /// The least number of candidates that are looked for, and the least share of nodes in percent.
 /// Models apis/config/v1/defaults.go DefaultPreemptionArgs.
@@ -222,15 +222,15 @@ impl Budget {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::PodStatus;
-    use crate::api::{Collection, Typed};
-    use crate::scheduler::cycle::{Algorithm, Verdict};
-    use crate::scheduler::framework::Listers;
-    use crate::scheduler::nominations::Nominations;
-    use crate::scheduler::plugins::DEFAULT;
-    use crate::scheduler::pod::PodInfo;
-    use crate::scheduler::testing::{cache, plain_node, pod};
-    use crate::sim::Rng;
+    use crate::cycle::{Algorithm, Verdict};
+    use crate::framework::Listers;
+    use crate::nominations::Nominations;
+    use crate::plugins::DEFAULT;
+    use crate::pod::PodInfo;
+    use crate::testing::{cache, plain_node, pod};
+    use orrery_api::types::PodStatus;
+    use orrery_api::{Collection, Typed};
+    use orrery_sim::Rng;
 
     /// A pod that takes cpus on a node, or wants them if there is none.
     fn asks(name: &str, node: &str, cpu: u32, priority: i32) -> Typed<Pod> {

@@ -3,9 +3,9 @@
 //!
 //! Models pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go.
 
-use crate::api::Str;
-use crate::scheduler::framework::{Ctx, Help, Plugin, PostFilter, PostFiltered, PreScore, Score};
-use crate::scheduler::node_info::NodeInfo;
+use crate::framework::{Ctx, Help, Plugin, PostFilter, PostFiltered, PreScore, Score};
+use crate::node_info::NodeInfo;
+use orrery_api::Str;
 
 /// See the module.
 pub struct DynamicResources;
@@ -52,7 +52,7 @@ impl Score for NoPreference {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::testing::score;
+    use crate::plugins::testing::score;
 
     #[test]
     fn has_no_preference_but_says_so() {

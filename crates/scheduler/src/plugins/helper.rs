@@ -2,9 +2,9 @@
 //!
 //! Models pkg/scheduler/framework/plugins/helper and component-helpers/scheduling/corev1.
 
-use crate::api::Typed;
-use crate::api::types::{Node, Taint, Toleration};
-use crate::scheduler::framework::SCORE_MAX;
+use crate::framework::SCORE_MAX;
+use orrery_api::Typed;
+use orrery_api::types::{Node, Taint, Toleration};
 
 /// Whether one of `taints` keeps away, for good or at first, whoever has only these tolerations.
 /// Models component-helpers/scheduling/corev1/helpers.go FindMatchingUntoleratedTaint.

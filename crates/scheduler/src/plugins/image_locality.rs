@@ -2,9 +2,9 @@
 //!
 //! Models pkg/scheduler/framework/plugins/imagelocality/image_locality.go.
 
-use crate::api::Str;
-use crate::scheduler::framework::{Ctx, Plugin, PreScore, SCORE_MAX, Score};
-use crate::scheduler::node_info::NodeInfo;
+use crate::framework::{Ctx, Plugin, PreScore, SCORE_MAX, Score};
+use crate::node_info::NodeInfo;
+use orrery_api::Str;
 
 /// Images below this many bytes together do not count.
 const LEAST: i64 = 23 << 20;
@@ -75,7 +75,7 @@ fn with_tag(image: &str) -> Str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::testing::score;
+    use crate::plugins::testing::score;
 
     #[test]
     fn larger_and_rarer_images_count_more() {

@@ -7,16 +7,17 @@
 use std::collections::BTreeSet;
 
 use super::helper::normalize;
-use crate::api::Str;
-use crate::api::types::{
-    Node, NodeAffinity as Affinity, NodeSelector, PodSpec, PreferredSchedulingTerm,
-};
-use crate::api::{Typed, codec::StrMap};
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, PreScore, Score, Status,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::PodInfo;
+use crate::node_info::NodeInfo;
+use crate::pod::PodInfo;
+use orrery_api::Str;
+use orrery_api::Typed;
+use orrery_api::codec::StrMap;
+use orrery_api::types::{
+    Node, NodeAffinity as Affinity, NodeSelector, PodSpec, PreferredSchedulingTerm,
+};
 
 /// See the module.
 pub struct NodeAffinity;
@@ -147,8 +148,8 @@ fn affinity_of(spec: &PodSpec) -> Option<&Affinity> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::testing::{filter, score};
-    use crate::scheduler::testing::{cache, pod, with_ctx};
+    use crate::plugins::testing::{filter, score};
+    use crate::testing::{cache, pod, with_ctx};
 
     const REFUSED: Option<&str> = Some("node(s) didn't match Pod's node affinity/selector");
 

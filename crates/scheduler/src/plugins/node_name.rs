@@ -3,12 +3,12 @@
 //! Models pkg/scheduler/framework/plugins/nodename/node_name.go. A pod that names its node is
 //! never queued; the filter is there for those who ask the framework what would be.
 
-use crate::api::Str;
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, Status,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::PodInfo;
+use crate::node_info::NodeInfo;
+use crate::pod::PodInfo;
+use orrery_api::Str;
 
 /// See the module.
 pub struct NodeName;
@@ -55,7 +55,7 @@ impl Filter for Named<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::testing::filter;
+    use crate::plugins::testing::filter;
 
     #[test]
     fn refuses_other_names() {

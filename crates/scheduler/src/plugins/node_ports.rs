@@ -2,12 +2,12 @@
 //!
 //! Models pkg/scheduler/framework/plugins/nodeports/node_ports.go.
 
-use crate::api::Str;
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, Status,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::{HostPort, Needs, PodInfo};
+use crate::node_info::NodeInfo;
+use crate::pod::{HostPort, Needs, PodInfo};
+use orrery_api::Str;
 
 /// See the module.
 pub struct NodePorts;
@@ -63,8 +63,8 @@ impl Filter for FreePorts<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::framework::Code;
-    use crate::scheduler::plugins::testing::{bound, filter_among};
+    use crate::framework::Code;
+    use crate::plugins::testing::{bound, filter_among};
 
     #[test]
     fn refuses_nodes_where_the_port_is_taken() {

@@ -2,15 +2,15 @@
 //!
 //! Models pkg/scheduler/framework/plugins/noderesources/fit.go and least_allocated.go.
 
-use crate::api::types::Node;
-use crate::api::{Str, Typed};
-use crate::scheduler::framework::{
+use crate::framework::{
     Code, Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, PreScore, SCORE_MAX,
     Score, Status,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::{Needs, PodInfo};
-use crate::scheduler::resources::{CpuMemory, Resources};
+use crate::node_info::NodeInfo;
+use crate::pod::{Needs, PodInfo};
+use crate::resources::{CpuMemory, Resources};
+use orrery_api::types::Node;
+use orrery_api::{Str, Typed};
 
 /// See the module.
 pub struct NodeResourcesFit;
@@ -63,9 +63,7 @@ impl Plugin for NodeResourcesFit {
                     (Needs::of(before.meta(), before), Needs::of(after.meta(), after));
                 any_more(wanted, &before.requests, &after.requests)
             }
-            Event::PodUpdated { before, after } => {
-                !crate::scheduler::pod::asks_the_same(before, after)
-            }
+            Event::PodUpdated { before, after } => !crate::pod::asks_the_same(before, after),
             Event::NodeAdded(node) => could_fit(wanted, node),
             Event::NodeUpdated { before, after } => {
                 let has = |node: &Node| Resources::of(&node.status.allocatable);
@@ -188,7 +186,7 @@ fn any_more(wanted: &Resources, more: &Resources, less: &Resources) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::testing::{bound, filter_among, score_among};
+    use crate::plugins::testing::{bound, filter_among, score_among};
 
     fn asks(requests: &str) -> String {
         format!("containers: [{{resources: {{requests: {{{requests}}}}}}}]")

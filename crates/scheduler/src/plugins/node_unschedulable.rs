@@ -2,13 +2,13 @@
 //!
 //! Models pkg/scheduler/framework/plugins/nodeunschedulable/node_unschedulable.go.
 
-use crate::api::Str;
-use crate::api::types::Taint;
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, Status,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::PodInfo;
+use crate::node_info::NodeInfo;
+use crate::pod::PodInfo;
+use orrery_api::Str;
+use orrery_api::types::Taint;
 
 /// See the module.
 pub struct NodeUnschedulable;
@@ -74,7 +74,7 @@ fn tolerates_cordon(pod: &PodInfo) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::testing::filter;
+    use crate::plugins::testing::filter;
 
     #[test]
     fn refuses_cordoned_nodes_unless_tolerated() {

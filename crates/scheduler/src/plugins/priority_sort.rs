@@ -2,9 +2,9 @@
 //!
 //! Models pkg/scheduler/framework/plugins/queuesort/priority_sort.go.
 
-use crate::scheduler::framework::{Plugin, QueueSort};
-use crate::scheduler::pod::PodInfo;
-use crate::sim::Time;
+use crate::framework::{Plugin, QueueSort};
+use crate::pod::PodInfo;
+use orrery_sim::Time;
 
 /// See the module.
 pub struct PrioritySort;
@@ -28,7 +28,7 @@ impl QueueSort for PrioritySort {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::testing::pod;
+    use crate::testing::pod;
 
     #[test]
     fn importance_goes_before_age() {

@@ -3,8 +3,8 @@
 //! Models pkg/scheduler/framework/plugins/schedulinggates/scheduling_gates.go. That the pod waits
 //! is written into its conditions by the apiserver, and no event tells of it.
 
-use crate::scheduler::framework::{Event, EventKind, Hint, Plugin, PreEnqueue, Status};
-use crate::scheduler::pod::PodInfo;
+use crate::framework::{Event, EventKind, Hint, Plugin, PreEnqueue, Status};
+use crate::pod::PodInfo;
 
 /// See the module.
 pub struct SchedulingGates;
@@ -43,7 +43,7 @@ impl PreEnqueue for SchedulingGates {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::testing::pod;
+    use crate::testing::pod;
 
     #[test]
     fn names_the_gates_it_waits_for() {

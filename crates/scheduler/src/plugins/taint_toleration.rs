@@ -4,13 +4,13 @@
 //! Models pkg/scheduler/framework/plugins/tainttoleration/taint_toleration.go.
 
 use super::helper::{keeps_away, normalize};
-use crate::api::Str;
-use crate::api::types::{Node, Toleration};
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, PreScore, Score, Status,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::PodInfo;
+use crate::node_info::NodeInfo;
+use crate::pod::PodInfo;
+use orrery_api::Str;
+use orrery_api::types::{Node, Toleration};
 
 /// See the module.
 pub struct TaintToleration;
@@ -91,7 +91,7 @@ impl Score for PreferTolerated<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scheduler::plugins::testing::{filter, score};
+    use crate::plugins::testing::{filter, score};
 
     const TAINTS: &str = "taints: [{key: a, value: x, effect: NoSchedule},
                                    {key: b, effect: PreferNoSchedule}]";

@@ -1,11 +1,11 @@
 //! One pod against a few nodes: how the tests of plugins look.
 
-use crate::api::Typed;
-use crate::api::types::{Node, Pod};
-use crate::scheduler::cache::Cache;
-use crate::scheduler::framework::{Plugin, PreFiltered, Status};
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::testing::{cache, plain_node, pod, with_ctx};
+use crate::cache::Cache;
+use crate::framework::{Plugin, PreFiltered, Status};
+use crate::node_info::NodeInfo;
+use crate::testing::{cache, plain_node, pod, with_ctx};
+use orrery_api::Typed;
+use orrery_api::types::{Node, Pod};
 
 /// What a plugin is expected to score: in its own measure and from 0 to 100; `None` when it has
 /// nothing to say.
@@ -94,6 +94,6 @@ fn pending(spec: &str) -> Typed<Pod> {
 
 /// A node called `name` with these fields in its spec.
 fn spec_node(name: &str, spec: &str) -> Typed<Node> {
-    let node = crate::scheduler::testing::node(&format!("{{spec: {{{spec}}}}}"));
+    let node = crate::testing::node(&format!("{{spec: {{{spec}}}}}"));
     node.with_meta(|meta| meta.name = name.into())
 }

@@ -3,14 +3,14 @@
 //! Models pkg/scheduler/framework/plugins/volumebinding. A claim whose volume has to be made first
 //! keeps its pod waiting for as long as that takes, where upstream gives up after ten minutes.
 
-use crate::api::rpc::{Call, Part, Payload};
-use crate::api::volumes::{self, BIND_COMPLETED, SELECTED_NODE};
-use crate::api::{Key, Object, Resource, Str, StrMap, Value};
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Listers, Plugin, PreBind, PreFilter, PreFiltered, Status,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::PodInfo;
+use crate::node_info::NodeInfo;
+use crate::pod::PodInfo;
+use orrery_api::rpc::{Call, Part, Payload};
+use orrery_api::volumes::{self, BIND_COMPLETED, SELECTED_NODE};
+use orrery_api::{Key, Object, Resource, Str, StrMap, Value};
 
 /// See the module.
 pub struct VolumeBinding;
@@ -215,8 +215,8 @@ impl Filter for Claims<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Collection;
-    use crate::scheduler::testing::{cache, object, plain_node, pod};
+    use crate::testing::{cache, object, plain_node, pod};
+    use orrery_api::Collection;
 
     const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
     const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;

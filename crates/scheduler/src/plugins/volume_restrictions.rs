@@ -4,13 +4,13 @@
 //! Models pkg/scheduler/framework/plugins/volumerestrictions.
 
 use super::volume_binding::claims;
-use crate::api::types::Pod;
-use crate::api::{Key, Object, Resource, Str, Value, volumes};
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, Status,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::PodInfo;
+use crate::node_info::NodeInfo;
+use crate::pod::PodInfo;
+use orrery_api::types::Pod;
+use orrery_api::{Key, Object, Resource, Str, Value, volumes};
 
 /// See the module.
 pub struct VolumeRestrictions;

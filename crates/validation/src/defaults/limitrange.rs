@@ -1,7 +1,7 @@
 //! Defaults of LimitRanges. Models pkg/apis/core/v1/defaults.go SetDefaults_LimitRangeItem.
 
 use super::{Value, each, round_up};
-use crate::api::Fields;
+use orrery_api::Fields;
 
 pub(super) fn apply(range: &mut Value) {
     each(range.entry("spec"), "limits", |item| {

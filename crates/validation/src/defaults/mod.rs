@@ -34,16 +34,16 @@ mod storage;
 mod strategy;
 mod volume;
 
-pub(in crate::api) use job::LABELS as JOB_LABELS;
+pub(crate) use job::LABELS as JOB_LABELS;
 pub use pod_spec::image_tag;
-pub(in crate::api) use service::is_externally_accessible;
-pub(in crate::api) use strategy::needs_health_check;
+pub(crate) use service::is_externally_accessible;
+pub(crate) use strategy::needs_health_check;
 pub use strategy::{
     prepare_create, prepare_ephemeral_update, prepare_resize_update, prepare_status_update,
     prepare_update,
 };
 
-use super::{Quantity, Resource, Value};
+use orrery_api::{Quantity, Resource, Value};
 
 /// Fills in the defaults of an object of `resource`, whose types have been checked.
 pub fn apply(resource: Resource, object: &mut Value) {

@@ -2,8 +2,8 @@
 //! Models pkg/apis/core/v1/defaults.go SetDefaults_Pod.
 
 use super::{Value, each, empty, in_step, pod_spec, unset, within};
-use crate::api::resources::aggregate_container_requests;
-use crate::api::{Fields, Quantity};
+use orrery_api::resources::aggregate_container_requests;
+use orrery_api::{Fields, Quantity};
 
 pub(super) fn apply(pod: &mut Value) {
     within(pod, "status", |status| in_step(status, "podIP", "podIPs", Some("ip")));

@@ -2,7 +2,7 @@
 //! Convert_v1_Secret_To_core_Secret.
 
 use super::{Value, empty};
-use crate::api::{Fields, base64};
+use orrery_api::{Fields, base64};
 
 pub(super) fn apply(secret: &mut Value) {
     empty(secret, "type", "Opaque");

@@ -26,7 +26,7 @@ pub(super) fn apply(service: &mut Value) {
 
 /// Whether the service takes traffic from outside the cluster.
 /// Models pkg/api/service/util.go ExternallyAccessible.
-pub(in crate::api) fn is_externally_accessible(spec: &Value) -> bool {
+pub(crate) fn is_externally_accessible(spec: &Value) -> bool {
     match spec.at("type").text() {
         "LoadBalancer" | "NodePort" => true,
         "ClusterIP" => !spec.at("externalIPs").items().is_empty(),

@@ -6,9 +6,9 @@
 //! request, never both.
 
 use super::{each, job, persistentvolume, service, within};
-use crate::api::qos::QosClass;
-use crate::api::validation::semantically_equal;
-use crate::api::{Fields, Resource, Value, decode};
+use crate::semantically_equal;
+use orrery_api::qos::QosClass;
+use orrery_api::{Fields, Resource, Value, decode};
 
 /// Kinds whose generation counts the changes of what they say.
 const COUNTED: &[Resource] = &[
@@ -451,6 +451,6 @@ fn needs_node_port(spec: &Value) -> bool {
 }
 
 /// Models pkg/api/service/util.go NeedsHealthCheck.
-pub(in crate::api) fn needs_health_check(spec: &Value) -> bool {
+pub(crate) fn needs_health_check(spec: &Value) -> bool {
     spec.at("type").text() == "LoadBalancer" && spec.at("externalTrafficPolicy").text() == "Local"
 }

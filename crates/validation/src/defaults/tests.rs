@@ -1,8 +1,9 @@
 //! Defaults on real manifests; what a real server filled in is compared by the engine's tests.
 
 use super::*;
-use crate::api::Fields;
-use crate::api::testkit::{decode, document, documents, outside, resource_of};
+use crate::testkit::decode;
+use orrery_api::Fields;
+use orrery_testkit::{document, documents, outside, resource_of};
 
 /// Lists taken apart.
 fn flatten(objects: Vec<Value>) -> Vec<Value> {

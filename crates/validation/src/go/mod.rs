@@ -8,7 +8,7 @@
 
 use std::fmt::Write;
 
-use crate::api::{Fields, Value};
+use orrery_api::{Fields, Value};
 
 mod cluster;
 mod pod;
@@ -179,7 +179,7 @@ fn plain(value: &Value) -> Node {
     match value {
         Value::List(items) => Node::List(items.iter().map(plain).collect()),
         Value::Map(fields) => {
-            let entry = |(key, value): (&crate::api::Str, &Value)| (key.to_string(), plain(value));
+            let entry = |(key, value): (&orrery_api::Str, &Value)| (key.to_string(), plain(value));
             Node::Map(Fields::iter(fields).map(entry).collect())
         }
         scalar => Node::Raw(scalar.to_json()),

@@ -6,12 +6,13 @@ mod policy;
 use super::common::{domain_prefixed_path, fixed, fixed_struct, one_of_if_set};
 use super::errors::Json;
 use super::meta::not_negative;
-use super::{Errors, Field, Rules, go, meta, pod, selector, semantically_equal, text};
-use crate::api::Value;
-use crate::api::codec::{Codec, StrMap};
-use crate::api::defaults::JOB_LABELS;
-use crate::api::labels::Selector;
-use crate::api::types::LabelSelector;
+use super::{Errors, Field, Rules, go, meta, pod, selector, semantically_equal};
+use crate::defaults::JOB_LABELS;
+use orrery_api::Value;
+use orrery_api::codec::{Codec, StrMap};
+use orrery_api::formats as text;
+use orrery_api::labels::Selector;
+use orrery_api::types::LabelSelector;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 use super::super::common::one_of;
 use super::super::errors::Json;
 use super::super::meta::not_negative;
-use super::super::{Errors, Field, go, text};
-use crate::api::quote;
+use super::super::{Errors, Field, go};
+use orrery_api::formats as text;
+use orrery_api::quote;
 
 /// How many rules a policy may have, and conditions a rule.
 const RULES_MAX: usize = 20;

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::{selector, text};
+use super::super::selector;
 use super::{Errors, Field};
-use crate::api::Value;
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";

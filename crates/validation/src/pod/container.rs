@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use super::super::text;
 use super::volume::{descending_path, has_backsteps};
 use super::{Context, Errors, Field, dns_label, env, resources, security};
-use crate::api::Value;
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 

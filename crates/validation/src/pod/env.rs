@@ -1,9 +1,9 @@
 //! Rules of environment variables.
 //! Models pkg/apis/core/validation/validation.go ValidateEnv and ValidateEnvFrom.
 
-use super::super::text;
 use super::{Errors, Field};
-use crate::api::Quantity;
+use orrery_api::Quantity;
+use orrery_api::formats as text;
 
 /// Fields of the pod that a variable can take its value from, sorted.
 const VARIABLE_FIELDS: [&str; 9] = [

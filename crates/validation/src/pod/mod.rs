@@ -31,8 +31,9 @@ pub use volume_source::check as volume_source;
 
 use std::collections::BTreeMap;
 
-use super::{Errors, Field, Rules, meta, text};
-use crate::api::Value;
+use super::{Errors, Field, Rules, meta};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update: update::update, status: status::update };
 
@@ -193,7 +194,7 @@ fn app_armor_annotation(annotations: &Field, key: &str, spec: &Field, errors: &m
     let profile = field.text();
     let known = matches!(profile, "" | "runtime/default" | "unconfined");
     if !known && !profile.starts_with("localhost/") {
-        let detail = format!("invalid AppArmor profile name: {}", crate::api::quote(profile));
+        let detail = format!("invalid AppArmor profile name: {}", orrery_api::quote(profile));
         errors.invalid(&field, profile, detail);
     }
 }

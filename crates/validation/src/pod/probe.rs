@@ -3,9 +3,9 @@
 //! validateLifecycle.
 
 use super::super::meta::not_negative;
-use super::super::text;
 use super::{Context, Errors, Field};
-use crate::api::Value;
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 /// The three probes and the hooks of a container that may have them.
 pub fn all(container: &Field, context: &Context, errors: &mut Errors) {

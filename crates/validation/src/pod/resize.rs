@@ -4,8 +4,8 @@
 use super::super::{meta, semantically_equal};
 use super::update::MIRROR;
 use super::{Errors, Field};
-use crate::api::qos::QosClass;
-use crate::api::{Fields, Value};
+use orrery_api::qos::QosClass;
+use orrery_api::{Fields, Value};
 
 /// What may be changed.
 const RESIZABLE: [&str; 2] = ["cpu", "memory"];

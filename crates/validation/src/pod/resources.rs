@@ -7,8 +7,8 @@ use super::super::quantity::{
     self, ResourceNameCheck, amount, container_resource_name, is_huge_page, is_overcommit_allowed,
 };
 use super::{Context, Errors, Field, dns_label};
-use crate::api::resources::aggregate_container_requests;
-use crate::api::{Quantity, Value};
+use orrery_api::resources::aggregate_container_requests;
+use orrery_api::{Quantity, Value};
 
 /// What a container asks for and may use. Models ValidateContainerResourceRequirements.
 pub fn requirements(resources: &Field, context: &Context, errors: &mut Errors) {

@@ -4,9 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::{selector, text};
+use super::super::selector;
 use super::{Errors, Field, affinity};
-use crate::api::Value;
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 /// What is wrong with a number that must be above zero.
 const NOT_POSITIVE: &str = "must be greater than zero";

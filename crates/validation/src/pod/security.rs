@@ -5,8 +5,9 @@
 use std::collections::BTreeSet;
 
 use super::super::errors::Json;
-use super::super::{go, text};
+use super::super::go;
 use super::{Errors, Field, volume, windows};
+use orrery_api::formats as text;
 
 /// The settings of a pod.
 pub fn of_pod(context: &Field, spec: &Field, errors: &mut Errors) {

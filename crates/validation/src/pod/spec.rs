@@ -4,8 +4,9 @@
 use std::collections::BTreeSet;
 
 use super::super::errors::Json;
-use super::super::{go, ip, text};
+use super::super::{go, ip};
 use super::{Context, Errors, Field, dns_label, resources, scheduling};
+use orrery_api::formats as text;
 
 /// The second half of ValidatePodSpec: single fields, one after another.
 pub fn names(spec: &Field, errors: &mut Errors) {

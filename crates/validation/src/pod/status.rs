@@ -4,11 +4,12 @@
 use std::collections::BTreeSet;
 
 use super::super::errors::Json;
-use super::super::{go, ip, meta, text};
+use super::super::{go, ip, meta};
 use super::{Errors, Field, update};
-use crate::api::restarts::{could_restart_all, restarts_after};
-use crate::api::types::PodSpec;
-use crate::api::{Codec, Value};
+use orrery_api::formats as text;
+use orrery_api::restarts::{could_restart_all, restarts_after};
+use orrery_api::types::PodSpec;
+use orrery_api::{Codec, Value};
 
 pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
     let (metadata, old_metadata) = (pod.at("metadata"), old.at("metadata"));

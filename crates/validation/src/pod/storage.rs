@@ -2,8 +2,8 @@
 //! Models the validate…VolumeSource functions of pkg/apis/core/validation/validation.go.
 
 use super::super::common::{csi_driver_name, needs};
-use super::super::text;
 use super::{Errors, Field, dns_label};
+use orrery_api::formats as text;
 
 /// A disk of Google's cloud.
 pub fn gce_disk(source: &Field, errors: &mut Errors) {

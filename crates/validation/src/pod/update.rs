@@ -4,9 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::super::errors::Json;
-use super::super::{diff, go, meta, semantically_equal, text};
+use super::super::{go, meta, semantically_equal};
 use super::{Errors, Field, scheduling};
-use crate::api::{Value, quote};
+use orrery_api::{Value, quote};
+use orrery_api::{diff, formats as text};
 
 /// Marks what stands for a static pod.
 pub const MIRROR: &str = "kubernetes.io/config.mirror";
@@ -211,7 +212,7 @@ fn restore(value: &mut Value, old: &Value, name: &str) {
 fn mask_gated(masked: &mut Value, spec: &Field, old_spec: &Field, errors: &mut Errors) {
     let old = old_spec.value;
     let (selector, old_selector) = (spec.at("nodeSelector"), old_spec.at("nodeSelector"));
-    let kept = |(key, value): (&crate::api::Str, Field)| selector.value.at(key) == value.value;
+    let kept = |(key, value): (&orrery_api::Str, Field)| selector.value.at(key) == value.value;
     if !old_selector.entries().all(kept) {
         let detail = "only additions to spec.nodeSelector are allowed (no mutations or deletions)";
         errors.invalid(&selector, &selector, detail);

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::volume_source::{self, SOURCES};
 use super::{Errors, Field, dns_label};
-use crate::api::Value;
+use orrery_api::Value;
 
 /// What is wrong with the mode of a file.
 const MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";

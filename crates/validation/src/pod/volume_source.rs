@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 
 use super::super::common::needs;
 use super::super::errors::Json;
-use super::super::{go, persistentvolume, selector, text};
+use super::super::{go, persistentvolume, selector};
 use super::env::{field_ref, resource_ref};
 use super::volume::{descending_path, local_path, mode, no_backsteps};
 use super::{Errors, Field, storage};
-use crate::api::Quantity;
+use orrery_api::Quantity;
+use orrery_api::formats as text;
 
 /// A kind of volume: its field, what complaints call it, its rules.
 pub struct Source {
@@ -91,7 +92,7 @@ pub fn ephemeral_name(volume: &Field, pod_name: Option<&str>, errors: &mut Error
     };
     let claim = format!("{pod}-{}", name.text());
     for message in text::dns1123_subdomain(&claim) {
-        let detail = format!("PVC name {}: {message}", crate::api::quote(&claim));
+        let detail = format!("PVC name {}: {message}", orrery_api::quote(&claim));
         errors.invalid(&name, name.text(), detail);
     }
 }
@@ -167,7 +168,7 @@ fn downward_api(source: &Field, errors: &mut Errors) {
 }
 
 /// The complaints carry the path of the volume, without an index.
-fn downward_api_file(source: &Field, file: &crate::api::Value, errors: &mut Errors) {
+fn downward_api_file(source: &Field, file: &orrery_api::Value, errors: &mut Errors) {
     const FIELDS: [&str; 5] = [
         "metadata.annotations",
         "metadata.labels",

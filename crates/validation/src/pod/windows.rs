@@ -1,8 +1,8 @@
 //! Rules that tell Linux and Windows apart.
 //! Models pkg/apis/core/validation/validation.go validateOS, validateWindows and their neighbours.
 
-use super::super::text;
 use super::{CONTAINER_LISTS, Errors, Field};
+use orrery_api::formats as text;
 
 /// Settings of a pod that mean nothing on Windows: where they lie, and what they are called.
 const POD_LINUX: [(&str, &str); 15] = [

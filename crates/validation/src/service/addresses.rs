@@ -3,7 +3,7 @@
 
 use super::super::{Errors, Field, ip};
 use super::is_headless;
-use crate::api::Value;
+use orrery_api::Value;
 
 /// Addresses as they stand.
 pub(super) fn check(spec: &Field, errors: &mut Errors) {

@@ -2,8 +2,9 @@
 //! Models pkg/apis/core/validation/validation.go validateLoadBalancerClassField,
 //! validateServiceExternalTrafficPolicy and ValidateLoadBalancerStatus.
 
-use super::super::{Errors, Field, ip, meta, text};
-use crate::api::defaults::{is_externally_accessible, needs_health_check};
+use super::super::{Errors, Field, ip, meta};
+use crate::defaults::{is_externally_accessible, needs_health_check};
+use orrery_api::formats as text;
 
 const ONLY_BALANCED: &str = "may only be used when `type` is 'LoadBalancer'";
 

@@ -6,8 +6,9 @@ mod balancer;
 use std::collections::BTreeSet;
 
 use super::errors::Json;
-use super::{Errors, Field, Rules, go, ip, meta, pod, text};
-use crate::api::Value;
+use super::{Errors, Field, Rules, go, ip, meta, pod};
+use orrery_api::Value;
+use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: balancer::status };
 

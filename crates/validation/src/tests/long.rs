@@ -1,8 +1,8 @@
 //! Lists as long as a request allows. There is no clock here: rules that compared every item with
 //! every other would keep this test busy for many minutes.
 
-use crate::api::testkit::{document, resource_of};
-use crate::api::validation::validate_create;
+use crate::validate_create;
+use orrery_testkit::{document, resource_of};
 
 const ITEMS: usize = 50_000;
 

@@ -1,7 +1,8 @@
 //! The recorded cases: manifests and the exact words in which they were refused.
 
-use crate::api::Value;
-use crate::api::testkit::{documents, from_json, outside, recordings, resource_of, steps, verdict};
+use crate::testkit::verdict;
+use orrery_api::Value;
+use orrery_testkit::{documents, from_json, outside, recordings, resource_of, steps};
 
 /// The file of a `kubectl create -f` or `apply -f` that does nothing else of interest.
 fn file_of(command: &str) -> Option<&str> {

@@ -5,10 +5,12 @@
 //! with the result: `$` creates it, `>` updates the good object to it, `%` updates its status,
 //! lines with `|` are the answer. `at PATH` says where in the object the changes after it apply.
 
-use crate::api::patch::apply_merge;
-use crate::api::testkit::{decode, document, receive, resource_of};
-use crate::api::validation::{validate_create, validate_status_update, validate_update};
-use crate::api::{Cause, Value, defaults};
+use crate::defaults;
+use crate::testkit::{decode, receive};
+use crate::{validate_create, validate_status_update, validate_update};
+use orrery_api::patch::apply_merge;
+use orrery_api::{Cause, Value};
+use orrery_testkit::{document, resource_of};
 
 /// One entry, with what it applies to.
 #[derive(Clone, Default)]

@@ -1,11 +1,11 @@
 //! The recorded cases once more: changes of objects that exist, and how they were refused.
 
-use crate::api::patch::{apply_json, apply_merge, apply_strategic};
-use crate::api::testkit::{
-    decode, documents, json, receive, recordings, refusal, resource_of, steps,
-};
-use crate::api::validation::{validate_create, validate_update};
-use crate::api::{Resource, Value, defaults};
+use crate::defaults;
+use crate::testkit::{decode, receive, refusal};
+use crate::{validate_create, validate_update};
+use orrery_api::patch::{apply_json, apply_merge, apply_strategic};
+use orrery_api::{Resource, Value};
+use orrery_testkit::{documents, json, recordings, resource_of, steps};
 
 /// Just enough of a cluster to change objects in.
 #[derive(Default)]
@@ -128,7 +128,7 @@ fn perform(store: &mut Store, command: &str, files: &[(String, String)]) -> Opti
             let like = Value::map([("metadata", Value::map([("name", Value::from(word(3)))]))]);
             let at = store.find(resource, &like)?;
             let patch = serde_json::from_str(flag("-p")?).ok()?;
-            let patch = crate::api::testkit::from_json(&patch);
+            let patch = orrery_testkit::from_json(&patch);
             let old = store.0[at].1.clone();
             let changed = match flag("--type") {
                 Some("json") => apply_json(&old, &patch),

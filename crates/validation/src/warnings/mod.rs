@@ -5,8 +5,8 @@
 
 mod pod;
 
-use super::validation::Field;
-use super::{Resource, Value, base64};
+use crate::Field;
+use orrery_api::{Resource, Value, base64};
 
 /// The warnings about an object that has been accepted, in upstream's order.
 pub fn of(resource: Resource, object: &Value) -> Vec<String> {
@@ -106,7 +106,7 @@ const POD_NAMES: &str = "Pod names and hostnames";
 fn not_a_label(root: &Field, used_in: &str, warnings: &mut Warnings) {
     let metadata = root.at("metadata");
     let name = metadata.at("name");
-    let messages = super::validation::dns1123_label(name.text());
+    let messages = crate::dns1123_label(name.text());
     if !name.is_empty() && !messages.is_empty() {
         let why = messages.join(" ");
         warnings.0.push(format!(
@@ -118,7 +118,7 @@ fn not_a_label(root: &Field, used_in: &str, warnings: &mut Warnings) {
 
 fn annotation(root: &Field, key: &str, text: &str, warnings: &mut Warnings) {
     if !root.value.at_path(&["metadata", "annotations", key]).is_null() {
-        warnings.0.push(format!("annotation {} {text}", super::quote(key)));
+        warnings.0.push(format!("annotation {} {text}", orrery_api::quote(key)));
     }
 }
 
@@ -241,9 +241,9 @@ fn storage_class(root: &Field, warnings: &mut Warnings) {
 
 /// Bytes come whole.
 fn fraction(amount: &Field, warnings: &mut Warnings) {
-    let quantity = super::Quantity::parse(amount.text());
+    let quantity = orrery_api::Quantity::parse(amount.text());
     if quantity.is_some_and(|quantity| !quantity.is_whole()) {
-        let shown = super::quote(amount.text());
+        let shown = orrery_api::quote(amount.text());
         warnings
             .add(amount, &format!("fractional byte value {shown} is invalid, must be an integer"));
     }
@@ -252,7 +252,7 @@ fn fraction(amount: &Field, warnings: &mut Warnings) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::testkit::document;
+    use orrery_testkit::document;
 
     #[track_caller]
     fn check(resource: Resource, manifest: &str, expected: &[&str]) {

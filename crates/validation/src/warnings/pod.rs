@@ -2,8 +2,8 @@
 //! Models pkg/api/pod/warnings.go warningsForPodSpecAndMeta.
 
 use super::{Field, Warnings, claim_spec, fraction};
-use crate::api::validation::label_value;
-use crate::api::{Value, quote};
+use crate::label_value;
+use orrery_api::{Value, quote};
 
 /// Volumes that do nothing any more, and what is said of them.
 pub(super) const DEPRECATED_VOLUMES: &[(&str, &str)] = &[

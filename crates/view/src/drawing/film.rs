@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::sim::Duration;
-use crate::view::format::instant;
-use crate::view::picture::Picture;
-use crate::view::stage::layout::StageLayout;
+use crate::format::instant;
+use crate::picture::Picture;
+use crate::stage::layout::StageLayout;
+use std::time::Duration;
 
 use super::map::{Sheet, layout, shapes};
 use super::{Ink, SIZE, escape, finish};
@@ -98,8 +98,8 @@ fn clock(at: Duration, layout: &StageLayout) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::sample;
-    use crate::view::words::Lang;
+    use crate::sample;
+    use crate::words::Lang;
 
     #[test]
     fn what_stays_is_drawn_once_and_what_comes_appears() {

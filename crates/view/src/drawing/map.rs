@@ -6,20 +6,20 @@ use std::fmt::Write as _;
 
 use smol_str::SmolStr;
 
-use crate::view::compare::{Comparison, Sign, State, part_state};
-use crate::view::node::{Bar, Duty, MasterView, NodeCondition, Power, Segment, WorkerView};
-use crate::view::order::natural;
-use crate::view::picture::Picture;
-use crate::view::pod::PodView;
-use crate::view::stage::Rect;
-use crate::view::stage::label::{HEAD_LETTER_PX, LETTER_PX, host_name, letters, short_name};
-use crate::view::stage::layout::{
+use crate::compare::{Comparison, Sign, State, part_state};
+use crate::node::{Bar, Duty, MasterView, NodeCondition, Power, Segment, WorkerView};
+use crate::order::natural;
+use crate::picture::Picture;
+use crate::pod::PodView;
+use crate::stage::Rect;
+use crate::stage::label::{HEAD_LETTER_PX, LETTER_PX, host_name, letters, short_name};
+use crate::stage::layout::{
     MasterBox, MasterForm, StageInput, StageLayout, WORKER_HEAD, WorkerForm,
 };
-use crate::view::stage::route;
-use crate::view::stage::tiles::TileSize;
-use crate::view::subject::{Part, Place, Subject};
-use crate::view::words::Lang;
+use crate::stage::route;
+use crate::stage::tiles::TileSize;
+use crate::subject::{Part, Place, Subject};
+use crate::words::Lang;
 
 use super::{Ink, SIZE, escape, finish};
 

@@ -7,8 +7,8 @@
 mod film;
 mod map;
 
-use crate::view::stage::layout::StageLayout;
-use crate::view::words::Lang;
+use crate::stage::layout::StageLayout;
+use crate::words::Lang;
 
 pub use film::{Frame, film};
 pub use map::{badge, pair, still};
@@ -66,9 +66,9 @@ fn escape(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::compare::Comparison;
-    use crate::view::picture::Picture;
-    use crate::view::sample;
+    use crate::compare::Comparison;
+    use crate::picture::Picture;
+    use crate::sample;
 
     fn draw(picture: &Picture) -> String {
         let ink = Ink {

@@ -4,7 +4,7 @@ use smol_str::SmolStr;
 
 use super::NetworkView;
 
-pub use crate::view::stage::roving::Direction;
+pub use crate::stage::roving::Direction;
 
 /// How many columns there are at most. Beyond that, the last one stands for the rest.
 const COLUMNS_MAX: usize = 5;
@@ -58,8 +58,8 @@ fn places(view: &NetworkView) -> Vec<Place> {
 mod tests {
     use super::super::{Cell, Spot};
     use super::*;
-    use crate::view::pod::PodLook;
-    use crate::view::subject::ObjectId;
+    use crate::pod::PodLook;
+    use crate::subject::ObjectId;
 
     #[test]
     fn of_many_nodes_those_of_the_way_have_columns() {

@@ -1,6 +1,6 @@
 //! What a person would type to send a Service some requests.
 
-use crate::view::subject::ObjectId;
+use crate::subject::ObjectId;
 
 /// How many requests are sent at once.
 pub const SENT: u32 = 20;

@@ -7,9 +7,10 @@
 mod grid;
 mod line;
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::sim::Duration;
+use std::time::Duration;
 
 use super::pod::{OwnerSlot, PodLook};
 use super::subject::ObjectId;
@@ -18,7 +19,7 @@ pub use grid::{Direction, Place, columns, moved, settled};
 pub use line::{SENT, sending};
 
 /// Everything that is drawn.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct NetworkView {
     /// Nodes, in order.
     pub columns: Vec<Column>,
@@ -36,7 +37,7 @@ pub struct NetworkView {
 }
 
 /// A node, or those for which there is no column left.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Column {
     /// The name of the node; empty for the rest.
     pub name: SmolStr,
@@ -49,7 +50,7 @@ pub struct Column {
 }
 
 /// How old rules are, the newest first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Freshness {
     /// They say what the cluster says.
     Same,
@@ -60,7 +61,7 @@ pub enum Freshness {
 }
 
 /// What a Service, or those who ask, have on a node.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Cell {
     /// The pods that are drawn.
     pub pods: Vec<Spot>,
@@ -69,7 +70,7 @@ pub struct Cell {
 }
 
 /// A pod.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Spot {
     /// Which.
     pub pod: ObjectId,
@@ -90,7 +91,7 @@ pub struct Spot {
 }
 
 /// A Service.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ServiceRow {
     /// Which.
     pub id: ObjectId,
@@ -111,7 +112,7 @@ pub struct ServiceRow {
 }
 
 /// Why a Service leads to nobody.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Deserted {
     /// No pod has these labels.
     NoPods(SmolStr),
@@ -122,7 +123,7 @@ pub enum Deserted {
 }
 
 /// A policy that guards pods.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Guard {
     /// Which.
     pub policy: ObjectId,
@@ -133,7 +134,7 @@ pub struct Guard {
 }
 
 /// Requests that a program sent to the same place, one after another.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct RequestRow {
     /// The one of them that is told: the last, or the last that failed.
     pub id: u64,
@@ -156,7 +157,7 @@ pub struct RequestRow {
 }
 
 /// What became of a request.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Outcome {
     /// It is on its way.
     UnderWay,
@@ -169,7 +170,7 @@ pub enum Outcome {
 }
 
 /// The way of a request, by the steps in which it is told.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Way {
     /// The column of the node that sends it; none when the person's own machine does.
     pub from: Option<usize>,
@@ -192,7 +193,7 @@ pub struct Way {
 }
 
 /// A place on the way of a request.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Station {
     /// At who sends it.
     Caller,
@@ -203,7 +204,7 @@ pub enum Station {
 }
 
 /// A pod of a Service, by its places in the view.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Goal {
     /// The Service.
     pub row: usize,
@@ -214,7 +215,7 @@ pub struct Goal {
 }
 
 /// The rules of a node, as far as they are about Services that are shown.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct NodeRules {
     /// The node.
     pub node: SmolStr,
@@ -223,7 +224,7 @@ pub struct NodeRules {
 }
 
 /// A chain of rules.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Chain {
     /// Its name.
     pub name: SmolStr,
@@ -232,7 +233,7 @@ pub struct Chain {
 }
 
 /// A rule, in few words.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Rule {
     /// For which packets it is.
     pub when: When,
@@ -245,7 +246,7 @@ pub struct Rule {
 }
 
 /// For which packets a rule is.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum When {
     /// For those to this address and port.
     To(SmolStr, u16),

@@ -3,10 +3,10 @@
 //! Invariant: what etcd would refuse is refused here, in its words; what it takes and what cannot
 //! keep a leader all the same is warned of.
 
-use crate::cluster::Tuning;
+use serde::{Deserialize, Serialize};
 
 /// The timeouts of the members, in milliseconds.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Timing {
     /// From one heartbeat to the next.
     pub heartbeat_ms: u32,
@@ -30,11 +30,23 @@ impl Timing {
     /// The stops of the dial for the spread.
     pub const SPREAD_STOPS: [u64; 8] = [0, 100, 200, 500, 1000, 2000, 5000, 10_000];
 
-    /// What etcd says to such timeouts when it does not take them.
+    /// Returns etcd's error for these timeouts, if it rejects them. A test in `orrery-host` holds
+    /// this equal to etcd's own check, which the page does not contain.
     pub fn refusal(self) -> Option<String> {
-        let Self { heartbeat_ms, election_ms, spread_ms } = self;
-        let tuning = Tuning { heartbeat_ms, election_ms, spread_ms, ..Tuning::default() };
-        tuning.check().err().map(|error| error.to_string())
+        let Self { heartbeat_ms, election_ms, .. } = self;
+        Some(match (heartbeat_ms, election_ms) {
+            (0, _) => "--heartbeat-interval must be >0 (set to 0ms)".to_owned(),
+            (_, 0) => "--election-timeout must be >0 (set to 0ms)".to_owned(),
+            _ if election_ms < heartbeat_ms.saturating_mul(5) => format!(
+                "--election-timeout[{election_ms}ms] should be at least as 5 times as \
+                 --heartbeat-interval[{heartbeat_ms}ms]"
+            ),
+            (_, 50_001..) => format!(
+                "--election-timeout[{election_ms}ms] is too long, and should be set less than \
+                 50000ms"
+            ),
+            _ => return None,
+        })
     }
 }
 
@@ -52,7 +64,7 @@ pub enum Unrest {
 }
 
 /// How bad the cables between members are.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Cables {
     /// How much longer than usual a message takes, in milliseconds.
     pub delay_ms: u64,

@@ -3,9 +3,11 @@
 //! Models raftpb Message. Invariant: only fields that mean something in a message of its type are
 //! there.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::view::words::Texts;
+use crate::interned::Label;
+use crate::words::Texts;
 
 /// A field of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -63,10 +65,11 @@ impl MessageField {
 }
 
 /// A message: what its type is for, and its fields.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct MessageView {
     /// Its type, in etcd's name: `MsgApp`.
     pub kind: SmolStr,
     /// Its fields: the name of each, its value, and what it means.
-    pub fields: Vec<(&'static str, SmolStr, Texts)>,
+    #[serde(deserialize_with = "crate::interned::fields")]
+    pub fields: Vec<(Label, SmolStr, Texts)>,
 }

@@ -10,6 +10,7 @@ mod saying;
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::flight::FlightKind;
@@ -22,7 +23,7 @@ pub use ring::{RING, member_radius, on_way, seat};
 pub use saying::{Meaning, Saying};
 
 /// The bench at one instant.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct RaftView {
     /// The members in their order.
     pub members: Vec<RaftMember>,
@@ -49,7 +50,7 @@ pub struct RaftView {
 }
 
 /// A member.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct RaftMember {
     /// The host it runs on.
     pub name: SmolStr,
@@ -83,7 +84,7 @@ pub struct RaftMember {
 }
 
 /// How far a log has come. Each is an index.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct LogEdges {
     /// Its last entry.
     pub last: u64,
@@ -96,7 +97,7 @@ pub struct LogEdges {
 }
 
 /// What a leader keeps of a follower.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Known {
     /// The last entry that the follower is known to have.
     pub matched: u64,
@@ -105,7 +106,7 @@ pub struct Known {
 }
 
 /// An entry of a log.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct LogCell {
     /// Its index.
     pub index: u64,
@@ -131,7 +132,7 @@ pub enum Standing {
 }
 
 /// A message between two members.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct RaftMessage {
     /// Which one it is, the same for as long as it is drawn.
     pub id: MessageId,
@@ -152,7 +153,7 @@ pub struct RaftMessage {
 }
 
 /// Where a message is drawn, by how much of its way lies behind it, from 0 to 1.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Pose {
     /// It stands, for time is held.
     Stands(f64),
@@ -162,7 +163,7 @@ pub enum Pose {
 }
 
 /// What must always hold, in groups that can be told in a sentence.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Lamp {
     /// In one term one member leads.
     OneLeader,
@@ -191,7 +192,7 @@ impl Lamp {
 }
 
 /// Something done on the bench.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum RaftDeed {
     /// To a message that is on its way or held, by its number.
     Message(u64, MessageDeed),
@@ -217,7 +218,7 @@ pub enum RaftDeed {
 }
 
 /// Something done to a message.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum MessageDeed {
     /// It arrives now.
     Deliver,
@@ -238,7 +239,7 @@ impl MessageDeed {
 }
 
 /// Something done to a member.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum MemberDeed {
     /// Its election timer goes off.
     TimeOut,
@@ -273,7 +274,7 @@ impl MemberDeed {
 }
 
 /// Which members are on the bench.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Troupe {
     /// Those of the cluster, with Kubernetes around them.
     #[default]

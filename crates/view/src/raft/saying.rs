@@ -1,17 +1,19 @@
 //! What members say in etcd's own log lines, and what each kind of line means.
 
+use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::view::words::Texts;
+use crate::words::Texts;
 
 /// A line of a member's log.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Saying {
     /// The member, by its host.
     pub who: SmolStr,
     /// The line, in etcd's words.
     pub line: SmolStr,
     /// What it means; none where it says so itself.
+    #[serde(deserialize_with = "crate::interned::texts")]
     pub meaning: Option<Texts>,
 }
 

@@ -2,8 +2,8 @@
 
 use super::path::Path;
 use super::{Point, Rect};
-use crate::view::order;
-use crate::view::subject::MessageId;
+use crate::order;
+use crate::subject::MessageId;
 
 /// The height of a label.
 pub const PILL_H: f64 = 20.0;

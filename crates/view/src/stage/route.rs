@@ -4,7 +4,7 @@
 //! inside of its card. A wire to a worker runs under the lane of unscheduled pods, so nothing
 //! that travels on it ever covers what is written there.
 
-use crate::view::subject::Part;
+use crate::subject::Part;
 
 use super::layout::{MasterForm, StageLayout, WorkerForm};
 use super::path::Path;

@@ -3,8 +3,8 @@
 
 use smol_str::SmolStr;
 
-use crate::view::pod::PodId;
-use crate::view::subject::{ObjectId, Part};
+use crate::pod::PodId;
+use crate::subject::{ObjectId, Part};
 
 /// One thing on the map that can have the focus.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -1,7 +1,7 @@
 //! The frame of the page: its head, its panels, its widgets, its empty and broken states.
 
 use super::{phrases, words};
-use crate::view::host::Imported;
+use crate::host::Imported;
 
 words! {
     open_full = "open full ↗", "전체 보기 ↗";

@@ -2,8 +2,8 @@
 
 use smol_str::SmolStr;
 
-use crate::view::compare::{Sign, State};
-use crate::view::node::Duty;
+use crate::compare::{Sign, State};
+use crate::node::Duty;
 
 use super::{Lang, phrases, words};
 

@@ -1,7 +1,7 @@
 //! Documents: what went wrong when one was opened.
 
 use super::phrases;
-use crate::view::document::{Mistake, Trouble};
+use crate::document::{Mistake, Trouble};
 
 phrases! {
     /// What went wrong when a document was opened.

@@ -21,11 +21,13 @@ mod stage;
 mod story;
 mod time;
 
+use serde::{Deserialize, Serialize};
+
 /// A text in English and in Korean.
 pub type Texts = [&'static str; 2];
 
 /// A language of the page.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Lang {
     /// English.
     #[default]
@@ -110,7 +112,7 @@ pub const EDITOR_PHRASES: [Texts; 26] = [
 /// Messages without arguments: `name = "English", "한국어";`.
 macro_rules! words {
     ($($name:ident = $en:literal, $ko:literal;)*) => {
-        impl $crate::view::words::Lang {
+        impl $crate::words::Lang {
             $(
                 #[doc = concat!("“", $en, "”")]
                 pub const fn $name(self) -> &'static str {
@@ -127,8 +129,9 @@ macro_rules! words {
 /// Messages with arguments: `name(argument: Type) = English, Korean;`, both as expressions.
 macro_rules! phrases {
     ($($(#[$doc:meta])* $name:ident($($arg:ident: $ty:ty),+) = $en:expr, $ko:expr;)*) => {
-        impl $crate::view::words::Lang {
+        impl $crate::words::Lang {
             $(
+                #[doc = concat!("Formats the message `", stringify!($name), "`.")]
                 $(#[$doc])*
                 pub fn $name(self, $($arg: $ty),+) -> String {
                     match self {

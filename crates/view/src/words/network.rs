@@ -1,8 +1,8 @@
 //! The network: who serves, who may ask, what became of requests, and what rules say.
 
 use super::{Lang, phrases, words};
-use crate::view::format::span;
-use crate::view::network::{Column, Deserted, Freshness, Outcome, RequestRow, SENT, When};
+use crate::format::span;
+use crate::network::{Column, Deserted, Freshness, Outcome, RequestRow, SENT, When};
 
 words! {
     view_network = "Network", "네트워크";
@@ -148,7 +148,7 @@ impl Lang {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::Duration;
+    use std::time::Duration;
 
     #[test]
     fn requests_are_told_in_one_line() {

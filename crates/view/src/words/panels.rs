@@ -1,7 +1,7 @@
 //! The panels around the stage: editor, terminal, record, inspector, objects.
 
 use super::{Lang, phrases, words};
-use crate::view::inspector::StageView;
+use crate::inspector::StageView;
 
 words! {
     files = "Files", "파일";

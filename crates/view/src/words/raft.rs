@@ -1,7 +1,7 @@
 //! The Raft bench: members, logs, and what must always hold.
 
 use super::{phrases, words};
-use crate::view::raft::{Lamp, MemberDeed, MessageDeed, Unrest};
+use crate::raft::{Lamp, MemberDeed, MessageDeed, Unrest};
 
 words! {
     view_raft = "Raft", "Raft";

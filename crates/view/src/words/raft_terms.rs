@@ -1,7 +1,7 @@
 //! What etcd's log lines and the fields of its messages mean, in plain words. The engine hands
 //! them out, so that they are not loaded with the page.
 
-use crate::view::raft::{Meaning, MessageField};
+use crate::raft::{Meaning, MessageField};
 
 use super::Texts;
 

@@ -2,7 +2,7 @@
 
 use super::josa::Josa;
 use super::{Lang, phrases, words};
-use crate::cluster::rooms::machines::diagnosis::Ailment;
+use crate::sheet::Ailment;
 
 words! {
     sheet_tree = "Tree", "트리";

@@ -1,6 +1,6 @@
 //! The stage: the cluster, its parts, and what hands can do to them.
 
-use crate::view::node::RaftRole;
+use crate::node::RaftRole;
 
 use super::josa::Josa;
 use super::{Lang, phrases, words};

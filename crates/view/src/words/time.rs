@@ -58,7 +58,8 @@ words! {
     state_playing = "Playing", "재생 중";
     state_paused = "Paused", "일시 중지됨";
     state_booting = "The cluster is starting", "클러스터 시작 중";
-    engine_missing = "The cluster could not be loaded; trying again", "클러스터를 불러오지 못해 다시 시도합니다";
+    commands_queued = "Waiting for the cluster to start…", "클러스터가 시작되면 실행됩니다…";
+    engine_missing = "The cluster could not be loaded", "클러스터를 불러오지 못했습니다";
     rewound_hint = "A change made here starts a branch; the old future is kept.",
         "여기서 변경하면 새 브랜치가 시작되고, 기존 이력은 그대로 남습니다.";
 }

@@ -16,11 +16,11 @@ use std::net::Ipv4Addr;
 
 use self::wire::{Query, Reply, SEEN, TYPED};
 use super::view::View;
-use crate::api::{HttpRequest, HttpResponse};
-use crate::programs::files::Files;
-use crate::programs::net::{Fetch, Heard, Want};
-use crate::programs::shell::Shell;
-use crate::programs::{BYTES_MAX, Start, Stream, World};
+use orrery_api::{HttpRequest, HttpResponse};
+use orrery_programs::files::Files;
+use orrery_programs::net::{Fetch, Heard, Want};
+use orrery_programs::shell::Shell;
+use orrery_programs::{BYTES_MAX, Start, Stream, World};
 
 /// One kind of database.
 #[derive(Debug)]

@@ -6,11 +6,11 @@
 use super::flags::Flags;
 use super::wire::{Query, Reply};
 use super::{Client, Database, Failure, View, make_folders};
-use crate::api::Str;
-use crate::programs::files::{Files, Kind};
-use crate::programs::shell::Shell;
-use crate::programs::{Stream, World};
-use crate::sim::Fingerprint;
+use orrery_api::Str;
+use orrery_programs::files::{Files, Kind};
+use orrery_programs::shell::Shell;
+use orrery_programs::{Stream, World};
+use orrery_sim::Fingerprint;
 
 pub const DATABASE: Database = Database {
     programs: &["mongo", "mongosh"],

@@ -7,9 +7,9 @@ use super::flags::Flags;
 use super::sql::{Answer, Dialect, Session};
 use super::wire::{BARE, Query, Reply, SEEN, TYPED};
 use super::{Client, Database, Failure, View, make_folders, widths};
-use crate::programs::Stream;
-use crate::programs::files::Files;
-use crate::programs::shell::Shell;
+use orrery_programs::Stream;
+use orrery_programs::files::Files;
+use orrery_programs::shell::Shell;
 
 pub const DATABASE: Database = Database {
     programs: &["mariadb", "mariadb-admin", "mysql", "mysqladmin"],

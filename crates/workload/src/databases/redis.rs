@@ -6,12 +6,12 @@
 
 use super::wire::{Query, Reply, SEEN};
 use super::{Client, Database, Failure, View};
-use crate::api::{Str, Value};
-use crate::kubelet::workload::known::behind;
-use crate::manifest;
-use crate::programs::Stream;
-use crate::programs::files::{Files, Kind, whole};
-use crate::programs::shell::Shell;
+use crate::known::behind;
+use orrery_api::{Str, Value};
+use orrery_manifest as manifest;
+use orrery_programs::Stream;
+use orrery_programs::files::{Files, Kind, whole};
+use orrery_programs::shell::Shell;
 
 pub const DATABASE: Database = Database {
     programs: &["redis-cli"],
@@ -194,7 +194,7 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Answer {
         }
         ("keys", [pattern, ..]) => {
             let keys = store.iter().map(|(key, ..)| key.clone());
-            let fits = |key: &String| crate::programs::glob::matches(pattern, key);
+            let fits = |key: &String| orrery_programs::glob::matches(pattern, key);
             return Answer::List(keys.filter(fits).collect());
         }
         ("exists", _) => return Answer::Number(i64::from(at.is_some())),

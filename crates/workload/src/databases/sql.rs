@@ -6,7 +6,7 @@
 mod tokens;
 
 use self::tokens::{Token, bracketed, parts, statements};
-use crate::programs::files::{Files, Kind};
+use orrery_programs::files::{Files, Kind};
 
 /// Whose words are used.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

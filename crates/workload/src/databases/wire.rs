@@ -3,7 +3,7 @@
 //! Models no protocol: a query travels as a request does, so that it meets the same names, rules
 //! and policies. Departure: each query has a connection of its own.
 
-use crate::api::{HttpRequest, HttpResponse};
+use orrery_api::{HttpRequest, HttpResponse};
 
 /// The method of a request that holds a query.
 const METHOD: &str = "QUERY";

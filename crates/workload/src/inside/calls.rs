@@ -1,10 +1,10 @@
 //! The processes of a pod that wait for somebody outside it.
 
 use super::Inside;
-use crate::kubelet::workload::load::Next;
-use crate::kubelet::workload::{Call, Disks};
-use crate::programs::Start;
-use crate::programs::net::Heard;
+use crate::load::Next;
+use crate::{Call, Disks};
+use orrery_programs::Start;
+use orrery_programs::net::Heard;
 
 impl Inside {
     /// Whether a process has asked something of others that has not been taken.

@@ -3,11 +3,11 @@
 //! Models what containerd does for `exec` and `attach`.
 
 use super::{Inside, LOOKS};
-use crate::api::Str;
-use crate::kubelet::workload::disk::Disks;
-use crate::kubelet::workload::room::{Room, Told};
-use crate::programs::{Input, Seat};
-use crate::sim::Duration;
+use crate::disk::Disks;
+use crate::room::{Room, Told};
+use orrery_api::Str;
+use orrery_programs::{Input, Seat};
+use orrery_sim::Duration;
 
 /// What will come of a program within a time, if nobody disturbs it.
 #[derive(Clone, PartialEq, Eq, Debug)]

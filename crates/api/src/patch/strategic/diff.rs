@@ -7,7 +7,7 @@ use super::{
     DELETE, DELETE_FROM_LIST, PATCH, PatchError, RETAIN_KEYS, SET_ORDER, Shape, Strategy, identity,
     item_kind, same_kind,
 };
-use crate::api::{Fields, Value};
+use crate::{Fields, Value};
 
 /// What of the difference is wanted.
 #[derive(Clone, Copy)]

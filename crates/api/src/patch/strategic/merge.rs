@@ -8,7 +8,7 @@ use super::{
     DELETE, DELETE_FROM_LIST, PATCH, PatchError, REPLACE, RETAIN_KEYS, SET_ORDER, Shape, Strategy,
     identity, item_kind, same_kind,
 };
-use crate::api::{Fields, Str, Value};
+use crate::{Fields, Str, Value};
 
 /// What the patch is merged into.
 #[derive(Clone, Copy, PartialEq)]

@@ -9,8 +9,8 @@ mod merge;
 mod order;
 
 use super::PatchError;
-use crate::api::schema::{Merge, Ty, Type};
-use crate::api::{Fields, Resource, Value};
+use crate::schema::{Merge, Ty, Type};
+use crate::{Fields, Resource, Value};
 
 const PATCH: &str = "$patch";
 const RETAIN_KEYS: &str = "$retainKeys";

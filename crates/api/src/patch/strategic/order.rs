@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use super::{DELETE, PATCH, PatchError, identity};
-use crate::api::Value;
+use crate::Value;
 
 /// Where items are in a list, by what tells them apart.
 pub struct Places(BTreeMap<String, usize>);

@@ -3,7 +3,7 @@
 //! Models pod-security-admission/policy: the checks of level baseline, in the order of their names.
 
 use super::{Level, Violation, bad_containers, containers, context, named, quoted, setters};
-use crate::api::{Str, Value, quote};
+use orrery_api::{Str, Value, quote};
 
 /// Capabilities that containers have anyway.
 const DEFAULT_CAPABILITIES: [&str; 13] = [

@@ -8,10 +8,10 @@ mod restricted;
 
 use std::collections::BTreeMap;
 
-use crate::api::types::Pod;
-use crate::api::validation::{Errors, Field};
-use crate::api::{Codec, Key, List, Object, Resource, Status, Str, StrMap, Value, quote};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::plan::{Ctx, Refusal};
+use orrery_api::types::Pod;
+use orrery_api::{Codec, Key, List, Object, Resource, Status, Str, StrMap, Value, quote};
+use orrery_validation::{Errors, Field};
 
 const LABEL: &str = "pod-security.kubernetes.io/";
 const LEVELS: [&str; 3] = ["privileged", "baseline", "restricted"];

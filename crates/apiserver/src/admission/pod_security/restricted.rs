@@ -5,7 +5,7 @@
 
 use super::baseline::{added_capabilities, unconfined};
 use super::{Level, Violation, bad_containers, context, named, quoted, setters};
-use crate::api::Value;
+use orrery_api::Value;
 
 /// Volumes that hold nothing of the machine.
 const VOLUMES: [&str; 9] = [

@@ -1,7 +1,7 @@
 //! What is said of pods at each level.
 
 use super::*;
-use crate::api::testkit::document;
+use orrery_testkit::document;
 
 /// `level` is one such as `baseline`, or `baseline:v1.20`.
 fn check(level: &str, spec: &str, expected: &str) {

@@ -2,9 +2,9 @@
 //!
 //! Models pkg/apis/admissionregistration/validation, as far as it compiles expressions.
 
-use crate::api::validation::{Errors, Field};
-use crate::api::{Cause, Value};
-use crate::apiserver::cel::{Type, Variables, typed};
+use orrery_api::{Cause, Value};
+use orrery_cel::{Type, Variables, typed};
+use orrery_validation::{Errors, Field};
 
 /// What is wrong with the expressions of a policy that is to be stored.
 pub fn mistakes(policy: &Value) -> Vec<Cause> {

@@ -12,12 +12,12 @@ pub use mutating::mutate;
 pub use validating::validate;
 
 use super::matching::{Attributes, matched};
-use crate::api::labels::Selector;
-use crate::api::types::LabelSelector;
-use crate::api::{Codec, Key, Object, Resource, Str, Value, convert, quote};
-use crate::apiserver::cel::{Program, Scope, Val};
-use crate::apiserver::custom;
-use crate::apiserver::plan::Ctx;
+use crate::custom;
+use crate::plan::Ctx;
+use orrery_api::labels::Selector;
+use orrery_api::types::LabelSelector;
+use orrery_api::{Codec, Key, Object, Resource, Str, Value, convert, quote};
+use orrery_cel::{Program, Scope, Val};
 
 /// What expressions may name.
 const VARIABLES: [&str; 6] =

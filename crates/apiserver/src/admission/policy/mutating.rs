@@ -4,13 +4,14 @@
 //! carried out refuses the request, unless it says otherwise.
 
 use super::{Use, compose, conditions_hold, evaluated, scope, uses};
-use crate::api::managed::{self, Versions};
-use crate::api::patch::{PatchError, apply_json};
-use crate::api::{Cause, Reason, Resource, Status, Str, Value, decode, defaults};
-use crate::apiserver::admission::matching::Attributes;
-use crate::apiserver::cel::{Program, Scope, Val};
-use crate::apiserver::custom::Definition;
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::admission::matching::Attributes;
+use crate::custom::Definition;
+use crate::plan::{Ctx, Refusal};
+use orrery_api::managed::{self, Versions};
+use orrery_api::patch::{PatchError, apply_json};
+use orrery_api::{Cause, Reason, Resource, Status, Str, Value, decode};
+use orrery_cel::{Program, Scope, Val};
+use orrery_validation::defaults;
 
 const KINDS: (Resource, Resource) =
     (Resource::MUTATINGADMISSIONPOLICIES, Resource::MUTATINGADMISSIONPOLICYBINDINGS);

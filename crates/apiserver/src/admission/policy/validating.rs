@@ -4,10 +4,10 @@
 //! evaluated refuses the request, unless its policy says otherwise.
 
 use super::{Use, compose, conditions_hold, evaluated, scope, uses};
-use crate::api::{Cause, Reason, Resource, Status, Str, Value};
-use crate::apiserver::admission::matching::Attributes;
-use crate::apiserver::cel::{Scope, Val};
-use crate::apiserver::plan::{Ctx, Refusal};
+use crate::admission::matching::Attributes;
+use crate::plan::{Ctx, Refusal};
+use orrery_api::{Cause, Reason, Resource, Status, Str, Value};
+use orrery_cel::{Scope, Val};
 
 const KINDS: (Resource, Resource) =
     (Resource::VALIDATINGADMISSIONPOLICIES, Resource::VALIDATINGADMISSIONPOLICYBINDINGS);

@@ -12,8 +12,8 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use super::discovery;
-use crate::api::discovery::Entry;
-use crate::api::{Resource, Value, discovery as served};
+use orrery_api::discovery::Entry;
+use orrery_api::{Resource, Value, discovery as served};
 use schemas::Dialect;
 
 /// A custom resource with its schema.
@@ -104,7 +104,7 @@ fn third(group_version: &str, custom: &[Custom]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest::parse_json;
+    use orrery_manifest::parse_json;
 
     #[test]
     fn documents_say_what_the_table_says() {

@@ -5,8 +5,8 @@
 //! fields itself.
 
 use super::schemas::{self, Dialect, reference};
-use crate::api::Resource;
-use crate::api::discovery::Entry;
+use orrery_api::Resource;
+use orrery_api::discovery::Entry;
 
 /// A verb, its method, how OpenAPI calls it, and whether it is about one object.
 const VERBS: [(&str, &str, &str, bool); 7] = [

@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 
 use super::Custom;
-use crate::api::schema::{Field, ListType, Ty, Type, TypeId};
-use crate::api::{Resource, Value};
-use crate::manifest::parse_json;
+use orrery_api::schema::{Field, ListType, Ty, Type, TypeId};
+use orrery_api::{Resource, Value};
+use orrery_manifest::parse_json;
 
 /// A version of OpenAPI.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -4,9 +4,9 @@ mod pods;
 mod recorded;
 
 use super::{columns, row, table, unlisted};
-use crate::api::testkit::{document, resource_of};
-use crate::api::{Object, Resource, parse_rfc3339};
-use crate::sim::Time;
+use orrery_api::{Object, Resource, parse_rfc3339};
+use orrery_sim::Time;
+use orrery_testkit::{document, resource_of};
 
 /// The time of day in all tests.
 const NOW: &str = "2026-01-01T12:00:00Z";

@@ -1,9 +1,9 @@
 //! What a real server showed: its columns, and the rows of objects it also gave in full.
 
 use super::now;
-use crate::api::testkit::{Step, document, recordings, resource_of, steps};
-use crate::api::{Object, Resource};
-use crate::apiserver::printers::{PRINTERS, columns, row, sheet};
+use crate::printers::{PRINTERS, columns, row, sheet};
+use orrery_api::{Object, Resource};
+use orrery_testkit::{Step, document, recordings, resource_of, steps};
 
 /// The words of a line of a table.
 fn words(line: &str) -> Vec<String> {

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use super::tree::{Command, Node, Operand, Pipeline, Word};
 use super::{GoTemplate, format, functions};
-use crate::api::{Value, quote};
+use orrery_api::{Value, quote};
 
 /// How much one template prints at most.
 const PRINTED_MAX: usize = 1 << 20;

@@ -1,8 +1,8 @@
 //! Values as text. Models fmt.Sprint, Sprintln and Sprintf for what a template can give them.
 
 use super::eval::Item;
-use crate::api::patch::printed;
-use crate::api::{Value, quote};
+use orrery_api::patch::printed;
+use orrery_api::{Value, quote};
 
 /// No text is padded to more columns than this.
 const WIDTH_MAX: usize = 1000;
@@ -132,7 +132,7 @@ fn written(value: &Value, kind: &str, verb: Verb) -> String {
             return format!("[{}]", items.iter().map(inner).collect::<Vec<_>>().join(" "));
         }
         (Value::Map(fields), _) => {
-            let entry = |(key, value): (&crate::api::Str, &Value)| {
+            let entry = |(key, value): (&orrery_api::Str, &Value)| {
                 format!("{}:{}", inner(&key.clone().into()), inner(value))
             };
             let entries = fields.iter().map(|(key, value)| entry((key, value)));

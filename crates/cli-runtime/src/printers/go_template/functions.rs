@@ -2,7 +2,7 @@
 
 use super::eval::Item;
 use super::format;
-use crate::api::{Value, base64};
+use orrery_api::{Value, base64};
 
 /// The functions there are, how many arguments each takes, and whether it takes more.
 const FUNCTIONS: [(&str, usize, bool); 20] = [

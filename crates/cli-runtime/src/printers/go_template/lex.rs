@@ -1,7 +1,7 @@
 //! From the text of a template to its tokens. Models text/template/parse/lex.go.
 
-use crate::api::quote;
-use crate::terminal::printers::code_point;
+use crate::printers::code_point;
+use orrery_api::quote;
 
 /// What a token is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -14,8 +14,8 @@ mod tree;
 
 use std::collections::BTreeMap;
 
-use crate::api::patch::printed;
-use crate::api::{Value, quote};
+use orrery_api::patch::printed;
+use orrery_api::{Value, quote};
 use tree::Node;
 
 /// A template that has been read.

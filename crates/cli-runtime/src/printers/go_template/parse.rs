@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::functions;
 use super::lex::{self, Kind, Token};
 use super::tree::{Call, Command, Node, Operand, Pipeline, Word};
-use crate::api::{Value, quote};
+use orrery_api::{Value, quote};
 
 /// How deep parts and parentheses may nest.
 const DEPTH_MAX: usize = 32;

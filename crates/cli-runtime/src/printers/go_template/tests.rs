@@ -1,7 +1,7 @@
 //! Templates as people write them.
 
 use super::GoTemplate;
-use crate::manifest;
+use orrery_manifest as manifest;
 
 const OBJECT: &str = r#"{"kind":"List","items":[
     {"metadata":{"name":"a","labels":{"app":"web","b":"c"}},"spec":{"n":2,"on":true}},

@@ -3,7 +3,7 @@
 
 use std::fmt::{Display, Formatter, Result};
 
-use crate::api::{Value, quote};
+use orrery_api::{Value, quote};
 
 /// A part of a template.
 #[derive(Clone, PartialEq, Debug)]

@@ -2,7 +2,7 @@
 //! errors.
 
 use super::{Filter, Node, Slice};
-use crate::api::{Value, patch};
+use orrery_api::{Value, patch};
 
 /// How many values may be looked at: far more than any listing has, far fewer than nested ranges
 /// could ask for.

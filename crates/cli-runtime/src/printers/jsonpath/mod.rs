@@ -7,7 +7,7 @@
 mod eval;
 mod parse;
 
-use crate::api::{Value, patch, quote};
+use orrery_api::{Value, patch, quote};
 
 /// A template that has been read.
 #[derive(Clone, PartialEq, Debug)]

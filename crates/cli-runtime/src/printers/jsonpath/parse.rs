@@ -1,8 +1,8 @@
 //! Reading a template. Models client-go/util/jsonpath/parser.go, with its errors.
 
 use super::{Filter, Node, Slice};
-use crate::api::Value;
-use crate::terminal::printers::code_point;
+use crate::printers::code_point;
+use orrery_api::Value;
 
 /// Filters and unions hold paths, which hold filters and unions: no deeper than this.
 const DEPTH_MAX: usize = 20;

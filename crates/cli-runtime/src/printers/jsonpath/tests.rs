@@ -1,7 +1,7 @@
 //! Templates as people write them, and as nobody should.
 
 use super::*;
-use crate::manifest;
+use orrery_manifest as manifest;
 
 const LIST: &str = r#"
 kind: List

@@ -10,11 +10,11 @@ use std::sync::Arc;
 use super::placement;
 use super::revisions::{HASH_LABEL, Revisions, hash_of, revision_of};
 use super::{Action, Owner, Plan, Sight, body, pod_of};
-use crate::api::types::{Pod, PodTemplateSpec};
-use crate::api::{Codec, Object, Resource, Str, Timestamp, Value};
-use crate::controllers::Caches;
-use crate::controllers::controller::Profile;
-use crate::sim::{Duration, Map, Time};
+use crate::Caches;
+use crate::controller::Profile;
+use orrery_api::types::{Pod, PodTemplateSpec};
+use orrery_api::{Codec, Object, Resource, Str, Timestamp, Value};
+use orrery_sim::{Duration, Map, Time};
 
 /// The controller of DaemonSets.
 #[derive(Clone, Debug)]

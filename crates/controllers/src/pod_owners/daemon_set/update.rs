@@ -3,8 +3,8 @@
 //! Models pkg/controller/daemon/update.go.
 
 use super::Daemons;
-use crate::api::{Codec, IntOrString, Object, Value};
-use crate::controllers::pod_owners::Action;
+use crate::pod_owners::Action;
+use orrery_api::{Codec, IntOrString, Object, Value};
 
 impl<'a> Daemons<'a> {
     /// A bound of the strategy for so many pods; zero where it is not said.

@@ -3,8 +3,8 @@
 //! Models pkg/controller/job/backoff_utils.go.
 
 use super::tally::Tally;
-use crate::api::{Timestamp, Uid};
-use crate::controllers::pod_owners::Sight;
+use crate::pod_owners::Sight;
+use orrery_api::{Timestamp, Uid};
 
 /// How long to wait after the first failure, and at most.
 const BACK_OFF: i64 = 10;

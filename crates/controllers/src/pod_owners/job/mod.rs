@@ -13,12 +13,12 @@ use std::collections::BTreeSet;
 use self::back_off::BackOff;
 use self::tally::{Tally, is_tracked};
 use super::{Action, Owner, Plan, Sight, body};
-use crate::api::rpc::Call;
-use crate::api::types::ObjectMeta;
-use crate::api::{Codec, Fields, Key, Object, Resource, Timestamp, Uid, Value};
-use crate::controllers::controller::Profile;
-use crate::controllers::ownership::metadata_patch;
-use crate::sim::Duration;
+use crate::controller::Profile;
+use crate::ownership::metadata_patch;
+use orrery_api::rpc::Call;
+use orrery_api::types::ObjectMeta;
+use orrery_api::{Codec, Fields, Key, Object, Resource, Timestamp, Uid, Value};
+use orrery_sim::Duration;
 
 /// The controller of Jobs.
 #[derive(Clone, Debug)]

@@ -8,11 +8,11 @@ use super::Job;
 use super::back_off::pause;
 use super::policy::{Verdict, verdict};
 use super::tally::{self, FAILURES, INDEX, TRACKED, failures_before, index_of};
-use crate::api::types::ObjectMeta;
-use crate::api::{Object, Str, Timestamp, Value};
-use crate::controllers::pod_owners::{Action, Plan, Sight, pod_of};
-use crate::controllers::replicaset::pods_to_delete;
-use crate::sim::Duration;
+use crate::pod_owners::{Action, Plan, Sight, pod_of};
+use crate::replicaset::pods_to_delete;
+use orrery_api::types::ObjectMeta;
+use orrery_api::{Object, Str, Timestamp, Value};
+use orrery_sim::Duration;
 
 /// How long a name may be before the characters that make it its own.
 /// Models MaxGeneratedNameLength.

@@ -3,7 +3,7 @@
 //! Models pkg/controller/job/{pod_failure_policy,success_policy}.go.
 
 use super::indexes::Indexes;
-use crate::api::{Object, Value};
+use orrery_api::{Object, Value};
 
 /// What the policy says of a pod that has failed.
 #[derive(Clone, PartialEq, Eq, Debug)]

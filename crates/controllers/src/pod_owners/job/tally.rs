@@ -6,9 +6,9 @@
 
 use super::indexes::Indexes;
 use super::policy::{Verdict, verdict};
-use crate::api::types::PodCondition;
-use crate::api::{Codec, Object, Timestamp, Uid, Value};
-use crate::controllers::pod_owners::{Sight, body};
+use crate::pod_owners::{Sight, body};
+use orrery_api::types::PodCondition;
+use orrery_api::{Codec, Object, Timestamp, Uid, Value};
 
 /// The finalizer of pods that have not been counted.
 pub const TRACKED: &str = "batch.kubernetes.io/job-tracking";

@@ -1,7 +1,7 @@
 //! DaemonSets against a small apiserver.
 
 use super::*;
-use crate::api::types::{Node, NodeCondition};
+use orrery_api::types::{Node, NodeCondition};
 
 #[test]
 fn every_node_that_will_have_one_gets_a_pod() {

@@ -4,10 +4,10 @@ mod daemon_sets;
 mod jobs;
 mod stateful_sets;
 
-use crate::api::testkit;
-use crate::api::types::{Pod, PodCondition};
-use crate::api::{Key, Object, Resource, Timestamp, Value};
-use crate::controllers::testing::World;
+use crate::testing::World;
+use orrery_api::types::{Pod, PodCondition};
+use orrery_api::{Key, Object, Resource, Timestamp, Value};
+use orrery_testkit as testkit;
 
 use super::placement;
 

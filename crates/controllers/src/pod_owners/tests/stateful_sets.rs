@@ -1,7 +1,7 @@
 //! StatefulSets against a small apiserver.
 
 use super::*;
-use crate::api::rpc::DeleteOptions;
+use orrery_api::rpc::DeleteOptions;
 
 const SETS: Resource = Resource::STATEFULSETS;
 

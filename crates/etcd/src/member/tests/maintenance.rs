@@ -1,8 +1,8 @@
 //! Quota, alarms, defragmentation, hashes, copies.
 
 use super::*;
-use crate::etcd::alarm::{Alarm, AlarmKind};
-use crate::etcd::rpc::Status;
+use crate::alarm::{Alarm, AlarmKind};
+use crate::rpc::Status;
 
 fn status(world: &mut World, at: usize) -> Status {
     match world.get(at, Request::Status) {

@@ -8,12 +8,12 @@ mod service;
 use std::sync::Arc;
 
 use super::{Disk, Fault, Identity, Input, Member, Message, Out, Settings};
-use crate::etcd::membership::MemberInfo;
-use crate::etcd::mvcc::{KeyRange, Op, RangeError, Txn};
-use crate::etcd::raft::Role;
-use crate::etcd::record::Told;
-use crate::etcd::rpc::{Cancelled, Error, Events, Reply, Request, Response, WatchOptions};
-use crate::sim::{Address, Duration, Effect, HostId, Outbox, Queue, RecordId, Rng, Time};
+use crate::membership::MemberInfo;
+use crate::mvcc::{KeyRange, Op, RangeError, Txn};
+use crate::record::Told;
+use crate::rpc::{Cancelled, Error, Events, Reply, Request, Response, WatchOptions};
+use orrery_raft::Role;
+use orrery_sim::{Address, Duration, Effect, HostId, Outbox, Queue, RecordId, Rng, Time};
 
 const CLIENT: Address = Address::new(HostId(99), 1);
 const LATENCY: Duration = Duration::from_micros(250);

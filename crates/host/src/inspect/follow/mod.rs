@@ -15,20 +15,21 @@ use std::sync::Arc;
 
 use smol_str::{SmolStr, ToSmolStr};
 
-use crate::api::Key;
-use crate::cluster::rooms::apiserver::{self, Answered, What};
-use crate::cluster::rooms::etcd::{self, raft};
-use crate::cluster::rooms::kubelet::{self, ContainerRecord, PodRecord};
-use crate::cluster::rooms::scheduler::{self, explain::Decided, explain::Decision};
-use crate::cluster::rooms::terminal;
-use crate::cluster::{BranchId, Command, Component, Record, Said, Session};
-use crate::sim::RecordId;
-use crate::timeline;
-use crate::view::engine::deeds::{self, Records};
-use crate::view::engine::names::{instant, place_at, place_of, stored_at};
-use crate::view::inspector::StoryView;
-use crate::view::subject::{Part, Place};
-use crate::view::telling::{Beat, Step};
+use crate::deeds::{self, Records};
+use crate::names::{instant, place_at, place_of, stored_at};
+use orrery_api::Key;
+use orrery_apiserver::{self as apiserver, Answered, What};
+use orrery_cluster::{BranchId, Command, Component, Record, Said, Session};
+use orrery_etcd::{self as etcd, raft};
+use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
+use orrery_scheduler as scheduler;
+use orrery_scheduler::explain::{Decided, Decision};
+use orrery_sim::RecordId;
+use orrery_terminal as terminal;
+use orrery_timeline as timeline;
+use orrery_view::inspector::StoryView;
+use orrery_view::subject::{Part, Place};
+use orrery_view::telling::{Beat, Step};
 
 use steps::{Heard, Steps};
 pub use traffic::beat;

@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 
 use smol_str::{SmolStr, ToSmolStr};
 
-use crate::cluster::{Record, Session, Summary};
-use crate::sim::RecordId;
-use crate::timeline;
-use crate::view::engine::deeds::label;
-use crate::view::engine::flights;
-use crate::view::engine::names::{instant, place_at};
-use crate::view::inspector::StoryView;
-use crate::view::story::Actor;
-use crate::view::subject::{MessageId, ObjectId, Place};
-use crate::view::telling::{Beat, Made, Request, Step, Told, Verb, Work};
+use crate::deeds::label;
+use crate::flights;
+use crate::names::{instant, place_at};
+use orrery_cluster::{Record, Session, Summary};
+use orrery_sim::RecordId;
+use orrery_timeline as timeline;
+use orrery_view::inspector::StoryView;
+use orrery_view::story::Actor;
+use orrery_view::subject::{MessageId, ObjectId, Place};
+use orrery_view::telling::{Beat, Made, Request, Step, Told, Verb, Work};
 
 /// Requests that are kept of a step.
 const REQUESTS_MAX: usize = 12;
@@ -63,7 +63,7 @@ impl Steps {
     ) -> usize {
         self.additions += 1;
         let joined = self.all.iter_mut().position(|step| match &mut step.told {
-            Told::Beat(told) => told.join(&beat),
+            Told::Beat(told) => join(told, &beat),
             Told::Deed(_) | Told::Words(_) => false,
         });
         let number = joined.unwrap_or_else(|| {
@@ -146,44 +146,41 @@ impl Steps {
     }
 }
 
-impl Beat {
-    /// Takes in what else was done, if the same one did it.
-    fn join(&mut self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Asks(program), Self::Asks(other)) if program == other => {}
-            (Self::AsksStore(program, host), Self::AsksStore(other, also))
-                if (&*program, &*host) == (other, also) => {}
-            (Self::Answers(_), Self::Answers(_)) | (Self::HasNoImage(..), Self::HasNoImage(..)) => {
-            }
-            (Self::Checks(_, changed), Self::Checks(_, also)) => join_names(changed, also),
-            (Self::Agree(work), Self::Agree(also)) => join_work(work, also),
-            (Self::Works(who, work), Self::Works(other, also)) if who == other => {
-                join_work(work, also);
-            }
-            (Self::Places(pods, nodes), Self::Places(more, also)) => {
-                join_names(nodes, also);
-                *pods += more;
-            }
-            (Self::FindsNone(pods, _), Self::FindsNone(more, _))
-            | (Self::Start(pods), Self::Start(more))
-            | (Self::Stop(pods), Self::Stop(more))
-            | (Self::Report(pods), Self::Report(more)) => *pods += more,
-            (Self::Routes(host, rules), Self::Routes(other, also)) if host == other => {
-                join_names(rules, also);
-            }
-            (
-                one @ (Self::Finds(..)
-                | Self::Reaches(..)
-                | Self::Chooses(_)
-                | Self::Replies(..)
-                | Self::Fails(_)),
-                other,
-            ) if one == other => {}
-            (Self::End(times, code), Self::End(more, other)) if code == other => *times += more,
-            _ => return false,
+/// Takes in what else was done, if the same one did it.
+fn join(beat: &mut Beat, other: &Beat) -> bool {
+    match (beat, other) {
+        (Beat::Asks(program), Beat::Asks(other)) if program == other => {}
+        (Beat::AsksStore(program, host), Beat::AsksStore(other, also))
+            if (&*program, &*host) == (other, also) => {}
+        (Beat::Answers(_), Beat::Answers(_)) | (Beat::HasNoImage(..), Beat::HasNoImage(..)) => {}
+        (Beat::Checks(_, changed), Beat::Checks(_, also)) => join_names(changed, also),
+        (Beat::Agree(work), Beat::Agree(also)) => join_work(work, also),
+        (Beat::Works(who, work), Beat::Works(other, also)) if who == other => {
+            join_work(work, also);
         }
-        true
+        (Beat::Places(pods, nodes), Beat::Places(more, also)) => {
+            join_names(nodes, also);
+            *pods += more;
+        }
+        (Beat::FindsNone(pods, _), Beat::FindsNone(more, _))
+        | (Beat::Start(pods), Beat::Start(more))
+        | (Beat::Stop(pods), Beat::Stop(more))
+        | (Beat::Report(pods), Beat::Report(more)) => *pods += more,
+        (Beat::Routes(host, rules), Beat::Routes(other, also)) if host == other => {
+            join_names(rules, also);
+        }
+        (
+            one @ (Beat::Finds(..)
+            | Beat::Reaches(..)
+            | Beat::Chooses(_)
+            | Beat::Replies(..)
+            | Beat::Fails(_)),
+            other,
+        ) if one == other => {}
+        (Beat::End(times, code), Beat::End(more, other)) if code == other => *times += more,
+        _ => return false,
     }
+    true
 }
 
 fn join_names(names: &mut Vec<SmolStr>, also: &[SmolStr]) {

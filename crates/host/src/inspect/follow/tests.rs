@@ -1,10 +1,10 @@
 //! Stories of commands, word for word.
 
 use super::*;
-use crate::cluster::Config;
-use crate::sim::Duration;
-use crate::view::story::plain;
-use crate::view::words::Lang;
+use orrery_cluster::Config;
+use orrery_sim::Duration;
+use orrery_view::story::plain;
+use orrery_view::words::Lang;
 
 /// What comes of some lines, each given so many seconds, on a cluster that has come up: the steps
 /// of the last one.

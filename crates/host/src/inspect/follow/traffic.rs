@@ -3,14 +3,14 @@
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use super::{Entry, Following};
-use crate::cluster::rooms::addons::{self, Verdict};
-use crate::cluster::rooms::cni::{Refusal, Way};
-use crate::cluster::{Component, Hop, Session, Trouble};
-use crate::sim::{HostId, RecordId};
-use crate::view::engine::deeds::Records;
-use crate::view::engine::names::place_of;
-use crate::view::telling::Beat;
-use crate::view::words::josa::Josa;
+use crate::deeds::Records;
+use crate::names::place_of;
+use orrery_addons::{self as addons, Verdict};
+use orrery_cluster::{Component, Hop, Session, Trouble};
+use orrery_cni::{Refusal, Way};
+use orrery_sim::{HostId, RecordId};
+use orrery_view::telling::Beat;
+use orrery_view::words::josa::Josa;
 
 /// How far back it is looked whether a hop came of the command.
 const CAUSES_MAX: usize = 60;

@@ -1,15 +1,15 @@
 //! Writes as a part of the story: whose they were, and what they came to.
 
-use crate::api::{Key, rpc};
-use crate::cluster::rooms::apiserver::What;
-use crate::cluster::rooms::etcd::{KeyChange, raft};
-use crate::cluster::{Component, Origin, Said, Session, Writer, request_for};
-use crate::sim::RecordId;
-use crate::view::engine::deeds::{Records, controller_actor, speaker};
-use crate::view::engine::names::{place_at, place_of};
-use crate::view::story::Actor;
-use crate::view::subject::ObjectId;
-use crate::view::telling::{Beat, Verb};
+use crate::deeds::{Records, controller_actor, speaker};
+use crate::names::{place_at, place_of};
+use orrery_api::{Key, rpc};
+use orrery_apiserver::What;
+use orrery_cluster::{Component, Origin, Said, Session, Writer, request_for};
+use orrery_etcd::{KeyChange, raft};
+use orrery_sim::RecordId;
+use orrery_view::story::Actor;
+use orrery_view::subject::ObjectId;
+use orrery_view::telling::{Beat, Verb};
 
 use super::super::why::silences;
 use super::steps::Heard;

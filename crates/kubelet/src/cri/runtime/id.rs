@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use crate::api::types::Uid;
-use crate::kubelet::cri::registry::digest_text;
-use crate::sim::Fingerprint;
+use crate::cri::registry::digest_text;
+use orrery_api::types::Uid;
+use orrery_sim::Fingerprint;
 
 /// The identity of a container or sandbox; printed as 64 hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

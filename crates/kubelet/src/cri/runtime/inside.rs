@@ -7,11 +7,11 @@
 use std::sync::Arc;
 
 use super::{Ending, NOT_STARTED, Note, PodRuntime, Run, Runtime};
-use crate::api::Str;
-use crate::api::types::Uid;
-use crate::kubelet::workload::{Call, Disks, Foreseen, Inside, Program, Scene};
-use crate::programs::Input;
-use crate::sim::{Duration, Time};
+use orrery_api::Str;
+use orrery_api::types::Uid;
+use orrery_programs::Input;
+use orrery_sim::{Duration, Time};
+use orrery_workload::{Call, Disks, Foreseen, Inside, Program, Scene};
 
 impl Runtime {
     /// The pods in which programs really run, and so can take memory and fill disks.

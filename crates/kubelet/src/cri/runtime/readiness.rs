@@ -1,10 +1,10 @@
 //! Whether a machine can take pods: its network, its runtime, its power.
 
 use super::{Ending, LOST, Network, Plugins, Runtime};
-use crate::api::Str;
-use crate::api::types::Uid;
-use crate::kubelet::sync::NETWORK_NOT_READY;
-use crate::sim::{Duration, Time};
+use crate::sync::NETWORK_NOT_READY;
+use orrery_api::Str;
+use orrery_api::types::Uid;
+use orrery_sim::{Duration, Time};
 
 impl Runtime {
     /// Why the machine takes no pods at `now`, if that is so. That its runtime is gone a kubelet

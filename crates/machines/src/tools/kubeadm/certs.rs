@@ -4,9 +4,9 @@
 //! one with later dates and another signature.
 
 use super::{Deed, Look, Outcome, is_answered, reading, unknown};
-use crate::api::{Timestamp, base64};
-use crate::machines::{Certificate, certificate};
-use crate::sim::{Duration, Rng, Time};
+use crate::{Certificate, certificate};
+use orrery_api::{Timestamp, base64};
+use orrery_sim::{Duration, Rng, Time};
 
 /// A certificate: its name, its file below /etc/kubernetes, its authority, and what it is for.
 type Kept = (&'static str, &'static str, &'static str, &'static str);
@@ -170,7 +170,7 @@ fn check(look: &Look<'_>) -> Outcome {
 /// Renews one certificate, or all.
 fn renew(wanted: Option<&Kept>, look: &Look<'_>) -> Outcome {
     let mut outcome = Outcome::said(head("renew", look));
-    let mut say = |text: String| outcome.said.push((crate::programs::Stream::Out, text));
+    let mut say = |text: String| outcome.said.push((orrery_programs::Stream::Out, text));
     let all = CERTIFICATES.iter().filter(|kept| wanted.is_none_or(|wanted| wanted.0 == kept.0));
     for (name, _, _, what) in all {
         match renewed(name, look) {

@@ -3,8 +3,8 @@
 //! Models cmd/kubeadm/app/cmd/config.go and app/images.
 
 use super::{Arguments, Look, Outcome, own_version, unknown, warning};
-use crate::machines::images as needed;
-use crate::sim::Duration;
+use crate::images as needed;
+use orrery_sim::Duration;
 
 const INIT: &str = include_str!("init-defaults.yaml");
 const JOIN: &str = include_str!("join-defaults.yaml");
@@ -42,7 +42,7 @@ fn images(verb: &str, args: &[&str], look: &Look<'_>) -> Result<Outcome, String>
     let version = given.text("kubernetes-version");
     let mut outcome = Outcome::default();
     if version.is_none_or(|version| version.starts_with("stable")) {
-        outcome.said.push((crate::programs::Stream::Err, offline("stable-1", look)));
+        outcome.said.push((orrery_programs::Stream::Err, offline("stable-1", look)));
         outcome.takes = Duration::from_secs(5);
     }
     let version = version.filter(|version| !version.starts_with("stable")).unwrap_or(&own);
@@ -51,7 +51,7 @@ fn images(verb: &str, args: &[&str], look: &Look<'_>) -> Result<Outcome, String>
         "pull" => format!("[config/images] Pulled {image}\n"),
         _ => format!("{image}\n"),
     };
-    outcome.said.push((crate::programs::Stream::Out, all.map(line).collect()));
+    outcome.said.push((orrery_programs::Stream::Out, all.map(line).collect()));
     if verb == "pull" {
         outcome.takes += Duration::from_secs(6);
     }

@@ -9,11 +9,11 @@ use super::preflight::{self, Check};
 use super::script::Script;
 use super::token::authority_hash;
 use super::{Arguments, Deed, Look, Outcome, is_answered, own_version, unknown};
-use crate::machines::About;
-use crate::machines::kubeadm::{created, first_token};
-use crate::machines::packages::number;
-use crate::machines::tools::Unit;
-use crate::sim::Duration;
+use crate::About;
+use crate::kubeadm::{created, first_token};
+use crate::packages::number;
+use crate::tools::Unit;
+use orrery_sim::Duration;
 
 const FLAGS: [&str; 15] = [
     "apiserver-advertise-address=",

@@ -9,15 +9,15 @@ use super::{
     Arguments, Deed, Look, Outcome, is_answered, master, object, preflight, reading, unanswered,
     unknown, warning,
 };
-use crate::api::bootstrap::{self, Token};
-use crate::api::types::Node;
-use crate::api::{Key, Object, Resource, base64, quote};
-use crate::machines::certificate;
-use crate::machines::der::{self, tag};
-use crate::machines::kubeadm::{Authority, joined};
-use crate::machines::tools::Unit;
-use crate::programs::files::Entry;
-use crate::sim::Duration;
+use crate::certificate;
+use crate::der::{self, tag};
+use crate::kubeadm::{Authority, joined};
+use crate::tools::Unit;
+use orrery_api::bootstrap::{self, Token};
+use orrery_api::types::Node;
+use orrery_api::{Key, Object, Resource, base64, quote};
+use orrery_programs::files::Entry;
+use orrery_sim::Duration;
 
 const FLAGS: [&str; 15] = [
     "apiserver-advertise-address=",
@@ -151,7 +151,7 @@ fn discover(discovery: &Discovery<'_>, look: &Look<'_>) -> Outcome {
     let path = "/api/v1/namespaces/kube-public/configmaps/cluster-info?timeout=10s";
     let (host, port) = endpoint.rsplit_once(':').unwrap_or((endpoint, ""));
     let server = look.about.server.trim_start_matches("https://");
-    let is_master = |(name, ip): &(crate::api::Str, crate::api::Str)| name == host || ip == host;
+    let is_master = |(name, ip): &(orrery_api::Str, orrery_api::Str)| name == host || ip == host;
     let is_known =
         *endpoint == server || port == "6443" && look.about.masters.iter().any(is_master);
     if !is_known || !is_answered(look) {

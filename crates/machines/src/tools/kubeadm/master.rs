@@ -10,12 +10,12 @@ use super::preflight::{self, Check};
 use super::script::{ADMIN, Script};
 use super::upgrade::running;
 use super::{Arguments, Deed, Look, Outcome, cluster_configuration, configured_version, object};
-use crate::api::bootstrap::{Terms, Token};
-use crate::api::{Resource, base64, quote};
-use crate::machines::kubeadm::created;
-use crate::machines::tools::Unit;
-use crate::machines::{About, MANIFESTS};
-use crate::sim::Duration;
+use crate::kubeadm::created;
+use crate::tools::Unit;
+use crate::{About, MANIFESTS};
+use orrery_api::bootstrap::{Terms, Token};
+use orrery_api::{Resource, base64, quote};
+use orrery_sim::Duration;
 
 const SECRET: &str = "kubeadm-certs";
 const PKI: &str = "/etc/kubernetes/pki";

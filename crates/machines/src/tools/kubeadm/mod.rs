@@ -19,12 +19,12 @@ mod token;
 mod upgrade;
 
 use super::{Deed, Look, Outcome, processes};
-use crate::api::{Key, Resource, Value, klog, quote};
-use crate::kubelet::cri;
-use crate::machines::packages;
-use crate::machines::{Certificate, VERSION, kubeadm as files};
-use crate::sim::Duration;
+use crate::packages;
+use crate::{Certificate, VERSION, kubeadm as files};
 use arguments::Arguments;
+use orrery_api::{Key, Resource, Value, klog, quote};
+use orrery_kubelet::cri;
+use orrery_sim::Duration;
 use script::Script;
 
 /// How it is used.
@@ -156,7 +156,7 @@ fn object(resource: Resource, namespace: &str, name: &str, look: &Look<'_>) -> O
 /// that it shows is good.
 fn is_answered(look: &Look<'_>) -> bool {
     let shown = look.read("/etc/kubernetes/pki/apiserver.crt");
-    let is_good = |text: crate::api::Str| {
+    let is_good = |text: orrery_api::Str| {
         Certificate::read(&text).is_some_and(|it| (it.not_before..it.not_after).contains(&look.now))
     };
     (look.objects)(Resource::NODES).is_some() && shown.is_none_or(is_good)

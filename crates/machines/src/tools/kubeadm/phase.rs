@@ -5,13 +5,13 @@
 use super::config::offline;
 use super::script::{ADMIN, Script, quoted};
 use super::{Arguments, Deed, Look, Outcome, master, own_version, unknown};
-use crate::api::{Str, quote};
-use crate::machines::About;
-use crate::machines::MANIFESTS;
-use crate::machines::kubeadm::{Kept, created};
-use crate::machines::tools::Unit;
-use crate::programs::files::Entry;
-use crate::sim::Duration;
+use crate::About;
+use crate::MANIFESTS;
+use crate::kubeadm::{Kept, created};
+use crate::tools::Unit;
+use orrery_api::{Str, quote};
+use orrery_programs::files::Entry;
+use orrery_sim::Duration;
 
 const PKI: &str = "/etc/kubernetes/pki";
 /// The certificates in their order: their phases and their files, and whether they are authorities.

@@ -6,9 +6,9 @@
 use super::preflight;
 use super::script::{ADMIN, Script};
 use super::{Arguments, Deed, Look, Outcome, is_answered, reading, unanswered, unknown, warning};
-use crate::machines::MANIFESTS;
-use crate::machines::tools::Unit;
-use crate::sim::Duration;
+use crate::MANIFESTS;
+use crate::tools::Unit;
+use orrery_sim::Duration;
 
 const FLAGS: [&str; 7] = [
     "cert-dir=",

@@ -5,7 +5,7 @@
 //! time lets others work.
 
 use super::Outcome;
-use crate::sim::Duration;
+use orrery_sim::Duration;
 
 /// The kubeconfig with which kubeadm works on a master.
 pub const ADMIN: &str = "/etc/kubernetes/admin.conf";

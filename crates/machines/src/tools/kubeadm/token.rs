@@ -6,12 +6,12 @@ use sha2::{Digest, Sha256};
 
 use super::script::{ADMIN, Script, quoted};
 use super::{Arguments, Look, Outcome, WIDTH_MIN, is_answered, left, object, unanswered, unknown};
-use crate::api::bootstrap::{self, Terms, Token};
-use crate::api::{Resource, Timestamp, quote};
-use crate::machines::der::{self, tag};
-use crate::machines::kubeadm::{Authority, usual_terms};
-use crate::machines::tools::text::columns;
-use crate::sim::Duration;
+use crate::der::{self, tag};
+use crate::kubeadm::{Authority, usual_terms};
+use crate::tools::text::columns;
+use orrery_api::bootstrap::{self, Terms, Token};
+use orrery_api::{Resource, Timestamp, quote};
+use orrery_sim::Duration;
 
 const PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\.([a-z0-9]{16})\\\\z";
 const ID_PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\z";
@@ -245,7 +245,7 @@ fn delete(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::Time;
+    use orrery_sim::Time;
 
     #[test]
     fn lives_are_read_as_go_writes_them() {
@@ -263,7 +263,7 @@ mod tests {
         let token = Token { id: "abcdef".into(), secret: "0123456789abcdef".into() };
         let terms =
             Terms { description: "for tests".into(), ..usual_terms(Time::from_secs(1_000)) };
-        let (documents, _) = crate::manifest::read(&token.manifest(&terms));
+        let (documents, _) = orrery_manifest::read(&token.manifest(&terms));
         let secret = &documents[0].value;
         assert_eq!((Token::kept(secret), Terms::kept(secret)), (Some(token), terms));
     }

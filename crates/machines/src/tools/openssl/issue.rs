@@ -5,12 +5,12 @@
 use super::super::{Look, Outcome};
 use super::names::Subject;
 use super::{Args, keys, text};
-use crate::api::certificate::{instant, signature};
-use crate::machines::certificate;
-use crate::machines::der::{self, tag};
-use crate::machines::{Certificate, Usage};
-use crate::programs::Stream;
-use crate::sim::{Duration, Fingerprint, Time};
+use crate::certificate;
+use crate::der::{self, tag};
+use crate::{Certificate, Usage};
+use orrery_api::certificate::{instant, signature};
+use orrery_programs::Stream;
+use orrery_sim::{Duration, Fingerprint, Time};
 
 const REQUEST: &str = "CERTIFICATE REQUEST";
 const ALTERNATIVES: [u8; 3] = [0x55, 0x1d, 0x11];
@@ -130,7 +130,7 @@ pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         None => {
             let name = args.value("-keyout").unwrap_or("privkey.pem");
             let text = keys::fresh(look, name);
-            let path = crate::programs::files::whole(look.here, name);
+            let path = orrery_programs::files::whole(look.here, name);
             made.push(super::super::Deed::Write(path, text.clone().into()));
             text
         }

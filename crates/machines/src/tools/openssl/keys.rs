@@ -2,8 +2,8 @@
 
 use super::super::{Deed, Look, Outcome};
 use super::Args;
-use crate::machines::certificate;
-use crate::machines::der::{self, tag};
+use crate::certificate;
+use crate::der::{self, tag};
 
 const OPENSSL: &str = "PRIVATE KEY";
 const TRADITIONAL: &str = "RSA PRIVATE KEY";
@@ -83,7 +83,7 @@ impl Args<'_> {
     pub fn write(&self, look: &Look<'_>, flag: &str, text: String) -> Outcome {
         match self.value(flag) {
             Some(name) => {
-                let path = crate::programs::files::whole(look.here, name);
+                let path = orrery_programs::files::whole(look.here, name);
                 Outcome::does(Deed::Write(path, text.into()))
             }
             None => Outcome::said(text),

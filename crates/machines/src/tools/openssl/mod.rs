@@ -11,11 +11,11 @@ mod text;
 use std::fmt::Write as _;
 
 use super::{Look, Outcome};
-use crate::api::{Str, Timestamp};
-use crate::machines::Certificate;
-use crate::machines::der;
-use crate::programs::Stream;
-use crate::sim::Time;
+use crate::Certificate;
+use crate::der;
+use orrery_api::{Str, Timestamp};
+use orrery_programs::Stream;
+use orrery_sim::Time;
 
 /// The arguments of a command.
 struct Args<'a>(&'a [&'a str]);
@@ -208,7 +208,7 @@ fn x509(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         None => {}
     }
     if let Some(seconds) = args.value("-checkend").and_then(|text| text.parse::<u64>().ok()) {
-        let ends = *not_after <= look.now + crate::sim::Duration::from_secs(seconds);
+        let ends = *not_after <= look.now + orrery_sim::Duration::from_secs(seconds);
         let said = if ends { "Certificate will expire\n" } else { "Certificate will not expire\n" };
         return Outcome { code: i32::from(ends), ..Outcome::said(out + said) };
     }

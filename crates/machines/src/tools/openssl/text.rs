@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use super::names::Subject;
 use super::{date, issue};
-use crate::machines::{Certificate, der};
+use crate::{Certificate, der};
 
 /// An extension as it is printed.
 struct Extension {
@@ -182,9 +182,9 @@ fn seal(signature: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::machines::Usage;
-    use crate::machines::certificate::Name;
-    use crate::sim::{Rng, Time};
+    use crate::Usage;
+    use crate::certificate::Name;
+    use orrery_sim::{Rng, Time};
 
     #[test]
     fn extensions_are_told_by_their_names() {

@@ -3,7 +3,7 @@
 //! Invariant: depth is bounded, so that no program can exhaust the stack.
 
 use super::lex::{name_of, quoted, slashed};
-use crate::programs::regex::Regex;
+use crate::regex::Regex;
 
 /// Brackets within brackets at most.
 const DEPTH_MAX: u32 = 50;

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 
 use super::parse::{Expr, Program, Step, When};
 use super::value::Val;
-use crate::api::Str;
-use crate::programs::regex::Regex;
-use crate::programs::tools::echo;
-use crate::programs::{BYTES_MAX, replaced};
+use crate::regex::Regex;
+use crate::tools::echo;
+use crate::{BYTES_MAX, replaced};
+use orrery_api::Str;
 
 /// How much is done before a program counts as one that never ends.
 const STEPS_MAX: u32 = 300_000;

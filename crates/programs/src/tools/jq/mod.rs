@@ -7,8 +7,8 @@ mod parse;
 mod run;
 
 use super::{Args, Call, Outcome};
-use crate::api::{Str, Value};
-use crate::manifest;
+use orrery_api::{Str, Value};
+use orrery_manifest as manifest;
 
 /// `jq [-r] [-c] [-n] [-s] [-e] [--arg NAME VALUE] FILTER [FILE]...`.
 pub fn jq(call: &mut Call<'_>) -> Outcome {

@@ -2,7 +2,7 @@
 //!
 //! Invariant: depth is bounded, so that no filter can exhaust the stack.
 
-use crate::api::{Str, Value};
+use orrery_api::{Str, Value};
 
 /// Brackets within brackets at most.
 const DEPTH_MAX: u32 = 50;

@@ -5,9 +5,9 @@
 use std::cmp::Ordering;
 
 use super::parse::Filter;
-use crate::api::{Str, Value, base64};
-use crate::programs::BYTES_MAX;
-use crate::programs::regex::Regex;
+use crate::BYTES_MAX;
+use crate::regex::Regex;
+use orrery_api::{Str, Value, base64};
 
 /// How much is done before a filter counts as one that never ends.
 const STEPS_MAX: usize = 1_000_000;

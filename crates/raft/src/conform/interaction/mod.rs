@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::Runner;
 use super::output::Output;
 use super::script::{Arg, Command};
-use crate::etcd::raft::{
+use crate::{
     Bytes, ConfChange, ConfChangeSingle, ConfChangeTransition, ConfChangeV2, Level, Message,
     MessageType, RawNode, Role, Snapshot,
 };

@@ -7,12 +7,12 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Done, Env, Failure, Member, first, flag, number};
-use crate::etcd::raft::conform::script::Arg;
-use crate::etcd::raft::{
+use crate::conform::script::Arg;
+use crate::{
     Bytes, ConfState, Config, EntryId, Level, Limits, RawNode, ReadOnlyOption, Snapshot,
     SnapshotSource, Storage, UNLIMITED,
 };
-use crate::sim::Rng;
+use orrery_sim::Rng;
 
 impl Env {
     pub(super) fn add_nodes(&mut self, args: &[Arg]) -> Done {

@@ -7,8 +7,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::{Done, Env, Failure, Member, nonsense, number, said};
-use crate::etcd::raft::conform::script::Arg;
-use crate::etcd::raft::{
+use crate::conform::script::Arg;
+use crate::{
     APPEND_THREAD, APPLY_THREAD, Bytes, Entry, HardState, Message, Snapshot, SnapshotSource,
 };
 

@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 
 use super::{count, meant_by, namespace_labels};
-use crate::api::Str;
-use crate::scheduler::framework::{Ctx, Filter, Status};
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::{Affinities, AffinityTerm, PodInfo};
+use crate::framework::{Ctx, Filter, Status};
+use crate::node_info::NodeInfo;
+use crate::pod::{Affinities, AffinityTerm, PodInfo};
+use orrery_api::Str;
 
 /// Who is where, as far as rules are about it.
 pub struct Rules<'a> {
@@ -149,11 +149,11 @@ fn means(ctx: &Ctx<'_>, terms: &[AffinityTerm], pod: &PodInfo) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use crate::api::Typed;
-    use crate::api::types::{Node, Pod};
-    use crate::scheduler::plugins::inter_pod_affinity::InterPodAffinity;
-    use crate::scheduler::plugins::testing::check_filter;
-    use crate::scheduler::testing::{cache, node, pod};
+    use crate::plugins::inter_pod_affinity::InterPodAffinity;
+    use crate::plugins::testing::check_filter;
+    use crate::testing::{cache, node, pod};
+    use orrery_api::Typed;
+    use orrery_api::types::{Node, Pod};
 
     const NOT_NEAR: Option<&str> = Some("node(s) didn't match pod affinity rules");
     const NOT_APART: Option<&str> = Some("node(s) didn't match pod anti-affinity rules");

@@ -7,15 +7,15 @@
 mod filter;
 mod score;
 
-use crate::api::codec::StrMap;
-use crate::api::types::{Node, Pod};
-use crate::api::{Key, Typed};
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Hint, Plugin, PreFilter, PreFiltered, PreScore, Score,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::plugins::helper::moves;
-use crate::scheduler::pod::{AffinityTerm, LabelSetId, Needs, PodInfo};
+use crate::node_info::NodeInfo;
+use crate::plugins::helper::moves;
+use crate::pod::{AffinityTerm, LabelSetId, Needs, PodInfo};
+use orrery_api::codec::StrMap;
+use orrery_api::types::{Node, Pod};
+use orrery_api::{Key, Typed};
 
 /// See the module.
 pub struct InterPodAffinity;
@@ -93,7 +93,7 @@ fn namespace_labels<'a>(ctx: &Ctx<'a>, namespace: &str) -> StrMap {
 
 /// The labels, with their namespaces, of pods on nodes that all of `terms` mean; sorted.
 fn meant_by(ctx: &Ctx<'_>, terms: &[&AffinityTerm]) -> Vec<LabelSetId> {
-    let mut known = (crate::api::Str::default(), StrMap::default());
+    let mut known = (orrery_api::Str::default(), StrMap::default());
     let sets = ctx.cache.label_sets().filter(|(namespace, _, labels)| {
         if known.0 != **namespace {
             known = ((*namespace).clone(), namespace_labels(ctx, namespace));

@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 
 use super::{count, meant_by, namespace_labels};
-use crate::scheduler::framework::{Ctx, SCORE_MAX, Score};
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::pod::{Affinities, AffinityTerm, LabelSetId};
+use crate::framework::{Ctx, SCORE_MAX, Score};
+use crate::node_info::NodeInfo;
+use crate::pod::{Affinities, AffinityTerm, LabelSetId};
 
 /// What a pod that must have the cycle's pod near adds to its domain.
 /// Models apis/config/v1/defaults.go hardPodAffinityWeight.
@@ -98,11 +98,11 @@ fn weighted(affinity: &Affinities) -> impl Iterator<Item = (i64, &AffinityTerm)>
 
 #[cfg(test)]
 mod tests {
-    use crate::api::Typed;
-    use crate::api::types::Pod;
-    use crate::scheduler::plugins::inter_pod_affinity::InterPodAffinity;
-    use crate::scheduler::plugins::testing::{Expected, check_score};
-    use crate::scheduler::testing::{cache, node, pod};
+    use crate::plugins::inter_pod_affinity::InterPodAffinity;
+    use crate::plugins::testing::{Expected, check_score};
+    use crate::testing::{cache, node, pod};
+    use orrery_api::Typed;
+    use orrery_api::types::Pod;
 
     fn wish(kind: &str, weight: u32, app: &str) -> String {
         format!(

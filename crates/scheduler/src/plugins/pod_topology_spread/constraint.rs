@@ -3,15 +3,15 @@
 //! Models pkg/scheduler/framework/plugins/podtopologyspread/common.go and plugin.go.
 
 use super::owners;
-use crate::api::codec::StrMap;
-use crate::api::labels::Selector;
-use crate::api::types::{Pod, TopologySpreadConstraint};
-use crate::api::{Str, Typed};
-use crate::scheduler::framework::Ctx;
-use crate::scheduler::node_info::{HOSTNAME, NodeInfo, TopologyKey, ZONE};
-use crate::scheduler::plugins::helper::keeps_away;
-use crate::scheduler::plugins::node_affinity::Required;
-use crate::scheduler::pod::{LabelSetId, PodInfo};
+use crate::framework::Ctx;
+use crate::node_info::{HOSTNAME, NodeInfo, TopologyKey, ZONE};
+use crate::plugins::helper::keeps_away;
+use crate::plugins::node_affinity::Required;
+use crate::pod::{LabelSetId, PodInfo};
+use orrery_api::codec::StrMap;
+use orrery_api::labels::Selector;
+use orrery_api::types::{Pod, TopologySpreadConstraint};
+use orrery_api::{Str, Typed};
 
 /// What happens when a constraint cannot be met.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

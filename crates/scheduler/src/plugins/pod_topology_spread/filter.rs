@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 
 use super::{Constraint, Constraints};
-use crate::api::Str;
-use crate::scheduler::framework::{Ctx, Filter, Status};
-use crate::scheduler::node_info::NodeInfo;
+use crate::framework::{Ctx, Filter, Status};
+use crate::node_info::NodeInfo;
+use orrery_api::Str;
 
 /// The constraints, each with its domains.
 pub struct Spread<'a>(Vec<(Constraint, Domains<'a>)>);
@@ -61,11 +61,11 @@ impl Filter for Spread<'_> {
 
 #[cfg(test)]
 mod tests {
-    use crate::api::Typed;
-    use crate::api::types::{Node, Pod};
-    use crate::scheduler::plugins::pod_topology_spread::PodTopologySpread;
-    use crate::scheduler::plugins::testing::check_filter;
-    use crate::scheduler::testing::{cache, node, pod};
+    use crate::plugins::pod_topology_spread::PodTopologySpread;
+    use crate::plugins::testing::check_filter;
+    use crate::testing::{cache, node, pod};
+    use orrery_api::Typed;
+    use orrery_api::types::{Node, Pod};
 
     const REFUSED: Option<&str> = Some("node(s) didn't match pod topology spread constraints");
     const NO_LABEL: Option<&str> =

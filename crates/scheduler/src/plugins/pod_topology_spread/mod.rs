@@ -10,15 +10,15 @@ mod owners;
 mod score;
 mod weight;
 
-use crate::api::Typed;
-use crate::api::types::{Node, Pod, TopologySpreadConstraint};
-use crate::scheduler::framework::{
+use crate::framework::{
     Ctx, Event, EventKind, Hint, Plugin, PreFilter, PreFiltered, PreScore, Score,
 };
-use crate::scheduler::node_info::NodeInfo;
-use crate::scheduler::plugins::helper::moves;
-use crate::scheduler::pod::PodInfo;
+use crate::node_info::NodeInfo;
+use crate::plugins::helper::moves;
+use crate::pod::PodInfo;
 use constraint::{Constraint, Constraints, When};
+use orrery_api::Typed;
+use orrery_api::types::{Node, Pod, TopologySpreadConstraint};
 
 /// See the module.
 pub struct PodTopologySpread;

@@ -4,10 +4,10 @@
 //! Models pkg/scheduler/framework/plugins/helper/spread.go DefaultSelector. Stateful sets join
 //! the list when the simulation has them.
 
-use crate::api::labels::Selector;
-use crate::api::types::{ReplicaSet, ReplicationController, Service};
-use crate::api::{Collection, Key, Kind};
-use crate::scheduler::framework::Ctx;
+use crate::framework::Ctx;
+use orrery_api::labels::Selector;
+use orrery_api::types::{ReplicaSet, ReplicationController, Service};
+use orrery_api::{Collection, Key, Kind};
 
 /// What pods that belong together with the cycle's pod all match; empty when nobody selects it.
 pub fn selectors(ctx: &Ctx<'_>) -> Vec<Selector> {
@@ -44,11 +44,11 @@ fn find<'a, K: Kind>(objects: &'a Collection, key: &Key) -> Option<&'a K> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::Resource;
-    use crate::scheduler::cache::Cache;
-    use crate::scheduler::framework::Listers;
-    use crate::scheduler::pod::PodInfo;
-    use crate::scheduler::testing::{object, pod};
+    use crate::cache::Cache;
+    use crate::framework::Listers;
+    use crate::pod::PodInfo;
+    use crate::testing::{object, pod};
+    use orrery_api::Resource;
 
     fn check(owner: &str, labels: &str, expected: &[&str]) {
         let one = |resource, text| [object(resource, text)].into_iter().collect::<Collection>();

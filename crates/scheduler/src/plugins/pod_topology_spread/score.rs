@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use super::weight::topology_weight;
 use super::{Constraint, Constraints};
-use crate::scheduler::framework::{Ctx, SCORE_MAX, Score};
-use crate::scheduler::node_info::{NodeInfo, TopologyKey};
+use crate::framework::{Ctx, SCORE_MAX, Score};
+use crate::node_info::{NodeInfo, TopologyKey};
 
 /// The constraints, each with the domains that the nodes to be scored are in.
 pub struct PreferSpread<'a> {
@@ -120,13 +120,13 @@ fn crowding(pods: i64, constraint: &Constraint, weight: f64) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::types::{Node, Pod};
-    use crate::api::{Collection, Resource, Typed};
-    use crate::scheduler::framework::{Listers, PreScore};
-    use crate::scheduler::plugins::pod_topology_spread::PodTopologySpread;
-    use crate::scheduler::plugins::testing::check_score;
-    use crate::scheduler::pod::PodInfo;
-    use crate::scheduler::testing::{self, cache, node, pod};
+    use crate::framework::{Listers, PreScore};
+    use crate::plugins::pod_topology_spread::PodTopologySpread;
+    use crate::plugins::testing::check_score;
+    use crate::pod::PodInfo;
+    use crate::testing::{self, cache, node, pod};
+    use orrery_api::types::{Node, Pod};
+    use orrery_api::{Collection, Resource, Typed};
 
     fn labelled(name: &str, zone: Option<&str>) -> Typed<Node> {
         let zone = zone.map_or(String::new(), |z| format!("topology.kubernetes.io/zone: {z}, "));

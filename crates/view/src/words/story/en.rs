@@ -3,8 +3,8 @@
 //! The two matches are long because a sentence stands beside the deed it is for; each arm is one
 //! sentence and nothing else.
 
-use crate::view::story::{Actor, Answer, Deciding, Deed, Errand, Fault};
-use crate::view::words::Lang;
+use crate::story::{Actor, Answer, Deciding, Deed, Errand, Fault};
+use crate::words::Lang;
 
 use super::Line;
 

@@ -1,7 +1,7 @@
 //! What components wake up for: what follows the name of the component in a sentence.
 
-use crate::view::story::Errand;
-use crate::view::words::Lang;
+use crate::story::Errand;
+use crate::words::Lang;
 
 impl Lang {
     /// What a component does that woke up for `errand`.

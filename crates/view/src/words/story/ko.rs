@@ -5,10 +5,10 @@
 
 use smol_str::SmolStr;
 
-use crate::view::story::{Actor, Answer, Deciding, Deed, Errand, Fault};
-use crate::view::subject::ObjectId;
-use crate::view::words::Lang;
-use crate::view::words::josa::Josa;
+use crate::story::{Actor, Answer, Deciding, Deed, Errand, Fault};
+use crate::subject::ObjectId;
+use crate::words::Lang;
+use crate::words::josa::Josa;
 
 use super::Line;
 

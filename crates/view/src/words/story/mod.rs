@@ -5,8 +5,8 @@ mod errands;
 mod ko;
 mod steps;
 
-use crate::view::story::{Actor, Answer, Bit, Deed, Sentence};
-use crate::view::subject::{ObjectId, Place};
+use crate::story::{Actor, Answer, Bit, Deed, Sentence};
+use crate::subject::{ObjectId, Place};
 
 use super::Lang;
 use super::josa::Josa;
@@ -104,8 +104,8 @@ impl Lang {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::story::{Deciding, Errand, Fault, plain};
-    use crate::view::subject::Part;
+    use crate::story::{Deciding, Errand, Fault, plain};
+    use crate::subject::Part;
 
     fn check(deed: &Deed, en: &str, ko: &str) {
         assert_eq!(plain(&Lang::En.deed(deed)), en);

@@ -2,10 +2,10 @@
 
 use smol_str::SmolStr;
 
-use crate::view::story::{Actor, Sentence, plain};
-use crate::view::telling::{Beat, Told, Verb, Work};
-use crate::view::words::josa::Josa;
-use crate::view::words::{Lang, Texts};
+use crate::story::{Actor, Sentence, plain};
+use crate::telling::{Beat, Told, Verb, Work};
+use crate::words::josa::Josa;
+use crate::words::{Lang, Texts};
 
 use super::Line;
 

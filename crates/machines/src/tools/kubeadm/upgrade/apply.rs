@@ -3,16 +3,16 @@
 //! Models cmd/kubeadm/app/cmd/phases/upgrade/apply.
 
 use super::{component, kubelet, stamp, state, unread};
-use crate::api::quote;
-use crate::machines::kubeadm::{companions, config_map};
-use crate::machines::tools::kubeadm::certs::renewed;
-use crate::machines::tools::kubeadm::preflight::{FAILED, pulling};
-use crate::machines::tools::kubeadm::reset::ask;
-use crate::machines::tools::kubeadm::script::{ADMIN, quoted};
-use crate::machines::tools::kubeadm::{
+use crate::kubeadm::{companions, config_map};
+use crate::tools::kubeadm::certs::renewed;
+use crate::tools::kubeadm::preflight::{FAILED, pulling};
+use crate::tools::kubeadm::reset::ask;
+use crate::tools::kubeadm::script::{ADMIN, quoted};
+use crate::tools::kubeadm::{
     Arguments, Look, Outcome, Script, cluster_configuration, own_version, reading, unknown,
 };
-use crate::sim::Duration;
+use orrery_api::quote;
+use orrery_sim::Duration;
 
 const RULES: &str = "[upgrade/bootstrap-token] Configuring bootstrap token and cluster-info RBAC rules\n\
     [bootstrap-token] Configured RBAC rules to allow Node Bootstrap tokens to get nodes\n\

@@ -4,12 +4,12 @@
 //! is replaced, and the kubelet starts it anew.
 
 use super::{TEMPORARY, state};
-use crate::api::{Resource, quote};
-use crate::machines::kubeadm::companions;
-use crate::machines::tools::kubeadm::certs::renewed;
-use crate::machines::tools::kubeadm::{Deed, Look, Outcome, Script, object};
-use crate::machines::{MANIFESTS, etcd};
-use crate::programs::files::Entry;
+use crate::kubeadm::companions;
+use crate::tools::kubeadm::certs::renewed;
+use crate::tools::kubeadm::{Deed, Look, Outcome, Script, object};
+use crate::{MANIFESTS, etcd};
+use orrery_api::{Resource, quote};
+use orrery_programs::files::Entry;
 
 /// The components, in the order in which they are upgraded, with the certificates of each.
 pub const ALL: [(&str, &[&str]); 4] = [

@@ -3,8 +3,8 @@
 //! Models cmd/kubeadm/app/cmd/upgrade/diff.go, which shows no lines around what differs.
 
 use super::{component, state, unread};
-use crate::machines::MANIFESTS;
-use crate::machines::tools::kubeadm::{Arguments, Look, Outcome, reading};
+use crate::MANIFESTS;
+use crate::tools::kubeadm::{Arguments, Look, Outcome, reading};
 
 /// `kubeadm upgrade diff VERSION`.
 pub fn run(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {

@@ -13,9 +13,9 @@ mod state;
 pub use component::running;
 
 use super::{Arguments, Deed, Look, Outcome, Script, is_answered, unanswered, unknown, warning};
-use crate::api::Timestamp;
-use crate::machines::kubeadm::kubelet_config;
-use crate::programs::files::Entry;
+use crate::kubeadm::kubelet_config;
+use orrery_api::Timestamp;
+use orrery_programs::files::Entry;
 
 const FLAGS: [&str; 15] = [
     "allow-experimental-upgrades",

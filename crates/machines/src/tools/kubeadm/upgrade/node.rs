@@ -4,12 +4,12 @@
 
 use super::apply::control_plane;
 use super::{kubelet, state, unread};
-use crate::api::quote;
-use crate::machines::tools::kubeadm::preflight::pulling;
-use crate::machines::tools::kubeadm::{
+use crate::tools::kubeadm::preflight::pulling;
+use crate::tools::kubeadm::{
     Arguments, Look, Outcome, Script, is_master, reading, unknown, warning,
 };
-use crate::sim::Duration;
+use orrery_api::quote;
+use orrery_sim::Duration;
 
 /// `kubeadm upgrade node`, or its phase for the kubelet.
 pub fn run(

@@ -3,14 +3,12 @@
 //! Models cmd/kubeadm/app/cmd/upgrade/plan.go.
 
 use super::{state, unread};
-use crate::machines::kubeadm::companions;
-use crate::machines::packages::number;
-use crate::machines::tools::kubeadm::config::offline;
-use crate::machines::tools::kubeadm::{
-    Arguments, Look, Outcome, Script, WIDTH_MIN, own_version, reading,
-};
-use crate::machines::tools::text::columns;
-use crate::sim::Duration;
+use crate::kubeadm::companions;
+use crate::packages::number;
+use crate::tools::kubeadm::config::offline;
+use crate::tools::kubeadm::{Arguments, Look, Outcome, Script, WIDTH_MIN, own_version, reading};
+use crate::tools::text::columns;
+use orrery_sim::Duration;
 
 const RULE: &str = "_____________________________________________________________________";
 const STATES: &str = "\nThe table below shows the current state of component configs as understood by \

@@ -2,14 +2,12 @@
 //!
 //! Models cmd/kubeadm/app/phases/upgrade/{compute,health,policy,versiongetter}.go.
 
-use crate::api::types::{Node, Taint};
-use crate::api::{Object, Resource, Typed, Value, quote};
-use crate::machines::packages::number;
-use crate::machines::tools::Look;
-use crate::machines::tools::kubeadm::preflight::{self, Failure};
-use crate::machines::tools::kubeadm::{
-    cluster_configuration, configured_version, object, own_version,
-};
+use crate::packages::number;
+use crate::tools::Look;
+use crate::tools::kubeadm::preflight::{self, Failure};
+use crate::tools::kubeadm::{cluster_configuration, configured_version, object, own_version};
+use orrery_api::types::{Node, Taint};
+use orrery_api::{Object, Resource, Typed, Value, quote};
 
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 const MANIFESTS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -96,7 +94,7 @@ fn failures(look: &Look<'_>) -> Vec<Failure> {
             format!("there are NotReady control-planes in the cluster: [{}]", tired.join(" "));
         failures.push(("ControlPlaneNodesReady".to_owned(), why));
     }
-    let path = |name: &&str| format!("{}/{name}.yaml", crate::machines::MANIFESTS);
+    let path = |name: &&str| format!("{}/{name}.yaml", crate::MANIFESTS);
     let missing = MANIFESTS.iter().map(path).filter(|path| look.files.entry(path).is_err());
     let missing: Vec<String> = missing.collect();
     if !missing.is_empty() {

@@ -1,5 +1,4 @@
-//! Whatever was done in a session, its document opens to the same record at the same moment:
-//! natively and in a browser.
+//! Random sessions, and the check that a document opens to the same record at the same moment.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -171,8 +170,8 @@ pub fn open(text: &str) -> Session {
     runner.into_session()
 }
 
-/// Compares a session with what its document opens to, by way of a link.
-pub fn check(session: &Session) {
+/// Compares a session with what its document opens to, by way of a link. Returns the link.
+pub fn check(session: &Session) -> String {
     let mut told = Beat::new("What is told");
     told.say("and why");
     told.at = Some((0, session.branches()[0].head()));
@@ -197,16 +196,20 @@ pub fn check(session: &Session) {
     assert_eq!(here.record_hash(), there.record_hash(), "{text}");
     assert_eq!(here.state_hash(), there.state_hash(), "{text}");
     assert_eq!(scenario::write(&opened, &desk, Place::Here), text);
+    link::write(&text)
 }
 
-/// Checks so many sessions, the same ones every time.
+/// Checks `cases` sessions, the same ones every time, and stores them for the shipped engine.
 pub fn check_any(cases: u32) {
     let cases = Cases { cases, failure_persistence: None, ..Cases::default() };
     let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
+    let number = std::cell::Cell::new(0);
     let outcome = TestRunner::new_with_rng(cases, rng).run(
         &proptest::collection::vec(deed(), 0..14),
         |deeds| {
-            check(&live(Config { masters: 3, ..Config::bare(7, 2) }, &deeds));
+            let session = live(Config { masters: 3, ..Config::bare(7, 2) }, &deeds);
+            let name = format!("session-{}", number.replace(number.get() + 1));
+            crate::wasm_cases::write(&name, &session, &check(&session));
             Ok(())
         },
     );

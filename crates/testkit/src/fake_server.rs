@@ -4,13 +4,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::api::rpc::{
+use orrery_api::rpc::{
     Answer, Call, DeleteOptions, ListMeta, Patch, Payload, Response, Selection, ToClient, ToServer,
     WatchEvent,
 };
-use crate::api::types::{Node, Pod, PodCondition, Uid};
-use crate::api::{Body, Change, Collection, Key, Object, Resource, Status, Timestamp, Value};
-use crate::sim::Time;
+use orrery_api::types::{Node, Pod, PodCondition, Uid};
+use orrery_api::{Body, Change, Collection, Key, Object, Resource, Status, Timestamp, Value};
+use orrery_sim::Time;
 
 /// A small apiserver with one client.
 #[derive(Default)]

@@ -1,0 +1,108 @@
+//! Functions of earlier releases that nothing here uses any more. See `docs/upgrading.md`.
+
+use crate::{Cause, Object, Quantity, Reason, Resource, Status, Str, Uid, Version, quota, quote};
+
+impl Uid {
+    /// Parses a UUID such as `0f8fad5b-d9cb-469f-a165-70867728950e`.
+    #[deprecated(note = "use `Uid::of`, which accepts any text")]
+    pub fn parse(text: &str) -> Option<Self> {
+        let groups: Vec<&str> = text.split('-').collect();
+        let is_uuid = groups.iter().map(|group| group.len()).eq([8, 4, 4, 4, 12])
+            && groups.concat().bytes().all(|byte| byte.is_ascii_hexdigit());
+        is_uuid.then(|| u128::from_str_radix(&groups.concat(), 16).ok())?.map(Self)
+    }
+}
+
+impl Version {
+    /// Parses `resourceVersion` and `resourceVersionMatch` for a list of at most `limit` objects
+    /// (0 for all) with the continue token `continuation`.
+    ///
+    /// # Errors
+    ///
+    /// Returns the apiserver's error for options that are malformed or contradict each other.
+    #[deprecated(note = "the apiserver parses list options; build a `Version` directly")]
+    pub fn parse(
+        (version, matching): (&str, &str),
+        limit: u64,
+        continuation: &str,
+    ) -> Result<Self, Status> {
+        let causes = contradictions((version, matching), continuation);
+        if !causes.is_empty() {
+            let texts: Vec<String> = causes.iter().map(Cause::to_string).collect();
+            let all = match &texts[..] {
+                [one] => one.clone(),
+                many => format!("[{}]", many.join(", ")),
+            };
+            let text = format!("ListOptions.meta.k8s.io \"\" is invalid: {all}");
+            let status = Status::new(422, Reason::Invalid, text);
+            return Err(Status { kind: "ListOptions".into(), causes: causes.into(), ..status });
+        }
+        let number: Option<u64> = version.parse().ok();
+        match (number, version) {
+            (_, "") => Ok(Self::Newest),
+            (Some(0), _) => Ok(Self::Any),
+            _ if !continuation.is_empty() => Err(Status::bad_request(
+                "specifying resource version is not allowed when using continue",
+            )),
+            (None, _) => {
+                let shown = quote(version);
+                Err(Status::bad_request(format!(
+                    "invalid resource version: resourceVersion: Invalid value: {shown}: \
+                     strconv.ParseUint: parsing {shown}: invalid syntax"
+                )))
+            }
+            (Some(number), _) => Ok(match matching {
+                "Exact" => Self::Exact(number),
+                // So it was before there was a choice.
+                "" if limit > 0 => Self::Exact(number),
+                _ => Self::NotOlderThan(number),
+            }),
+        }
+    }
+}
+
+fn contradictions((version, matching): (&str, &str), continuation: &str) -> Vec<Cause> {
+    if matching.is_empty() {
+        return Vec::new();
+    }
+    let cause = |reason: &str, message: &str| Cause {
+        reason: reason.into(),
+        message: message.into(),
+        field: Str::new_static("resourceVersionMatch"),
+    };
+    let forbidden = |why: &str| cause("FieldValueForbidden", &format!("Forbidden: {why}"));
+    let mut causes = Vec::new();
+    if version.is_empty() {
+        const WHY: &str = "resourceVersionMatch is forbidden unless resourceVersion is provided";
+        causes.push(forbidden(WHY));
+    }
+    if !continuation.is_empty() {
+        causes.push(forbidden("resourceVersionMatch is forbidden when continue is provided"));
+    }
+    if !matches!(matching, "Exact" | "NotOlderThan") {
+        let why = format!(
+            "Unsupported value: {}: supported values: \"\", \"Exact\", \"NotOlderThan\"",
+            quote(matching)
+        );
+        causes.push(cause("FieldValueNotSupported", &why));
+    }
+    if matching == "Exact" && version == "0" {
+        const WHY: &str = "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"";
+        causes.push(forbidden(WHY));
+    }
+    causes
+}
+
+/// Returns the resource whose objects count towards the quota `name`.
+#[deprecated(note = "use `quota::counts`")]
+pub fn resource_of(name: &str) -> Option<Resource> {
+    let counted = Resource::all().find(|resource| quota::counts(*resource, name));
+    counted.or_else(|| (!name.starts_with("count/")).then_some(Resource::PODS))
+}
+
+/// Returns how much of the quota `name` an object uses, or `None` if it uses none.
+#[deprecated(note = "use `quota::usage`")]
+pub fn amount(object: &Object, name: &str) -> Option<Quantity> {
+    let usage = quota::usage(object, [name].into_iter(), orrery_sim::Time::default());
+    usage.into_iter().next().filter(|amount| *amount != Quantity::default())
+}

@@ -1,0 +1,10 @@
+//! Puts several text files into one: a directory into a bundle, a lesson's texts into its script.
+//!
+//! The page, the engine and the build all need this, so the crate has no dependencies.
+
+mod archive;
+pub mod escape;
+mod translations;
+
+pub use archive::{pack, pack_directory, unpack};
+pub use translations::{LANGUAGES, with_words};

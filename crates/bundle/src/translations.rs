@@ -1,0 +1,30 @@
+//! Joins a lesson's script with the Markdown files that hold its text.
+
+use crate::escape;
+
+/// The languages of a lesson, in the order in which its texts are stored.
+pub const LANGUAGES: [&str; 2] = ["en", "ko"];
+
+/// A script with the words that stand in files beside it: for `a/spread.case`, in `a/spread.en.md`
+/// or `a/en.md`, and in Korean likewise. `read` gives the text of a file, if there is one.
+pub fn with_words(path: &str, script: &str, read: impl Fn(&str) -> Option<String>) -> String {
+    let folder = path.rfind('/').map_or(0, |slash| slash + 1);
+    let stem = path.rfind('.').filter(|dot| *dot > folder).unwrap_or(path.len());
+    let mut out = script.to_owned();
+    if !script.lines().any(|line| line.split_whitespace().next() == Some("beat")) {
+        return out;
+    }
+    for language in LANGUAGES {
+        let names = [format!("{}.", &path[..stem]), path[..folder].to_owned()];
+        let found = names.into_iter().find_map(|name| {
+            let name = format!("{name}{language}.md");
+            read(&name).map(|text| (name, text))
+        });
+        if let Some((name, text)) = found {
+            let break_before = if out.ends_with('\n') { "" } else { "\n" };
+            let (name, text) = (escape::word(&name[folder..]), escape::text(&text));
+            out += &format!("{break_before}words {language} {name} {text}\n");
+        }
+    }
+    out
+}

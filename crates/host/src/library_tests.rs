@@ -1,0 +1,79 @@
+//! The examples and lessons in `examples/`, read from disk and played.
+
+use orrery_manifest::Diagnoser;
+use orrery_scenario::Script;
+use orrery_testkit::checkout;
+use orrery_view::library::{Library, SCRIPT};
+use orrery_view::manuscript::{ExampleView, Severity, worst};
+
+use crate::manuscript::check;
+
+/// Packs `examples/` as the build does.
+pub fn bundle() -> String {
+    orrery_bundle::pack_directory(&checkout().join("examples")).unwrap()
+}
+
+/// Reads the library from disk.
+pub fn library() -> Library {
+    Library::parse(&bundle()).unwrap()
+}
+
+fn group(id: &str) -> Vec<ExampleView> {
+    library().groups.into_iter().find(|group| group.id == id).unwrap().examples
+}
+
+#[test]
+fn every_lesson_reaches_its_goals_and_has_text_in_both_languages() {
+    let library = library();
+    let lessons: Vec<_> = library.entries().filter(|entry| entry.file.ends_with(SCRIPT)).collect();
+    assert!(!lessons.is_empty());
+    for lesson in lessons {
+        let (script, problems) = Script::parse(&lesson.text);
+        assert_eq!(problems, [], "{}", lesson.id);
+        let transcript = orrery_scenario::run(&script);
+        let wrong: Vec<_> = transcript.differences().map(|(_, text)| text).collect();
+        assert_eq!(wrong, [""; 0], "{}:\n{transcript}", lesson.id);
+        for words in script.beats.iter().flat_map(|beat| &beat.words) {
+            assert!(!words.heading.is_empty() && !words.text.is_empty(), "{}", lesson.id);
+        }
+    }
+}
+
+#[test]
+fn every_manifest_and_lesson_is_in_the_index() {
+    let library = library();
+    for (path, _) in orrery_bundle::unpack(&bundle()) {
+        let file = path.rsplit('/').next().unwrap();
+        let is_listed = library.entries().any(|entry| entry.file == file);
+        let is_entry = file.ends_with(".yaml") || file.ends_with(SCRIPT);
+        assert!(is_listed || !is_entry, "add {path} to examples/index.txt");
+    }
+}
+
+#[test]
+fn scripts_install_every_addon_as_it_is_in_the_library() {
+    let scripts = [
+        "balancer",
+        "gateway",
+        "ingress",
+        "pod-network-installed",
+        "storage-installed",
+        "autoscaler-follows-load",
+        "addons-installed",
+    ];
+    let path = |name| checkout().join(format!("tests/scenarios/{name}.case"));
+    let scripts = scripts.map(|name| std::fs::read_to_string(path(name)).unwrap()).concat();
+    for ExampleView { file, text, .. } in group("installed") {
+        let written = format!("file {file} <<EOF\n{text}EOF\n");
+        assert!(scripts.contains(&written), "no script installs {file} as it is in the library");
+    }
+}
+
+#[test]
+fn working_examples_have_no_errors() {
+    for ExampleView { file, text, .. } in group("works") {
+        let found = check(&mut Diagnoser::default(), &text);
+        let worst = worst(&found).map(|(severity, _)| severity);
+        assert!(worst.is_none_or(|worst| worst > Severity::Error), "{file}: {found:#?}");
+    }
+}

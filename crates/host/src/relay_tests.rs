@@ -1,0 +1,134 @@
+//! The page's queue, with a real engine behind it.
+
+use orrery_cluster::Config;
+use orrery_sim::Duration;
+use orrery_view::clock::{ClockView, Speed};
+use orrery_view::host::{Change, Host};
+use orrery_view::intent::Intent;
+use orrery_view::picture::{Picture, PictureChange};
+use orrery_view::raft::Troupe;
+use orrery_view::relay::Relay;
+
+use crate::{EngineHost, preview};
+
+/// What `relay` says of the clock, last.
+fn clock(relay: &mut Relay) -> ClockView {
+    let clocks = relay.changes().into_iter().filter_map(|change| match change {
+        Change::Clock(clock) => Some(clock),
+        _ => None,
+    });
+    clocks.last().expect("a clock")
+}
+
+/// One with an engine behind it.
+fn connected(mut relay: Relay) -> Relay {
+    relay.connect(Box::new(EngineHost::new(Config::teaching(7))));
+    relay
+}
+
+/// Lets the engine work until it rests.
+fn work(relay: &mut Relay) {
+    while relay.run(Duration::ZERO).busy {}
+}
+
+#[test]
+fn commands_of_the_first_moment_are_carried_out_when_the_cluster_is_up() {
+    let mut relay = Relay::new(7);
+    relay.send(Intent::Run("kubectl get nodes".into()));
+    relay.send(Intent::Play);
+    assert!(clock(&mut relay).playing, "the button answers at once");
+    assert!(!relay.run(Duration::ZERO).busy, "but there is nothing to do");
+
+    let mut relay = connected(relay);
+    assert!(!relay.report().contains("kubectl"), "nobody would answer yet");
+    assert!(clock(&mut relay).playing, "the button stays as it was left");
+    work(&mut relay);
+    assert!(relay.report().contains("kubectl get nodes"), "{}", relay.report());
+    assert!(!clock(&mut relay).booting);
+}
+
+#[test]
+fn a_document_that_was_asked_for_meanwhile_is_opened_before_anything_is_done() {
+    let mut relay = Relay::new(7);
+    relay.send(Intent::Run("kubectl get nodes".into()));
+    relay.send(Intent::Open("cluster teaching\nseed 9\n$ kubectl get pods\n".into()));
+    let mut relay = connected(relay);
+    work(&mut relay);
+    let report = relay.report();
+    assert!(report.contains("seed 9") && report.contains("kubectl get nodes"), "{report}");
+}
+
+#[test]
+fn time_that_was_missed_is_made_up_for() {
+    const FRAME: Duration = Duration::from_millis(16);
+    let mut relay = Relay::new(7);
+    relay.send(Intent::Play);
+    assert_eq!(relay.speed(), Some(Speed::REAL));
+    assert_eq!(relay.run(Duration::from_secs(1)).simulated, Duration::from_secs(1));
+    let mut relay = connected(relay);
+    work(&mut relay);
+    let start = clock(&mut relay).time;
+    for _ in 0..100 {
+        let mut owed = relay.speed().expect("it plays").simulated(FRAME);
+        while !owed.is_zero() {
+            owed = owed.saturating_sub(relay.run(owed).simulated);
+        }
+    }
+    relay.send(Intent::Pause);
+    let passed = clock(&mut relay).time - start;
+    let late = (FRAME * 100 + Duration::from_secs(1)).saturating_sub(passed);
+    assert!(late < FRAME, "{passed:?}");
+}
+
+#[test]
+fn who_is_to_come_up_is_known_before() {
+    let mut relay = Relay::new(7);
+    relay.send(Intent::Troupe(Troupe::Alone(5)));
+    let mut relay = connected(relay);
+    let masters = relay
+        .changes()
+        .into_iter()
+        .filter(|change| matches!(change, Change::Picture(PictureChange::Master(_))));
+    assert_eq!(masters.count(), usize::from(Troupe::MEMBERS_MAX), "with their spares");
+}
+
+fn draw(picture: &mut Picture, relay: &mut Relay) {
+    for change in relay.changes() {
+        if let Change::Picture(change) = change {
+            picture.apply(change);
+        }
+    }
+}
+
+#[test]
+fn the_preview_is_the_first_cluster_and_stays_while_it_boots() {
+    let (mut relay, mut picture) = (Relay::new(7), Picture::default());
+    relay.show_preview(preview());
+    draw(&mut picture, &mut relay);
+    assert_eq!((picture.masters.len(), picture.workers.len()), (3, 3));
+    let recorded = picture.clone();
+    let mut relay = connected(relay);
+    while relay.run(Duration::ZERO).busy {
+        draw(&mut picture, &mut relay);
+        assert_eq!(picture, recorded);
+    }
+    assert!(!relay.shows_preview());
+}
+
+#[test]
+fn nothing_of_the_preview_stays_in_another_cluster() {
+    for intent in [Intent::Masters(1), Intent::Open("cluster etcd 3\n".into())] {
+        let [with, without] = [preview(), Vec::new()].map(|recorded| {
+            let (mut relay, mut picture) = (Relay::new(7), Picture::default());
+            relay.show_preview(recorded);
+            relay.send(intent.clone());
+            let mut relay = connected(relay);
+            while relay.run(Duration::ZERO).busy {
+                draw(&mut picture, &mut relay);
+            }
+            draw(&mut picture, &mut relay);
+            picture
+        });
+        assert_eq!(with, without, "{intent:?}");
+    }
+}

@@ -1,0 +1,40 @@
+//! Replays a link and summarises the result, so that two builds of the engine can be compared.
+
+use orrery_scenario::{Desk, Place, Runner, Script, link, write};
+
+/// Number of events that run between two calls, as when the page opens a link in slices.
+const SLICE: u64 = 100;
+
+/// Opens a link. Returns one line each for the moment that it reaches, the record hash, the state
+/// hash and the link written again.
+///
+/// # Errors
+///
+/// Fails if the link is damaged or its script has errors.
+pub fn replay(hash: &str) -> Result<String, String> {
+    let text = link::read(hash).map_err(|error| format!("{error:?}"))?.text;
+    let (script, problems) = Script::parse(&text);
+    if let Some(problem) = problems.first() {
+        return Err(problem.to_string());
+    }
+    let mut runner = Runner::switched_on(&script);
+    for step in &script.steps {
+        while !runner.begin(step) {
+            while !runner.go_on(SLICE) {}
+        }
+        while !runner.go_on(SLICE) {}
+    }
+    while runner.catch_up() {
+        while !runner.go_on(SLICE) {}
+    }
+    let session = runner.into_session();
+    let desk = Desk { titles: script.titles, beats: script.beats, ..script.desk };
+    let cluster = session.cluster();
+    Ok(format!(
+        "{:?}\n{:#x}\n{:#x}\n{}\n",
+        cluster.moment(),
+        cluster.record_hash(),
+        cluster.state_hash(),
+        link::write(&write(&session, &desk, Place::Here)),
+    ))
+}

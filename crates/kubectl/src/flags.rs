@@ -1,0 +1,54 @@
+//! The flags of kubectl: the shared parser, with the global flags that every command accepts.
+
+pub use orrery_cli_runtime::flags::*;
+
+use crate::globals;
+
+/// Reads a command line. An error is what kubectl says after `error: `.
+pub fn parse(args: &[String], tables: Tables) -> Result<Parsed, String> {
+    parse_for(args, tables, globals::FLAGS)
+}
+
+/// All flags of some tables, and those that every command takes.
+pub fn all(tables: Tables) -> impl Iterator<Item = &'static Flag> {
+    tables.iter().flat_map(|table| table.iter()).chain(globals::FLAGS)
+}
+
+/// The flag called `name`.
+pub fn find(tables: Tables, name: &str) -> Option<&'static Flag> {
+    all(tables).find(|flag| flag.name == name)
+}
+
+/// Whether `arg` is a flag that takes the argument after it as its value.
+pub fn takes_next(tables: Tables, arg: &str) -> bool {
+    if arg.contains('=') {
+        return false;
+    }
+    let flag = match arg.strip_prefix("--") {
+        Some(name) => find(tables, name),
+        None => {
+            let letter = arg.strip_prefix('-').and_then(|letters| letters.chars().last());
+            all(tables).find(|flag| letter.is_some() && flag.short == letter)
+        }
+    };
+    flag.is_some_and(|flag| flag.without_value().is_none())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TABLES: Tables = &[&[
+        Flag::text("namespace", "").short('n'),
+        Flag::switch("all-namespaces", "").short('A'),
+        Flag::switch("watch", "").short('w'),
+        Flag::text("dry-run", "").kind(Kind::Optional("unchanged")).default("none"),
+        Flag::int("replicas", "-1", ""),
+    ]];
+
+    #[test]
+    fn only_flags_that_need_a_value_take_the_next_argument() {
+        assert!(takes_next(TABLES, "-n") && takes_next(TABLES, "--replicas"));
+        assert!(!takes_next(TABLES, "-w") && !takes_next(TABLES, "--dry-run"));
+    }
+}

@@ -1,0 +1,133 @@
+//! What tests of the rules share: manifests as values, a server's way with them, and the recorded
+//! cases. Only compiled for tests.
+
+use std::path::{Path, PathBuf};
+
+use orrery_api::{Resource, Value};
+
+/// Recordings of one kind that were made for this project: those in `tests/recordings`, or in the
+/// folder `$ORRERY_CONFORMANCE` where that has some.
+pub fn recordings(kind: &str) -> PathBuf {
+    named(kind).unwrap_or_else(|| checkout().join("tests/recordings").join(kind))
+}
+
+/// Test data that others wrote and that is therefore no part of the repository: in the folder
+/// `$ORRERY_CONFORMANCE`, by default in `../shared/conformance`. `tests/recordings/outside.sha256`
+/// names the files. Without them their tests are left out, which is said, except in CI.
+pub fn outside(kind: &str) -> Option<PathBuf> {
+    let beside = checkout().join("../shared/conformance").join(kind);
+    let found = named(kind).or_else(|| Some(beside).filter(|folder| folder.is_dir()));
+    if found.is_none() {
+        assert!(std::env::var_os("CI").is_none(), "CI needs {kind}: set ORRERY_CONFORMANCE");
+        println!("left out: no {kind} here; set ORRERY_CONFORMANCE to the folder that has it");
+    }
+    found
+}
+
+fn named(kind: &str) -> Option<PathBuf> {
+    let root = std::env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from)?;
+    Some(root.join(kind)).filter(|folder| folder.is_dir())
+}
+
+/// Returns the root of the checkout.
+pub fn checkout() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+}
+
+/// The documents of a YAML text.
+pub fn documents(text: &str) -> Vec<Value> {
+    use serde::Deserialize;
+    let documents = serde_yaml::Deserializer::from_str(text);
+    let values = documents.map_while(|document| serde_yaml::Value::deserialize(document).ok());
+    values.map(from_yaml).filter(|value| !value.is_null()).collect()
+}
+
+/// The only document of a YAML text.
+pub fn document(text: &str) -> Value {
+    documents(text).pop().expect("a document")
+}
+
+/// A JSON text.
+pub fn json(text: &str) -> Value {
+    from_json(&serde_json::from_str(text).expect("JSON"))
+}
+
+/// A value from serde's.
+pub fn from_json(value: &serde_json::Value) -> Value {
+    match value {
+        serde_json::Value::Null => Value::Null,
+        serde_json::Value::Bool(truth) => Value::Bool(*truth),
+        serde_json::Value::Number(number) => match number.as_i64() {
+            Some(whole) => Value::Int(whole),
+            None => Value::Float(number.as_f64().expect("a number")),
+        },
+        serde_json::Value::String(text) => text.as_str().into(),
+        serde_json::Value::Array(items) => items.iter().map(from_json).collect(),
+        serde_json::Value::Object(fields) => {
+            let entries = fields.iter().map(|(key, value)| (key.into(), from_json(value)));
+            entries.collect::<orrery_api::Fields>().into()
+        }
+    }
+}
+
+fn from_yaml(value: serde_yaml::Value) -> Value {
+    match value {
+        serde_yaml::Value::Null => Value::Null,
+        serde_yaml::Value::Bool(truth) => Value::Bool(truth),
+        serde_yaml::Value::Number(number) => match number.as_i64() {
+            Some(whole) => Value::Int(whole),
+            None => Value::Float(number.as_f64().expect("a number")),
+        },
+        serde_yaml::Value::String(text) => text.into(),
+        serde_yaml::Value::Sequence(items) => items.into_iter().map(from_yaml).collect(),
+        serde_yaml::Value::Mapping(fields) => {
+            let key = |key: serde_yaml::Value| match from_yaml(key) {
+                Value::Str(text) => text,
+                other => other.to_json().into(),
+            };
+            let entries = fields.into_iter().map(|(k, value)| (key(k), from_yaml(value)));
+            entries.collect::<orrery_api::Fields>().into()
+        }
+        serde_yaml::Value::Tagged(tagged) => from_yaml(tagged.value),
+    }
+}
+
+/// The resource an object says it is of.
+pub fn resource_of(object: &Value) -> Option<Resource> {
+    Resource::of_kind(object.at("apiVersion").text(), object.at("kind").text())
+}
+
+/// One command of a recorded case, with what it printed.
+pub struct Step {
+    /// The command after the `$`.
+    pub command: String,
+    /// Its output; `None` where two recordings differed.
+    pub output: Option<String>,
+    /// The files there were.
+    pub files: Vec<(String, String)>,
+}
+
+/// The commands of a recorded case.
+pub fn steps(text: &str) -> Vec<Step> {
+    let (mut steps, mut files) = (Vec::<Step>::new(), Vec::new());
+    let mut lines = text.lines();
+    while let Some(line) = lines.next() {
+        if let Some(rest) = line.strip_prefix("file ") {
+            let name = rest.split(' ').next().unwrap_or("").to_owned();
+            let body: Vec<_> = lines.by_ref().take_while(|line| *line != "EOF").collect();
+            files.retain(|(other, _)| *other != name);
+            files.push((name, body.join("\n")));
+        } else if let Some(command) = line.strip_prefix("$ ") {
+            let (command, output) = (command.to_owned(), Some(String::new()));
+            steps.push(Step { command, output, files: files.clone() });
+        } else if let Some(step) = steps.last_mut() {
+            if line.starts_with('~') {
+                step.output = None;
+            } else if let (Some(output), Some(text)) = (&mut step.output, line.strip_prefix('|')) {
+                output.push_str(text.strip_prefix(' ').unwrap_or(text));
+                output.push('\n');
+            }
+        }
+    }
+    steps
+}

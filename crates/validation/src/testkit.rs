@@ -1,0 +1,154 @@
+//! Test helpers that take a manifest through decoding, defaulting and validation, as the apiserver
+//! does.
+
+use orrery_api::schema::{Ty, Type};
+use orrery_api::{Cause, Quantity, Resource, Value};
+use orrery_testkit::{json, resource_of};
+
+use crate::{defaults, validate_create};
+
+/// What is left of a value when it is read as an object of `resource`: amounts in their canonical
+/// form, nothing that is unknown, nothing that is null.
+pub fn decode(resource: Resource, object: &Value) -> Value {
+    decode_type(resource.ty(), object)
+}
+
+fn decode_type(ty: &Type, value: &Value) -> Value {
+    let fields = value.as_map().into_iter().flat_map(|fields| fields.iter());
+    let known = fields
+        .filter(|(_, value)| !value.is_null())
+        .filter_map(|(name, value)| Some((name.clone(), decode_value(&ty.field(name)?.ty, value))));
+    known.collect::<orrery_api::Fields>().into()
+}
+
+fn decode_value(ty: &Ty, value: &Value) -> Value {
+    match (ty, value) {
+        (Ty::Object(id), _) => decode_type(id.get(), value),
+        (Ty::List(of), Value::List(items)) => {
+            items.iter().map(|item| decode_value(of, item)).collect()
+        }
+        (Ty::Map(of), Value::Map(fields)) => {
+            let entries = fields.iter().map(|(key, value)| (key.clone(), decode_value(of, value)));
+            entries.collect::<orrery_api::Fields>().into()
+        }
+        (Ty::Quantity, Value::Str(text)) => {
+            Quantity::parse(text).map_or(value.clone(), |amount| amount.to_string().into())
+        }
+        (Ty::Quantity, number) => {
+            Quantity::parse(&number.to_json()).map_or(value.clone(), |n| n.to_string().into())
+        }
+        _ => value.clone(),
+    }
+}
+
+/// What a server does to an object that is to be created, up to its validation: decode, default,
+/// admit, prepare.
+pub fn receive(resource: Resource, object: &Value) -> Value {
+    let mut object = decode(resource, object);
+    defaults::apply(resource, &mut object);
+    // As the recordings write what is different every time.
+    *object.entry_path(&["metadata", "uid"]) = "UID".into();
+    *object.entry_path(&["metadata", "creationTimestamp"]) = "TIME".into();
+    if resource.info().namespaced {
+        let namespace = object.entry_path(&["metadata", "namespace"]);
+        if namespace.is_empty() {
+            *namespace = "default".into();
+        }
+    }
+    let finalizer = match resource {
+        Resource::PERSISTENTVOLUMECLAIMS => "kubernetes.io/pvc-protection",
+        Resource::PERSISTENTVOLUMES => "kubernetes.io/pv-protection",
+        _ => "",
+    };
+    if !finalizer.is_empty() {
+        object.entry_path(&["metadata", "finalizers"]).make_list().push(finalizer.into());
+    }
+    if resource == Resource::PODS {
+        admit(&mut object);
+    }
+    defaults::prepare_create(resource, &mut object);
+    object
+}
+
+/// What admission adds to a pod: service account and its token, priority, tolerations.
+fn admit(pod: &mut Value) {
+    let spec = pod.entry("spec");
+    let mut put = |key: &str, value: Value| {
+        if spec.at(key).is_empty() {
+            *spec.entry(key) = value;
+        }
+    };
+    put("serviceAccountName", "default".into());
+    put("priority", Value::Int(0));
+    put("preemptionPolicy", "PreemptLowerPriority".into());
+    *spec.entry("serviceAccount") = spec.at("serviceAccountName").clone();
+    for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"] {
+        let tolerations = spec.entry("tolerations").make_list();
+        let tolerates = |toleration: &Value| {
+            let (own, effect) = (toleration.at("key").text(), toleration.at("effect").text());
+            (own == key || own.is_empty()) && (effect.is_empty() || effect == "NoExecute")
+        };
+        if !tolerations.iter().any(tolerates) {
+            tolerations.push(Value::map([
+                ("effect", "NoExecute".into()),
+                ("key", key.into()),
+                ("operator", "Exists".into()),
+                ("tolerationSeconds", Value::Int(300)),
+            ]));
+        }
+    }
+    if spec.at("automountServiceAccountToken").as_bool() != Some(false) {
+        mount_token(spec);
+    }
+}
+
+fn mount_token(spec: &mut Value) {
+    const VOLUME: &str = r#"{"name":"kube-api-access-xxxxx","projected":{"defaultMode":420,
+        "sources":[{"serviceAccountToken":{"expirationSeconds":3607,"path":"token"}},
+        {"configMap":{"items":[{"key":"ca.crt","path":"ca.crt"}],"name":"kube-root-ca.crt"}},
+        {"downwardAPI":{"items":[{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.namespace"},
+        "path":"namespace"}]}}]}}"#;
+    const PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
+    let mut mounted = false;
+    for list in ["initContainers", "containers"] {
+        if spec.at(list).items().is_empty() {
+            continue;
+        }
+        for container in spec.entry(list).make_list() {
+            let mounts = container.entry("volumeMounts").make_list();
+            if mounts.iter().any(|mount| mount.at("mountPath").text() == PATH) {
+                continue;
+            }
+            mounted = true;
+            mounts.push(Value::map([
+                ("mountPath", PATH.into()),
+                ("name", "kube-api-access-xxxxx".into()),
+                ("readOnly", true.into()),
+            ]));
+        }
+    }
+    if mounted {
+        spec.entry("volumes").make_list().push(json(VOLUME));
+    }
+}
+
+/// What kubectl prints about an object that is to be created; empty when it may be.
+pub fn verdict(object: &Value) -> String {
+    let resource = resource_of(object).expect("a known kind");
+    let received = receive(resource, object);
+    let causes = validate_create(resource, &received);
+    refusal(resource, received.at_path(&["metadata", "name"]).text(), &causes)
+}
+
+/// What kubectl prints when the server refuses. Models kubectl/pkg/cmd/util/helpers.go.
+pub fn refusal(resource: Resource, name: &str, causes: &[Cause]) -> String {
+    let head = format!("The {} \"{name}\" is invalid: ", resource.info().kind);
+    match causes {
+        [] => String::new(),
+        [one] => format!("{head}{one}").trim_end().to_owned(),
+        many => {
+            let lines: Vec<_> = many.iter().map(|cause| format!("* {cause}")).collect();
+            format!("{head}\n{}", lines.join("\n")).trim_end().to_owned()
+        }
+    }
+}

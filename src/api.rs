@@ -1,0 +1,5 @@
+//! Kubernetes' API: types, the field table, defaults, validation, requests and responses.
+
+pub use orrery_api::*;
+#[doc(inline)]
+pub use orrery_validation::{self as validation, defaults, warnings};
