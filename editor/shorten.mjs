@@ -1,11 +1,8 @@
 // Shortens a built page in place, `node editor/shorten.mjs FOLDER`: the scripts and styles that lie
-// in it, those that stand in its HTML, and its WebAssembly. Here because this is where the
-// tools for it are.
+// in it, and those that stand in its HTML. It lives here because esbuild does.
 
-import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { transform } from "esbuild";
 
 const target = "es2022";
@@ -30,19 +27,9 @@ async function shortenPage(html) {
   return parts.join("").replace("<style></style>", () => `<style>${style}</style>`);
 }
 
-/** What Rust uses of WebAssembly. wasm-opt may use no more, so the same browsers run the result. */
-const features = ["bulk-memory", "multivalue", "nontrapping-float-to-int", "reference-types", "sign-ext"];
-
-function shortenModule(file) {
-  const tool = fileURLToPath(new URL("node_modules/binaryen/bin/wasm-opt", import.meta.url));
-  const flags = features.map((feature) => `--enable-${feature}`);
-  execFileSync(process.execPath, [tool, "-O1", ...flags, file, "-o", file], { stdio: "inherit" });
-}
-
 const [folder] = process.argv.slice(2);
 for (const name of readdirSync(folder, { recursive: true })) {
   const file = join(folder, name);
-  if (name.endsWith(".wasm")) shortenModule(file);
   const kind = /\.(html|js|css)$/.exec(name)?.[1];
   // The editor was bundled short, and the pages beside it hold YAML and are there to be read.
   if (!kind || name.endsWith("editor.js") || (kind === "html" && name !== "index.html")) continue;

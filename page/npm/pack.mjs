@@ -29,8 +29,8 @@ function crates() {
   const { packages, resolve } = JSON.parse(execFileSync(process.env.CARGO ?? "cargo", flags, options));
   const byId = new Map(packages.map((one) => [one.id, one]));
   const nodes = new Map(resolve.nodes.map((node) => [node.id, node]));
-  const page = packages.find((one) => one.name === "playground" && one.source === null);
-  const [seen, waiting] = [new Set(), [page.id]];
+  const modules = packages.filter((one) => ["playground", "orrery-web"].includes(one.name));
+  const [seen, waiting] = [new Set(), modules.map((one) => one.id)];
   while (waiting.length > 0) {
     const id = waiting.pop();
     if (seen.has(id)) continue;

@@ -14,7 +14,7 @@ const dist = fileURLToPath(new URL("../../dist/", import.meta.url));
 /** What the page loads by itself; what is for other pages stays out. */
 function loadedFiles() {
   const names = readdirSync(dist, { recursive: true }).map((name) => name.replaceAll("\\", "/"));
-  return names.filter((name) => /^(playground-|lazy\/).*\.(js|wasm|txt)$/.test(name));
+  return names.filter((name) => /^(playground-|examples-|preview-|lazy\/).*\.(js|wasm|txt|bin)$/.test(name));
 }
 
 const pack = (name) => {
@@ -26,9 +26,9 @@ const pack = (name) => {
 
 /** Runs in the page, in the place of the script that would load its module. */
 function start(files, name) {
-  const types = { js: "text/javascript", wasm: "application/wasm", txt: "text/plain" };
+  const types = { js: "text/javascript", wasm: "application/wasm", txt: "text/plain", bin: "application/octet-stream" };
   const open = async (path) => {
-    const file = String(path).replace(/^.*?(lazy\/|playground-)/, "$1");
+    const file = path.replace(/^\.\//, "");
     const packed = Uint8Array.from(atob(files[file]), (letter) => letter.charCodeAt(0));
     const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
     return new Response(stream, { headers: { "content-type": types[file.split(".").pop()] } });
@@ -36,12 +36,8 @@ function start(files, name) {
   const load = async (path) => import(URL.createObjectURL(await (await open(path)).blob()));
   const { orrery } = window;
   orrery.load = load;
-  orrery.read = async (path) => (await open(path)).text();
   orrery.open = open;
-  // All of it is here already.
-  const { join } = orrery;
-  orrery.join = (page) => join(page).then(orrery.complete);
-  load(`${name}.js`).then((page) => orrery.start(page, `${name}_bg.wasm`));
+  orrery.start(`${name}.js`, `${name}_bg.wasm`);
 }
 
 const [file] = process.argv.slice(2);

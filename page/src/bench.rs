@@ -1,21 +1,19 @@
 //! `index.html?bench=NAME,NAME`: figures measured in the page itself, as it is shipped.
 //!
 //! Each is a line of the element `#bench-output`; the last line says `done`. Beside the figures of
-//! the room `bench` there are those of frames, for which the page plays a cluster of its own:
+//! `orrery-bench` there are those of frames, for which the page plays a cluster of its own:
 //! `frame-p95` on the map, `raft-frame-p95-N` on the Raft bench with N members. Invariant: without
 //! that query nothing here runs.
 
 use std::time::Duration;
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 
-use orrery::bench::{Meter, NAMES, percentile};
-use orrery::view::intent::Intent;
-use orrery::view::raft::Troupe;
+use orrery_view::intent::Intent;
+use orrery_view::raft::Troupe;
+use orrery_view::remote::Remote;
 
-use super::engine::Measure;
 use super::page::{Centre, Page};
 use super::{dom, keystrokes};
 
@@ -40,15 +38,12 @@ const WORK: &str = "kubectl create deployment web --image=nginx:1.28 --replicas=
 const PUT: &str = "etcdctl put bench frames --endpoints=https://192.168.1.11:2379";
 const PUT_FRAMES: usize = 20;
 
-/// How the suite measures in a browser.
-pub const METER: Meter = Meter { clock, memory };
-
 /// What is still to be measured.
 struct Run {
     page: Page,
     frames: std::vec::IntoIter<(&'static str, Option<u8>)>,
     names: std::vec::IntoIter<String>,
-    measure: Measure,
+    engine: Remote,
     output: Element,
 }
 
@@ -61,11 +56,6 @@ struct Frames {
     then: Option<Run>,
 }
 
-/// Whether the address asks for figures.
-pub fn is_asked() -> bool {
-    asked().is_some()
-}
-
 /// The names of the figures that the address asks for.
 fn asked() -> Option<String> {
     let search = window().location().search().unwrap_or_default();
@@ -73,12 +63,13 @@ fn asked() -> Option<String> {
 }
 
 /// Measures what the address asks for. To be called before the page asks for its first frame.
-pub fn start(page: Page, measure: Measure) {
+pub fn start(page: Page, engine: Remote) {
     let Some(asked) = asked() else { return };
     let mut names: Vec<String> =
         asked.split(',').filter(|name| !name.is_empty()).map(Into::into).collect();
     if names.is_empty() {
-        names = FRAME_NAMES.iter().map(|(name, _)| *name).chain(NAMES).map(Into::into).collect();
+        names = FRAME_NAMES.iter().map(|(name, _)| (*name).to_owned()).collect();
+        names.extend(engine.benchmarks().names);
     }
     let Ok(output) = document().create_element("pre") else { return };
     output.set_id("bench-output");
@@ -90,7 +81,7 @@ pub fn start(page: Page, measure: Measure) {
     let is_asked = |(name, _): &(&str, _)| names.iter().any(|asked| asked == name);
     let frames: Vec<_> = FRAME_NAMES.into_iter().filter(is_asked).collect();
     names.retain(|name| FRAME_NAMES.iter().all(|(frames, _)| frames != name));
-    let run = Run { page, frames: frames.into_iter(), names: names.into_iter(), measure, output };
+    let run = Run { page, frames: frames.into_iter(), names: names.into_iter(), engine, output };
     run.go_on();
 }
 
@@ -122,12 +113,16 @@ impl Run {
         let Some(name) = self.names.next() else { return self.write("done") };
         if name == KEYSTROKE {
             let page = self.page;
-            return keystrokes::measure(page, move |p95| {
+            return keystrokes::measure(page, self.engine.benchmarks(), move |samples| {
+                let p95 = match samples {
+                    [] => f64::INFINITY,
+                    _ => self.engine.percentile(samples, 95),
+                };
                 self.write(&format!("{KEYSTROKE} {p95:.3} ms"));
                 self.later();
             });
         }
-        match (self.measure)(&name) {
+        match self.engine.measure(&name) {
             Some(figure) => self.write(&figure),
             None => self.write(&format!("error there is no figure {name}")),
         }
@@ -170,19 +165,8 @@ fn on_frame(frames: StoredValue<Frames, LocalStorage>, spent_ms: f64) {
 
 fn finish(frames: &mut Frames) {
     if let Some(run) = frames.then.take() {
-        let p95 = percentile(&mut frames.spent_ms[FRAMES_BEFORE..], 95);
+        let p95 = run.engine.percentile(&frames.spent_ms[FRAMES_BEFORE..], 95);
         run.write(&format!("{} {p95:.3} ms", frames.name));
         run.later();
     }
-}
-
-fn clock() -> Duration {
-    Duration::from_secs_f64(dom::now_ms().max(0.0) / 1000.0)
-}
-
-/// Bytes of the memory of wasm, which grows and never shrinks.
-fn memory() -> u64 {
-    let memory = wasm_bindgen::memory().dyn_into::<js_sys::WebAssembly::Memory>();
-    let buffer = memory.ok().and_then(|memory| memory.buffer().dyn_into().ok());
-    buffer.map_or(0, |buffer: js_sys::ArrayBuffer| u64::from(buffer.byte_length()))
 }

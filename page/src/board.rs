@@ -10,24 +10,24 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use orrery::view::clock::{BranchView, ClockView, Grain};
-use orrery::view::compare::Comparison;
-use orrery::view::console::{Completion, ConsoleChange, LINES_MAX, Line};
-use orrery::view::flight::{Flight, StepView};
-use orrery::view::host::Change;
-use orrery::view::inspector::InspectorView;
-use orrery::view::lanes::LanesView;
-use orrery::view::manuscript::{Diagnostic, ExampleGroup};
-use orrery::view::network::NetworkView;
-use orrery::view::node::{BalancerView, MasterView, WorkerView};
-use orrery::view::object::ObjectView;
-use orrery::view::order::natural;
-use orrery::view::picture::{Cut, Picture, PictureChange};
-use orrery::view::pod::{PodId, PodView};
-use orrery::view::raft::RaftView;
-use orrery::view::story::Deed;
-use orrery::view::stream::StreamWindow;
-use orrery::view::subject::ObjectId;
+use orrery_view::clock::{BranchView, ClockView, Grain};
+use orrery_view::compare::Comparison;
+use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line};
+use orrery_view::flight::{Flight, StepView};
+use orrery_view::host::Change;
+use orrery_view::inspector::InspectorView;
+use orrery_view::lanes::LanesView;
+use orrery_view::manuscript::{Diagnostic, ExampleGroup};
+use orrery_view::network::NetworkView;
+use orrery_view::node::{BalancerView, MasterView, WorkerView};
+use orrery_view::object::ObjectView;
+use orrery_view::order::natural;
+use orrery_view::picture::{Cut, Picture, PictureChange};
+use orrery_view::pod::{PodId, PodView};
+use orrery_view::raft::RaftView;
+use orrery_view::story::Deed;
+use orrery_view::stream::StreamWindow;
+use orrery_view::subject::ObjectId;
 
 /// Values by key, each in a signal of its own.
 pub struct Keyed<K: 'static, V: 'static> {
@@ -442,7 +442,7 @@ impl Board {
 }
 
 /// Sets a signal only when its value is another one, so that nothing runs for nothing.
-fn set_if_new<S, T>(signal: S, value: T)
+pub fn set_if_new<S, T>(signal: S, value: T)
 where
     S: WithUntracked<Value = T> + Set<Value = T>,
     T: PartialEq,

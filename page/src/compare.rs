@@ -11,12 +11,12 @@ use crate::page::{Page, page};
 use crate::steady::memo;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, IconButton};
-use orrery::view::clock::BranchId;
-use orrery::view::compare::{Comparison, Row, Sign};
-use orrery::view::drawing::{Ink, badge, pair};
-use orrery::view::format::instant;
-use orrery::view::intent::{Intent, SeekTo};
-use orrery::view::words::Lang;
+use orrery_view::clock::BranchId;
+use orrery_view::compare::{Comparison, Row, Sign};
+use orrery_view::drawing::{Ink, badge, pair};
+use orrery_view::format::instant;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::words::Lang;
 
 /// Two maps stand side by side where each is at least so wide.
 const MAP_LEAST_PX: f64 = 360.0;

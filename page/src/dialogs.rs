@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::desk::{Begin, Desk};
+use crate::desk::Begin;
 use crate::dom;
 use crate::page::{Dialog, page};
 use crate::portable::Portable;
@@ -10,10 +10,10 @@ use crate::share::Share;
 use crate::text::t;
 use crate::url;
 use crate::widgets::{Button, ButtonKind, Modal, Number};
-use orrery::view::hands::scale_command;
-use orrery::view::intent::Intent;
-use orrery::view::subject::ObjectId;
-use orrery::view::words::Lang;
+use orrery_view::hands::scale_command;
+use orrery_view::intent::Intent;
+use orrery_view::subject::ObjectId;
+use orrery_view::words::Lang;
 
 /// The most replicas the dialog offers.
 const REPLICAS_MAX: u32 = 1000;
@@ -26,21 +26,14 @@ const LARGE: &str = "large";
 pub fn Dialogs() -> impl IntoView {
     let page = page();
     move || {
-        page.dialog.get().and_then(|dialog| match dialog {
-            Dialog::Help => Some(view! { <KeySheet/> }.into_any()),
-            _ => page.later.get().map(|later| (later.dialog)(later.desk, dialog)),
+        Some(match page.dialog.get()? {
+            Dialog::Help => view! { <KeySheet/> }.into_any(),
+            Dialog::Scale(id, now) => view! { <Scale id=id now=now/> }.into_any(),
+            // These need the engine, so they open once it has loaded.
+            Dialog::Begin => page.desk.get().map(|desk| view! { <Begin desk=desk/> })?.into_any(),
+            Dialog::Portable => page.desk.get().map(|_| view! { <Portable/> })?.into_any(),
+            Dialog::Share => page.desk.get().map(|desk| view! { <Share desk=desk/> })?.into_any(),
         })
-    }
-}
-
-/// A dialog that is loaded with the engine.
-pub fn later(desk: Desk, dialog: Dialog) -> AnyView {
-    match dialog {
-        Dialog::Help => ().into_any(),
-        Dialog::Begin => view! { <Begin desk=desk/> }.into_any(),
-        Dialog::Portable => view! { <Portable/> }.into_any(),
-        Dialog::Share => view! { <Share desk=desk/> }.into_any(),
-        Dialog::Scale(id, now) => view! { <Scale id=id now=now/> }.into_any(),
     }
 }
 
@@ -139,7 +132,7 @@ fn Scale(
     let apply = move || {
         let line = command.get_untracked();
         close();
-        page.act(orrery::view::hands::Act::Send(Intent::Run(line)));
+        page.act(orrery_view::hands::Act::Send(Intent::Run(line)));
     };
     view! {
         <Modal title=title on_close=move |()| close()>

@@ -6,7 +6,7 @@ use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, HtmlElement};
 
-use orrery::view::stage::Rect;
+use orrery_view::stage::Rect;
 
 /// The document's root element, which bears language and theme.
 pub fn root() -> Option<HtmlElement> {

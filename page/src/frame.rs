@@ -5,7 +5,7 @@
 
 use leptos::prelude::*;
 
-use orrery::view::pace::Pace;
+use orrery_view::pace::Pace;
 use std::time::Duration;
 
 use super::dom;

@@ -4,9 +4,9 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
-use orrery::view::hands::{self, HandGroup};
-use orrery::view::stage::Rect;
-use orrery::view::subject::Subject;
+use orrery_view::hands::{self, HandGroup};
+use orrery_view::stage::Rect;
+use orrery_view::subject::Subject;
 
 use super::dom;
 use super::page::Page;

@@ -11,7 +11,7 @@ use web_sys::HtmlElement;
 
 use super::dom;
 use super::page::Page;
-use orrery::bench::{TYPED, keystrokes, percentile};
+use orrery_view::remote::Benchmarks;
 
 /// The code editor comes after the first paint; it is what shows the marks.
 const EDITOR_COMES: Duration = Duration::from_secs(3);
@@ -20,19 +20,22 @@ const KEYS_BEFORE: usize = 20;
 /// How long somebody waits between two keys.
 const BETWEEN_KEYS: Duration = Duration::from_millis(50);
 
+/// Receives the milliseconds that each key took.
+type Report = Box<dyn FnOnce(&[f64])>;
+
 /// Somebody who types.
 struct Typist {
-    letters: std::str::Chars<'static>,
+    letters: std::vec::IntoIter<char>,
     /// When the last key was pressed; nothing until what it led to is shown.
     pressed_ms: Option<f64>,
     spent_ms: Vec<f64>,
-    then: Option<Box<dyn FnOnce(f64)>>,
+    then: Option<Report>,
 }
 
-/// Types, and tells the 95th percentile of what a key takes, in milliseconds.
-pub fn measure(page: Page, then: impl FnOnce(f64) + 'static) {
+/// Types into the editor and reports the milliseconds that each key took.
+pub fn measure(page: Page, input: Benchmarks, then: impl FnOnce(&[f64]) + 'static) {
     let typist = StoredValue::new_local(Typist {
-        letters: TYPED.chars(),
+        letters: input.typed.chars().collect::<Vec<_>>().into_iter(),
         pressed_ms: None,
         spent_ms: Vec::new(),
         then: Some(Box::new(then)),
@@ -42,7 +45,7 @@ pub fn measure(page: Page, then: impl FnOnce(f64) + 'static) {
         // Whoever shows them has been told as well, and comes first.
         queue_microtask(move || typist.update_value(Typist::shown));
     });
-    page.files.open("shops.yaml".into(), keystrokes().next().unwrap_or_default());
+    page.files.open("shops.yaml".into(), input.manifest);
     set_timeout(move || go_to_mistake(typist), EDITOR_COMES);
 }
 
@@ -81,9 +84,6 @@ impl Typist {
 
     fn finish(&mut self) {
         let Some(then) = self.then.take() else { return };
-        then(match self.spent_ms.get_mut(KEYS_BEFORE..) {
-            Some(spent) if !spent.is_empty() => percentile(spent, 95),
-            _ => f64::INFINITY,
-        });
+        then(self.spent_ms.get(KEYS_BEFORE..).unwrap_or_default());
     }
 }

@@ -22,7 +22,7 @@ use super::widgets::menu::MenuHost;
 use super::widgets::split::Axis;
 use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 /// The whole page.
 #[component]

@@ -1,13 +1,12 @@
-//! The page: the only room with Leptos and the browser.
+//! The page: the only crate that uses Leptos.
 //!
 //! Invariant: nothing here computes. Components place what `view` worked out, send an `Intent`
 //! when a person does something, and read signals that [`board`] keeps, one for each object, so
 //! that a change of one pod touches one pod's element.
 //!
 //! - `page`: what the page itself remembers, handed to every component as a context.
-//! - `engine`: the cluster, which is loaded after the page.
-//! - `desk`: what keeps a person's work, loaded with the engine. So are `embed`, the page within
-//!   another, and `share`, what is handed on.
+//! - `engine`: loads the engine, a second WebAssembly module.
+//! - `desk`: saves and restores the user's work; `embed`: the page inside another; `share`: links.
 //! - `board`: changes of the engine into signals, `steady` what is read of those that change with
 //!   every frame; `frame`: the clock that drives the engine.
 //! - `widgets`: the building blocks; `icons`: the symbols; `text`: words and sentences.
@@ -49,36 +48,51 @@ mod timebar;
 mod url;
 mod widgets;
 
-use std::time::Duration;
-
 use leptos::mount::{UnmountHandle, mount_to};
 use leptos::prelude::*;
 use leptos::tachys::view::Mountable;
+use leptos::task::spawn_local_scoped_with_cancellation;
 use web_sys::HtmlElement;
 
-use orrery::view::host::Notice;
-use orrery::view::intent::Intent;
-use orrery::view::raft::Troupe;
+use orrery_view::intent::Intent;
+use orrery_view::library::Library;
+use orrery_view::raft::Troupe;
+use orrery_view::remote::DEFAULT_SEED;
 
-/// The seed of the cluster that the page starts with.
-const SEED: u64 = 7;
-/// How long until an engine that did not come is asked for again.
-const RETRY: Duration = Duration::from_secs(5);
+use page::Page;
 
-/// Puts the page into an element of the document, in place of the shell that was shown first.
-pub fn mount(home: HtmlElement) -> UnmountHandle<impl Mountable> {
-    panic::install();
-    mount_to(home, App)
+/// Waits for the examples, then mounts the page in the document's body for good.
+pub async fn start() {
+    let examples = engine::examples().await;
+    if let Some(body) = document().body() {
+        mount_with(body, examples).forget();
+    }
 }
 
-/// The page with a cluster of its own, as the address asks for.
+/// Mounts the page, without examples, in an element of the document.
+pub fn mount(home: HtmlElement) -> UnmountHandle<impl Mountable> {
+    mount_with(home, None)
+}
+
+fn mount_with(home: HtmlElement, examples: Option<String>) -> UnmountHandle<impl Mountable> {
+    panic::install();
+    mount_to(home, move || view! { <App examples=examples/> })
+}
+
+/// The page with the cluster that the address asks for.
 #[component]
-fn App() -> impl IntoView {
+fn App(examples: Option<String>) -> impl IntoView {
     let address = url::read();
-    let seed = address.seed.unwrap_or(SEED);
-    let page = page::Page::new(&address, seed);
+    let seed = address.seed.unwrap_or(DEFAULT_SEED);
+    let library = examples.as_deref().map_or(Ok(Library::default()), Library::parse);
+    let page = Page::new(&address, seed, library.clone().unwrap_or_default());
     provide_context(page);
+    if let Err(error) = library {
+        page.offer(&error, None);
+    }
     let document = url::document();
+    let is_first_cluster = document.is_none()
+        && (seed, address.masters, address.members) == (DEFAULT_SEED, None, None);
     if document.is_some() {
         // It brings its own files.
         page.files.clear(false);
@@ -92,48 +106,32 @@ fn App() -> impl IntoView {
             page.send(Intent::Troupe(Troupe::Alone(members)));
         }
     }
-    leptos::task::spawn_local_scoped_with_cancellation(connect(page, seed));
+    spawn_local_scoped_with_cancellation(connect(page, seed, examples.unwrap_or_default()));
     if page.embed {
         // The shell stays until there is something to show in its place.
         return view! {
-            {move || page.later.get().map(|later| (later.embed)(later.desk))}
+            {move || page.desk.get().map(embed::embed)}
             <widgets::toast::Toasts/>
         }
         .into_any();
+    }
+    if is_first_cluster {
+        spawn_local_scoped_with_cancellation(async move {
+            engine::preview().await.into_iter().for_each(|picture| page.show_preview(picture));
+        });
     }
     dom::remove("shell");
     view! { <layout::Layout/> }.into_any()
 }
 
-/// Brings the engine behind the page, however often that must be tried.
-async fn connect(page: page::Page, seed: u64) {
-    let engine = loop {
-        match engine::load(seed, bench::METER).await {
-            Ok(engine) => break engine,
-            Err(engine::Missing) => wait_for_engine(page).await,
-        }
-    };
-    let mut host = Some(engine.host);
-    if !page.embed && url::document().is_none() && !bench::is_asked() {
-        // What is left of the engine comes while a cluster comes up.
-        host.take().into_iter().for_each(|host| page.connect(host));
+/// Connects the engine once it has downloaded.
+async fn connect(page: Page, seed: u64, examples: String) {
+    let Some(remote) = engine::start(seed, examples).await else { return };
+    bench::start(page, remote.clone());
+    desk::start(page);
+    page.connect(Box::new(remote.clone()));
+    // Last, because only `kubectl explain` and the editor's help need them.
+    if let Some(descriptions) = engine::descriptions().await {
+        remote.describe(descriptions);
     }
-    while engine::complete().await.is_err() {
-        wait_for_engine(page).await;
-    }
-    bench::start(page, engine.measure);
-    (engine.desk)(page);
-    host.into_iter().for_each(|host| page.connect(host));
-    page.complete();
-    // Last of all, for it is needed only when somebody asks for it.
-    dom::load("read", "./lazy/descriptions.txt", move |text| {
-        (engine.describe)(text.as_string().unwrap_or_default());
-    });
-}
-
-/// Says that the engine did not come, and lets some time pass.
-async fn wait_for_engine(page: page::Page) {
-    let said = page.lang.get_untracked().engine_missing();
-    page.notify(Notice::Text(said.into()));
-    gloo_timers::future::sleep(RETRY).await;
 }

@@ -1,8 +1,5 @@
-//! The page's program: puts the playground into the document. `cargo xtask` compiles it for the
-//! browser.
+//! The page's entry point: mounts the playground in the document's body.
 
 fn main() {
-    if let Some(body) = leptos::prelude::document().body() {
-        playground::mount(body).forget();
-    }
+    js_sys::futures::spawn_local(playground::start());
 }

@@ -8,20 +8,23 @@ use std::time::Duration;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use orrery::view::clock::Speed;
-use orrery::view::document::Opened;
-use orrery::view::hands::Act;
-use orrery::view::host::{Change, Host, Notice};
-use orrery::view::intent::Intent;
-use orrery::view::lanes::Window;
-use orrery::view::relay::Relay;
-use orrery::view::sheet::is_on_machine;
-use orrery::view::stage::roving::MapKey;
-use orrery::view::subject::{ObjectId, Subject};
-use orrery::view::words::Lang;
+use orrery_view::clock::Speed;
+use orrery_view::document::Opened;
+use orrery_view::hands::Act;
+use orrery_view::host::{Change, Host, Notice};
+use orrery_view::intent::Intent;
+use orrery_view::lanes::Window;
+use orrery_view::library::Library;
+use orrery_view::manuscript::FileView;
+use orrery_view::picture::PictureChange;
+use orrery_view::relay::Relay;
+use orrery_view::sheet::is_on_machine;
+use orrery_view::stage::roving::MapKey;
+use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::words::Lang;
 
-use super::board::Board;
-use super::desk::Later;
+use super::board::{Board, set_if_new};
+use super::desk::Desk;
 use super::dom;
 use super::editor::Files;
 use super::frame::Frame;
@@ -158,15 +161,21 @@ pub struct Page {
     /// The open files.
     pub files: Files,
     /// The place that the editor is to show.
-    pub reveal: RwSignal<Option<orrery::view::manuscript::Caret>>,
+    pub reveal: RwSignal<Option<orrery_view::manuscript::Caret>>,
     /// The open menu.
     pub menu: RwSignal<Option<OpenMenu>>,
     /// The open dialog.
     pub dialog: RwSignal<Option<Dialog>>,
     /// Messages in view.
     pub toasts: RwSignal<Vec<Toast>>,
-    /// What came with the engine.
-    pub later: RwSignal<Option<Later>>,
+    /// Saves and opens sessions; `None` until the engine has loaded.
+    pub desk: RwSignal<Option<Desk>>,
+    /// Whether the map shows the recorded first cluster in place of a live one.
+    pub shows_preview: RwSignal<bool>,
+    /// The command lines that wait for the cluster.
+    pub queued: RwSignal<Vec<String>>,
+    /// The manifest that is open when no other file is.
+    pub first_file: StoredValue<Option<FileView>>,
     /// Counts what a person did that is to be kept.
     pub done: RwSignal<u64>,
     /// What came of opening a document.
@@ -183,7 +192,8 @@ pub fn page() -> Page {
 
 impl Page {
     /// A page that waits for the engine of this seed, as `address` asks for.
-    pub fn new(address: &Address, seed: u64) -> Self {
+    pub fn new(address: &Address, seed: u64, library: Library) -> Self {
+        let relay = Relay::with_library(seed, &library);
         let page = Self {
             board: Board::new(),
             lang: RwSignal::new(address.lang),
@@ -206,11 +216,14 @@ impl Page {
             menu: RwSignal::new(None),
             dialog: RwSignal::new(None),
             toasts: RwSignal::new(Vec::new()),
-            later: RwSignal::new(None),
+            desk: RwSignal::new(None),
+            shows_preview: RwSignal::new(false),
+            queued: RwSignal::new(Vec::new()),
+            first_file: StoredValue::new(library.first()),
             done: RwSignal::new(0),
             opened: RwSignal::new(None),
             next_toast: StoredValue::new(0),
-            relay: StoredValue::new_local(Rc::new(RefCell::new(Relay::new(seed)))),
+            relay: StoredValue::new_local(Rc::new(RefCell::new(relay))),
             frame: StoredValue::new_local(Frame::default()),
         };
         page.reflect_address();
@@ -295,10 +308,10 @@ impl Page {
         self.wake();
     }
 
-    /// The engine is whole: it can do what it is asked for.
-    pub fn complete(self) {
-        self.relay.with_value(|relay| relay.borrow_mut().complete());
-        self.wake();
+    /// Shows the recorded first cluster until the engine has booted it.
+    pub fn show_preview(self, picture: Vec<PictureChange>) {
+        self.relay.with_value(|relay| relay.borrow_mut().show_preview(picture));
+        self.drain();
     }
 
     /// Selects something. Where the inspector is not beside the map it comes to the front.
@@ -341,6 +354,12 @@ impl Page {
                 _ => {}
             }
         }
+        let (shows_preview, queued) = self.relay.with_value(|relay| {
+            let relay = relay.borrow();
+            (relay.shows_preview(), relay.queued_lines())
+        });
+        set_if_new(self.shows_preview, shows_preview);
+        set_if_new(self.queued, queued);
         let shown = self.board.inspector.with_untracked(|inspector| {
             inspector.as_ref().map(|inspector| inspector.subject.clone())
         });

@@ -11,13 +11,12 @@ use super::dom::{call, get};
 pub fn install() {
     std::panic::set_hook(Box::new(|info| {
         console_error_panic_hook::hook(info);
-        remember("panic", &info.to_string());
         // Where index.html has no rescue, there is the console.
-        let _ = call(&get(&window(), "orrery"), "fail", &[]);
+        let _ = call(&get(&window(), "orrery"), "fail", &[&info.to_string().into()]);
     }));
 }
 
-/// Keeps a text outside of wasm under this name: `yaml`, `report`, `panic`.
+/// Keeps a text outside of wasm under this name: `yaml` or `report`.
 pub fn remember(name: &str, text: &str) {
     // The object is ours and stands in index.html; without it there is nothing to keep.
     let _ = js_sys::Reflect::set(&get(&window(), "orrery"), &name.into(), &text.into());

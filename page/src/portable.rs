@@ -6,8 +6,8 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal};
-use orrery::view::host::Notice;
-use orrery::view::words::Lang;
+use orrery_view::host::Notice;
+use orrery_view::words::Lang;
 
 /// The name of the file that is downloaded.
 const FILE: &str = "orrery.sh";
@@ -66,8 +66,8 @@ fn Inwards() -> impl IntoView {
     let text = RwSignal::new(String::new());
     let import = move |_| {
         page.dialog.set(None);
-        if let Some(later) = page.later.get_untracked() {
-            later.desk.import(text.get_untracked());
+        if let Some(desk) = page.desk.get_untracked() {
+            desk.import(text.get_untracked());
         }
     };
     view! {

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 
-use orrery::view::pod::PodLook;
-use orrery::view::story::{Bit, Sentence};
-use orrery::view::words::Lang;
+use orrery_view::pod::PodLook;
+use orrery_view::story::{Bit, Sentence};
+use orrery_view::words::Lang;
 
 use super::page::page;
 

@@ -8,7 +8,7 @@ use web_sys::UrlSearchParams;
 
 use super::dom::{call, get};
 use super::page::Centre;
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 /// What the address asks for.
 #[derive(Clone, Debug, Default)]

@@ -7,6 +7,4 @@
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 
-mod constant;
-mod documents;
 mod page;

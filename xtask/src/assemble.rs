@@ -7,25 +7,53 @@
 use std::fs;
 use std::path::Path;
 
+use crate::files::{at, copy, copy_directory, digest, read, write};
+use crate::modules::Bound;
 use crate::{Result, tools};
 
 const LINK: &str = "<link data-trunk ";
+/// The element of `index.html` that gets the names of the files with a digest.
+const DOWNLOADS: &str = "id=\"downloads\"";
 
-/// Puts everything that `index.html` names into `folder`, where wasm-bindgen has put the page under
-/// `name`.
-pub fn assemble(name: &str, folder: &Path) -> Result<()> {
+/// Adds the engine, its preview and the examples to the page in `folder`, and names them in its
+/// `index.html`.
+pub fn add_downloads(engine: &Bound, folder: &Path) -> Result<()> {
+    copy_directory(&engine.directory, &folder.join("lazy"))?;
+    let mut attributes = format!("{DOWNLOADS} data-engine=\"lazy/{}\"", engine.name);
+    let mut add = |key: &str, extension: &str, content: &[u8]| {
+        let name = format!("{key}-{}.{extension}", digest(content));
+        attributes += &format!(" data-{key}=\"{name}\"");
+        write(&folder.join(name), content)
+    };
+    let examples = orrery_bundle::pack_directory(&tools::root().join("examples"));
+    add("examples", "txt", examples.map_err(|error| error.to_string())?.as_bytes())?;
+    if let Some(preview) = &engine.preview {
+        add("preview", "bin", &fs::read(preview).map_err(at(preview))?)?;
+    }
+    let file = folder.join("index.html");
+    let page = read(&file)?;
+    if !page.contains(DOWNLOADS) {
+        return Err(format!("index.html has no element with {DOWNLOADS}"));
+    }
+    write(&file, page.replacen(DOWNLOADS, &attributes, 1))
+}
+
+/// Puts the page's module and everything that `index.html` links to into `folder`.
+pub fn add_page(module: &Bound, folder: &Path) -> Result<()> {
+    let name = &module.name;
+    copy_directory(&module.directory, folder)?;
     let template = read(&tools::root().join("index.html"))?;
     let mut page = String::new();
     let mut rest = template.as_str();
-    while let Some(at) = rest.find(LINK) {
-        let end = at + rest[at..].find('>').ok_or("index.html: a link has no end")? + 1;
-        page.push_str(&rest[..at]);
-        page.push_str(&place(&rest[at..end], name, folder)?);
+    while let Some(start) = rest.find(LINK) {
+        let end = start + rest[start..].find('>').ok_or("index.html: a link has no end")? + 1;
+        page.push_str(&rest[..start]);
+        page.push_str(&place(&rest[start..end], name, folder)?);
         rest = &rest[end..];
     }
     page.push_str(rest);
     let page = page.replace("</body>", &format!("{}</body>", start(name)));
-    write(&folder.join("index.html"), &page)
+    write(&folder.join("index.html"), page)
 }
 
 /// Tells the page in `folder` its address. Previews of links need it: only whole addresses count
@@ -37,7 +65,7 @@ pub fn settle(folder: &Path, address: &str) -> Result<()> {
     }
     let file = folder.join("index.html");
     let whole = format!("content=\"{}/embed/card.png\"", address.trim_end_matches('/'));
-    write(&file, &read(&file)?.replace(PICTURE, &whole))
+    write(&file, read(&file)?.replace(PICTURE, &whole))
 }
 
 /// Does what a link asks for, and returns what stands in its place.
@@ -63,10 +91,7 @@ fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
             String::new()
         }
         "copy-dir" => {
-            for file in crate::page::files_below(&source)? {
-                let inside = file.strip_prefix(&source).expect("files_below stays below");
-                copy(&file, &target.join(inside))?;
-            }
+            copy_directory(&source, &target)?;
             String::new()
         }
         // Needed for the first paint, so ahead of everything else.
@@ -91,22 +116,5 @@ fn data_address(svg: &str) -> String {
 
 /// What starts the page.
 fn start(name: &str) -> String {
-    format!(
-        "<script type=\"module\">import * as page from \"./{name}.js\";\
-         orrery.start(page,\"./{name}_bg.wasm\")</script>"
-    )
-}
-
-fn read(file: &Path) -> Result<String> {
-    fs::read_to_string(file).map_err(|error| format!("{}: {error}", file.display()))
-}
-
-fn write(file: &Path, text: &str) -> Result<()> {
-    fs::write(file, text).map_err(|error| format!("{}: {error}", file.display()))
-}
-
-fn copy(from: &Path, to: &Path) -> Result<()> {
-    let folder = to.parent().expect("a file lies in a folder");
-    let copied = fs::create_dir_all(folder).and_then(|()| fs::copy(from, to));
-    copied.map(|_| ()).map_err(|error| format!("{}: {error}", from.display()))
+    format!("<script type=\"module\">orrery.start(\"./{name}.js\",\"./{name}_bg.wasm\")</script>")
 }

@@ -4,7 +4,7 @@
 //! Invariant: what is measured is what is shipped (native release, the page's own profile).
 
 use crate::console::run;
-use crate::page::Kind;
+use crate::modules::Profile;
 use crate::{Result, page, size, tools, unknown};
 
 /// `cargo xtask bench`.
@@ -17,7 +17,7 @@ pub fn run_benches(args: &[String]) -> Result<()> {
         let native = "run --release -- bench";
         return run(tools::cargo().args(native.split_whitespace()).args(names));
     }
-    page::build_page(Kind::Shipped, &page::dist())?;
+    page::build_page(Profile::Release, &page::dist())?;
     size::compress()?;
     run(tools::browser_script()?.arg("tests/e2e/bench.mjs").args(names))
 }

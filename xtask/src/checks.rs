@@ -1,16 +1,17 @@
 //! `cargo xtask test`: every test there is, in the order in which failures are cheapest to learn.
 //!
 //! Invariant: a step is listed once, in `STEPS`, runs alone as well as with the others, and shares
-//! compiled dependencies with its neighbours (one native profile, one for wasm, one for the page).
+//! compiled dependencies with its neighbours where it can. The engine is built three times: for the
+//! native tests, for the shipped page, and by `cargo install`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
 
-use crate::console::{run, seconds};
-use crate::page::Kind;
+use crate::console::{Stopwatch, run};
+use crate::files::remove_directory;
+use crate::modules::Profile;
 use crate::tools::Bindgen;
-use crate::{Result, page, size, strangers, tools, unknown};
+use crate::{Result, install, page, size, tools, unknown};
 
 /// The longest all wasm tests together may take in the browser.
 const WASM_TESTS_SECONDS_MAX: &str = "300";
@@ -43,12 +44,7 @@ const STEPS: [Step; 6] = [
     Step { name: "lint", title: "formatting and lints", needs_page: false, run: lint },
     Step { name: "native", title: "native tests", needs_page: false, run: native },
     Step { name: "wasm", title: "tests in the browser", needs_page: false, run: wasm },
-    Step {
-        name: "install",
-        title: "as strangers use it",
-        needs_page: false,
-        run: strangers::prove,
-    },
+    Step { name: "install", title: "downstream use", needs_page: false, run: install::prove },
     Step { name: "size", title: "size of the page", needs_page: true, run: size },
     Step { name: "e2e", title: "the page from end to end", needs_page: true, run: e2e },
 ];
@@ -65,24 +61,34 @@ pub fn run_steps(args: &[String]) -> Result<()> {
     }
     let chosen = |step: &&Step| names.is_empty() || names.iter().any(|name| name == step.name);
     let steps: Vec<&Step> = STEPS.iter().filter(chosen).collect();
+    let total = Stopwatch::start();
     let mut page = match steps.iter().position(|step| step.needs_page) {
-        Some(first) => Some(page::Build::start(Kind::Shipped, first > 0)?),
+        Some(first) => Some(page::Build::start(Profile::Release, first > 0)?),
         None => None,
     };
     let mut timings = Vec::new();
     for step in steps {
-        println!("\n== {} ({})", step.title, step.name);
-        let start = Instant::now();
         if let Some(page) = page.take_if(|_| step.needs_page) {
-            page.finish(&page::dist())?;
+            // The wall time is only what is left to wait for; the CPU time is the whole build's.
+            timings.push(timed("the shipped page", || page.finish(&page::dist()))?);
         }
-        (step.run)(filter).map_err(|error| {
+        let title = format!("{} ({})", step.title, step.name);
+        timings.push(timed(&title, || (step.run)(filter)).map_err(|error| {
             format!("{error}\n\n{} failed; again: cargo xtask test {}", step.title, step.name)
-        })?;
-        timings.push(format!("{:>9}  {}", seconds(start), step.title));
+        })?);
     }
-    println!("\n== all passed\n{}", timings.join("\n"));
+    println!("\n== all passed\n{}\n{}  total", timings.join("\n"), total.read());
     Ok(())
+}
+
+/// Runs one step and returns its line of the summary.
+fn timed(title: &str, work: impl FnOnce() -> Result<()>) -> Result<String> {
+    println!("\n== {title}");
+    let stopwatch = Stopwatch::start();
+    work()?;
+    let line = format!("{}  {title}", stopwatch.read());
+    println!("== {line}");
+    Ok(line)
 }
 
 fn lint(_filter: &[String]) -> Result<()> {
@@ -101,7 +107,7 @@ fn lint(_filter: &[String]) -> Result<()> {
 }
 
 fn native(filter: &[String]) -> Result<()> {
-    run(tools::cargo().args(["test", "--lib", "--"]).args(filter))?;
+    run(tools::cargo().args(["test", "--no-fail-fast", "--"]).args(filter))?;
     let mut table = tools::cargo();
     run(table.args(["test", "--package", "schema", "--"]).args(filter))
 }
@@ -113,7 +119,7 @@ fn wasm(filter: &[String]) -> Result<()> {
     let mut tests = tools::cargo();
     tests
         .args(["test", "--target", "wasm32-unknown-unknown", "--package", "playground"])
-        .args(["--profile", "web", "--test", "web", "--"])
+        .args(["--test", "web", "--"])
         .args(filter)
         .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner)
         .env("CHROMEDRIVER", &browser.chromedriver)
@@ -123,7 +129,6 @@ fn wasm(filter: &[String]) -> Result<()> {
 }
 
 fn size(_filter: &[String]) -> Result<()> {
-    size::compress()?;
     size::check()
 }
 
@@ -142,9 +147,15 @@ fn e2e(filter: &[String]) -> Result<()> {
     if specs.is_empty() {
         return Err(format!("no file tests/e2e/*.spec.mjs is called like {filter:?}"));
     }
-    // One file after another: two browsers on two cores only make each other slow.
+    // These native tests store the cases that `engine.spec.mjs` replays in the shipped engine.
+    let cases = tools::target()?.join("tmp/wasm-cases");
+    if specs.iter().any(|spec| spec.ends_with("engine.spec.mjs")) {
+        remove_directory(&cases)?;
+        cargo("test --test engine -- constant:: documents::")?;
+    }
     let mut node = tools::browser_script()?;
-    node.args(["--test", "--test-concurrency=1", "--test-reporter=spec"]);
+    node.env("ORRERY_WASM_CASES", cases);
+    node.args(["--test", "--test-concurrency=2", "--test-reporter=spec"]);
     run(node.arg(format!("--test-timeout={SPEC_MS_MAX}")).args(specs))
 }
 

@@ -11,9 +11,9 @@ use crate::Result;
 /// Says what is being done, does it, and says how long it took.
 pub fn step<T>(what: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     println!("-- {what} ...");
-    let start = Instant::now();
+    let stopwatch = Stopwatch::start();
     let outcome = work()?;
-    println!("-- {what}: {}", seconds(start));
+    println!("-- {what}: {}", stopwatch.read().trim_start());
     Ok(outcome)
 }
 
@@ -35,9 +35,44 @@ pub fn output(command: &mut Command) -> Option<String> {
     Some(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// The seconds since `start`, as people read them.
-pub fn seconds(start: Instant) -> String {
-    format!("{:.1} s", start.elapsed().as_secs_f64())
+/// Runs a command with its errors shown, and returns its standard output.
+pub fn capture(command: &mut Command) -> Result<String> {
+    let shown = shown(command);
+    let output = command.stdin(Stdio::null()).stderr(Stdio::inherit()).output();
+    let output = output.map_err(|error| format!("cannot start `{shown}`: {error}"))?;
+    if !output.status.success() {
+        return Err(format!("`{shown}` failed ({})", output.status));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+/// Measures wall time, and the CPU time of the child processes that end meanwhile.
+pub struct Stopwatch {
+    start: Instant,
+    cpu_seconds: Option<f64>,
+}
+
+impl Stopwatch {
+    /// Starts measuring.
+    pub fn start() -> Self {
+        Self { start: Instant::now(), cpu_seconds: children_cpu_seconds() }
+    }
+
+    /// Formats the times since the start. Only Linux reports CPU time.
+    pub fn read(&self) -> String {
+        let wall = format!("{:7.1} s wall", self.start.elapsed().as_secs_f64());
+        match children_cpu_seconds().zip(self.cpu_seconds) {
+            Some((now, before)) => format!("{wall} {:7.1} s CPU", now - before),
+            None => wall,
+        }
+    }
+}
+
+/// Returns `cutime + cstime` of proc_pid_stat(5), which counts in hundredths of a second.
+fn children_cpu_seconds() -> Option<f64> {
+    let stat = std::fs::read_to_string("/proc/self/stat").ok()?;
+    let fields = stat.rsplit_once(')')?.1.split_whitespace().skip(13).take(2);
+    fields.map(|ticks| Some(ticks.parse::<f64>().ok()? / 100.0)).sum()
 }
 
 fn shown(command: &Command) -> String {

@@ -1,8 +1,8 @@
 //! `cargo xtask`: one command for everything around the code, on a machine that has only Rust.
 //!
-//! - `page` compiles the page, `assemble` puts it together, `serve` shows it, `size` measures it;
-//! - `checks` runs every test, each kind alone or all in order;
-//! - `strangers` is the one that uses the library and the command outside the checkout;
+//! - `modules` compiles page and engine, `assemble` adds their files, `page` runs both;
+//! - `serve` serves the page and `size` measures it;
+//! - `checks` runs the tests; `install` is the one that uses the project outside the checkout;
 //! - `bench` prints the figures, natively and in a browser;
 //! - `schema` and `bindgen`, the packages beside this one, are compiled when they are needed;
 //! - `tools` finds or installs what those need;
@@ -15,10 +15,12 @@ mod assemble;
 mod bench;
 mod checks;
 mod console;
+mod files;
+mod install;
+mod modules;
 mod page;
 mod serve;
 mod size;
-mod strangers;
 mod tools;
 
 use std::process::ExitCode;
@@ -60,6 +62,7 @@ fn main() -> ExitCode {
         "bench" => bench::run_benches(rest),
         "schema" => write_schema(rest),
         "editor" => page::editor(rest),
+        "engine" => page::engine(rest),
         "" | "help" | "-h" | "--help" => {
             println!("{USAGE}");
             Ok(())

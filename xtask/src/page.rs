@@ -1,43 +1,35 @@
-//! The page, compiled and put together: `cargo xtask build` and `package`.
+//! Builds the page: `cargo xtask build`, `package`, and the hooks of Trunk.
 //!
-//! `dist/` is the whole page with relative addresses, for any web server and any folder of it.
-//! Invariant: the files of a build are those of this build alone, and a build that fails leaves the
-//! last one as it is.
+//! `dist/` is the whole page with relative URLs, for any path of any web server. Invariant: it holds
+//! the files of one build, and a failed build leaves the previous one in place.
 
+use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
-use crate::console::{output, run, step};
+use crate::console::{run, step};
+use crate::files::{self, at};
+use crate::modules::{self, Module, Profile};
 use crate::tools::Bindgen;
 use crate::{Result, assemble, size, tools, unknown};
-
-/// How the page is compiled.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
-    /// Soon, and in one piece.
-    Worked,
-    /// Small, its engine apart.
-    Shipped,
-}
 
 /// `cargo xtask build`.
 pub fn build(args: &[String]) -> Result<()> {
     match args {
-        [] => build_page(Kind::Worked, &dist()),
+        [] => build_page(Profile::Dev, &dist()),
         [release, rest @ ..] if release == "--release" => {
             let site = match rest {
                 [] => None,
                 [flag, address] if flag == "--site" => Some(address),
                 [other, ..] => return Err(unknown("build", other)),
             };
-            build_page(Kind::Shipped, &dist())?;
+            build_page(Profile::Release, &dist())?;
             site.map_or(Ok(()), |address| assemble::settle(&dist(), address))?;
-            size::compress()?;
-            size::show()
+            size::compress().map(drop)
         }
         [single] if single == "--single-file" => {
-            build_page(Kind::Shipped, &dist())?;
+            build_page(Profile::Release, &dist())?;
             let file = tools::root().join("target/single/orrery.html");
             run(tools::node()?.arg("page/single/pack.mjs").arg(file))
         }
@@ -50,63 +42,70 @@ pub fn package(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
         return Err(unknown("package", argument));
     }
-    build_page(Kind::Shipped, &dist())?;
+    build_page(Profile::Release, &dist())?;
     step("packing the page for npm", || {
         run(tools::node()?.arg("page/npm/pack.mjs").arg(tools::root().join("target/npm")))
     })
 }
 
-/// `cargo xtask editor`, which Trunk calls before it builds the page (`Trunk.toml`).
+/// `cargo xtask editor`, which Trunk runs before it builds the page.
 pub fn editor(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
         return Err(unknown("editor", argument));
     }
-    if std::env::var_os("TRUNK_PROFILE").is_some_and(|profile| profile == "release") {
-        return Err("the page that is shipped is built by `cargo xtask build --release`".to_owned());
-    }
     bundle_editor()
 }
 
-/// Compiles the page and puts it together in `folder`.
-pub fn build_page(kind: Kind, folder: &Path) -> Result<()> {
-    Build::start(kind, false)?.finish(folder)
+/// `cargo xtask engine`, which Trunk runs after it has built the page: adds the engine and the
+/// examples to Trunk's staging directory.
+pub fn engine(args: &[String]) -> Result<()> {
+    if let Some(argument) = args.first() {
+        return Err(unknown("engine", argument));
+    }
+    let staging = env::var_os("TRUNK_STAGING_DIR")
+        .ok_or("Trunk runs this command; use `trunk build` or `cargo xtask build`")?;
+    let is_release = env::var_os("TRUNK_PROFILE").is_some_and(|profile| profile == "release");
+    let profile = if is_release { Profile::Release } else { Profile::Dev };
+    run(&mut modules::compile(profile, &[Module::Engine])?)?;
+    assemble::add_downloads(&modules::bind(profile, Module::Engine)?, Path::new(&staging))
 }
 
-/// A page that is being compiled.
+/// Compiles the page and assembles it in `directory`.
+pub fn build_page(profile: Profile, directory: &Path) -> Result<()> {
+    Build::start(profile, false)?.finish(directory)
+}
+
+/// A build of the page that is under way.
 ///
-/// Of the page that is shipped, the linker optimises the whole on a single core; whatever else
-/// there is to do can have the others meanwhile. If that fails first, the build goes on, and the
-/// next one finds its work done.
+/// Link-time optimisation of a shipped module uses one core, so other work can run meanwhile. If
+/// that work fails, cargo goes on, and the next build finds the modules compiled.
 pub struct Build {
-    kind: Kind,
+    profile: Profile,
     cargo: Child,
-    /// Where its output goes while somebody else's is shown.
+    /// Holds cargo's output while the build runs in the background.
     log: Option<PathBuf>,
 }
 
 impl Build {
-    /// Starts it, silently when it runs beside other steps.
-    pub fn start(kind: Kind, is_beside: bool) -> Result<Self> {
-        tools::wasm_target()?;
-        let mut cargo = tools::cargo();
-        cargo.args(["build", "--package", "playground", "--target", tools::WASM_TARGET]);
-        cargo.args(["--profile", kind.profile()]).stdin(Stdio::null());
-        println!("-- compiling the page{}", if is_beside { ", beside what follows" } else { "" });
+    /// Starts compiling both modules.
+    pub fn start(profile: Profile, in_background: bool) -> Result<Self> {
+        let mut cargo = modules::compile(profile, &[Module::Page, Module::Engine])?;
+        cargo.stdin(Stdio::null());
+        println!("-- compiling the page{}", if in_background { " in the background" } else { "" });
         let mut log = None;
-        if is_beside {
+        if in_background {
             let path = tools::scratch()?.join("page.log");
-            let fail = |error: std::io::Error| format!("{}: {error}", path.display());
-            let file = fs::File::create(&path).map_err(fail)?;
-            cargo.stderr(file.try_clone().map_err(fail)?).stdout(file);
+            let file = fs::File::create(&path).map_err(at(&path))?;
+            cargo.stderr(file.try_clone().map_err(at(&path))?).stdout(file);
             log = Some(path);
         }
         let cargo = cargo.spawn().map_err(|error| format!("cannot start cargo: {error}"))?;
-        Ok(Self { kind, cargo, log })
+        Ok(Self { profile, cargo, log })
     }
 
-    /// Makes what else is needed, waits for the compiler, and puts the page into `folder`.
-    pub fn finish(mut self, folder: &Path) -> Result<()> {
-        let ready = bundle_editor().and_then(|()| tools::bindgen(self.kind.bindgen()));
+    /// Prepares the editor and wasm-bindgen, then waits for cargo.
+    fn wait(&mut self) -> Result<()> {
+        let prepared = bundle_editor().and_then(|()| tools::bindgen(Bindgen::Plain));
         let status = self.cargo.wait().map_err(|error| format!("waiting for cargo: {error}"))?;
         if let Some(log) = &self.log {
             print!("{}", fs::read_to_string(log).unwrap_or_default());
@@ -114,50 +113,21 @@ impl Build {
         if !status.success() {
             return Err(format!("the page does not compile ({status})"));
         }
-        let bindgen = ready?;
-        let staging = tools::scratch()?.join("page");
-        let _ = fs::remove_dir_all(&staging);
-        let module = self.kind.module()?;
-        let mut bindgen = Command::new(bindgen);
-        bindgen.arg(&module).arg(&staging);
-        if tools::has_node() {
-            bindgen.arg("node");
-        }
-        let name = output(&mut bindgen)
-            .ok_or_else(|| format!("wasm-bindgen cannot read {}", module.display()))?;
-        assemble::assemble(&name, &staging)?;
-        if self.kind == Kind::Shipped && tools::has_node() {
-            run(tools::node()?.arg("editor/shorten.mjs").arg(&staging))?;
-        }
-        let fail = |error: std::io::Error| format!("{}: {error}", folder.display());
-        if folder.exists() {
-            fs::remove_dir_all(folder).map_err(fail)?;
-        }
-        fs::rename(&staging, folder).map_err(fail)
-    }
-}
-
-impl Kind {
-    const fn profile(self) -> &'static str {
-        match self {
-            Self::Worked => "serve",
-            Self::Shipped => "page",
-        }
+        prepared.map(drop)
     }
 
-    const fn bindgen(self) -> Bindgen {
-        match self {
-            Self::Worked => Bindgen::Plain,
-            Self::Shipped => Bindgen::Split,
+    /// Waits for the modules and assembles the page in `directory`.
+    pub fn finish(mut self, directory: &Path) -> Result<()> {
+        self.wait()?;
+        let staging = directory.with_extension("staging");
+        files::remove_directory(&staging)?;
+        assemble::add_page(&modules::bind(self.profile, Module::Page)?, &staging)?;
+        assemble::add_downloads(&modules::bind(self.profile, Module::Engine)?, &staging)?;
+        if self.profile == Profile::Release && tools::has_node() {
+            step("minifying", || run(tools::node()?.arg("editor/shorten.mjs").arg(&staging)))?;
         }
-    }
-
-    /// Where cargo puts the compiled page.
-    fn module(self) -> Result<PathBuf> {
-        // Our own program lies in `debug` of the same folder.
-        let mut target = tools::scratch()?;
-        target.pop();
-        Ok(target.join(tools::WASM_TARGET).join(self.profile()).join("playground.wasm"))
+        files::remove_directory(directory)?;
+        fs::rename(&staging, directory).map_err(at(directory))
     }
 }
 
@@ -169,28 +139,11 @@ pub fn dist() -> PathBuf {
 /// Bundles the code editor; without Node.js the page does with a plain text area.
 fn bundle_editor() -> Result<()> {
     let bundle_dir = tools::root().join("editor/dist");
-    fs::create_dir_all(&bundle_dir)
-        .map_err(|error| format!("{}: {error}", bundle_dir.display()))?;
+    fs::create_dir_all(&bundle_dir).map_err(at(&bundle_dir))?;
     if !tools::has_node() {
         println!("-- no Node.js 20 or newer here: the page gets a plain text area, not the editor");
         return Ok(());
     }
     tools::npm_packages("editor")?;
     run(tools::node()?.arg("editor/build.mjs"))
-}
-
-/// All files below a folder, in the order of their names.
-pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>> {
-    let fail = |error: std::io::Error| format!("{}: {error}", folder.display());
-    let mut files = Vec::new();
-    for entry in fs::read_dir(folder).map_err(fail)? {
-        let path = entry.map_err(fail)?.path();
-        if path.is_dir() {
-            files.extend(files_below(&path)?);
-        } else {
-            files.push(path);
-        }
-    }
-    files.sort();
-    Ok(files)
 }

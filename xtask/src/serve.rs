@@ -15,7 +15,9 @@ use std::sync::{Arc, Condvar, Mutex};
 use std::thread;
 use std::time::{Duration, SystemTime};
 
-use crate::page::{Kind, build_page, files_below};
+use crate::files::files_below;
+use crate::modules::Profile;
+use crate::page::build_page;
 use crate::{Result, tools, unknown};
 
 /// The usual port, and how many after it are tried when it is taken.
@@ -26,8 +28,8 @@ const WATCHED: [&str; 9] = [
     "Cargo.toml",
     "Cargo.lock",
     "index.html",
-    "src",
-    "page/src",
+    "crates",
+    "page",
     "style",
     "examples",
     "embed",
@@ -52,13 +54,13 @@ struct Pages {
 
 /// `cargo xtask serve`.
 pub fn serve(args: &[String]) -> Result<()> {
-    let (mut port, mut may_open, mut kind) = (None, true, Kind::Worked);
+    let (mut port, mut may_open, mut profile) = (None, true, Profile::Dev);
     let mut args = args.iter();
     while let Some(arg) = args.next() {
         match arg.as_str() {
             "--port" => port = Some(parse_port(args.next())?),
             "--no-open" => may_open = false,
-            "--release" => kind = Kind::Shipped,
+            "--release" => profile = Profile::Release,
             other => return Err(unknown("serve", other)),
         }
     }
@@ -69,7 +71,7 @@ pub fn serve(args: &[String]) -> Result<()> {
     // A folder of its own, so that a build or a test beside it is not overwritten.
     let folder = tools::scratch()?.join("served");
     let mut seen = times()?;
-    build_page(kind, &folder)?;
+    build_page(profile, &folder)?;
     println!("-- the playground is at {address} (Ctrl-C ends it)");
     if may_open {
         open(&address);
@@ -84,7 +86,7 @@ pub fn serve(args: &[String]) -> Result<()> {
             continue;
         }
         seen = now;
-        match build_page(kind, &folder) {
+        match build_page(profile, &folder) {
             Ok(()) => {
                 println!("-- the page is up to date");
                 *pages.made.lock().expect("nobody panics with it") += 1;

@@ -6,20 +6,15 @@
 
 use std::env;
 use std::fs;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::Result;
 use crate::console::{output, run, step};
+use crate::files::digest;
 
-/// What `xtask/bindgen` adds to wasm-bindgen; with other texts it is another tool.
-const BINDGEN_SOURCES: [&str; 4] = [
-    include_str!("../bindgen/src/main.rs"),
-    include_str!("../bindgen/src/split.rs"),
-    include_str!("../bindgen/src/halves.rs"),
-    include_str!("../bindgen/src/rehearse.mjs"),
-];
+/// Our wrapper around wasm-bindgen. A changed wrapper is built again.
+const BINDGEN_SOURCE: &str = include_str!("../bindgen/src/main.rs");
 /// What the page is compiled for.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 /// The oldest Node.js whose test runner has the flags we use.
@@ -52,6 +47,11 @@ pub fn root() -> PathBuf {
 pub fn scratch() -> Result<PathBuf> {
     let program = env::current_exe().map_err(|error| format!("where am I? {error}"))?;
     Ok(program.parent().expect("a program lives in a folder").to_owned())
+}
+
+/// Returns cargo's target directory.
+pub fn target() -> Result<PathBuf> {
+    Ok(scratch()?.parent().expect("this program is in target/debug").to_owned())
 }
 
 /// The cargo that runs us, in the checkout.
@@ -92,10 +92,8 @@ pub fn wasm_target() -> Result<()> {
 /// The programs of `xtask/bindgen`.
 #[derive(Clone, Copy)]
 pub enum Bindgen {
-    /// For the page that is worked on: it stays in one piece and is built soonest.
+    /// Binds a module.
     Plain,
-    /// For the page that is shipped.
-    Split,
     /// Runs tests in a browser.
     TestRunner,
 }
@@ -103,16 +101,12 @@ pub enum Bindgen {
 /// One of these programs, built from what Cargo.lock pins and from what our own package adds.
 pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
     // The test runner brings the other program along: tests need both, and they share most crates.
-    let (program, folder, features) = match which {
-        Bindgen::Plain => ("bindgen", "plain", ""),
-        Bindgen::Split => ("bindgen", "split", "split"),
-        Bindgen::TestRunner => ("wasm-bindgen-test-runner", "split", "split,test-runner"),
+    let (program, features) = match which {
+        Bindgen::Plain => ("bindgen", ""),
+        Bindgen::TestRunner => ("wasm-bindgen-test-runner", "test-runner"),
     };
-    let mut ours = DefaultHasher::new();
-    BINDGEN_SOURCES.hash(&mut ours);
-    let version = locked_version("wasm-bindgen")?;
-    let home = cache_dir()?.join(format!("wasm-bindgen-{version}-{:016x}", ours.finish()));
-    let home = home.join(folder);
+    let (version, ours) = (locked_version("wasm-bindgen")?, digest(BINDGEN_SOURCE.as_bytes()));
+    let home = cache_dir()?.join(format!("wasm-bindgen-{version}-{ours}"));
     let file = home.join("bin").join(executable(program));
     if !file.is_file() {
         let what = format!("building {program} (once)");

@@ -7,10 +7,10 @@ use crate::icons::Icon;
 use crate::page::{Centre, page};
 use crate::steady::steady;
 use crate::widgets::menu::{Group, Item};
-use orrery::view::clock::BranchView;
-use orrery::view::format::instant;
-use orrery::view::intent::Intent;
-use orrery::view::words::Lang;
+use orrery_view::clock::BranchView;
+use orrery_view::format::instant;
+use orrery_view::intent::Intent;
+use orrery_view::words::Lang;
 
 /// What a branch is called.
 pub fn name_of(branch: &BranchView, lang: Lang) -> String {

@@ -6,10 +6,10 @@ use crate::page::page;
 use crate::steady::steady;
 use crate::text::{Words, t};
 use crate::widgets::{Button, ButtonKind};
-use orrery::view::intent::{Intent, SeekTo};
-use orrery::view::story::Bit;
-use orrery::view::subject::Subject;
-use orrery::view::words::Lang;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::story::Bit;
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 /// The caption.
 #[component]

@@ -7,19 +7,24 @@ use leptos::prelude::*;
 
 pub use branches::name_of as branch_name;
 
+use super::compare::Compare;
+use super::network::Network;
 use super::page::{Centre, page};
 use super::raft::RaftBench;
+use super::sheet::{Dashboard, Dock};
 use super::stage::Stage;
 use super::steady::steady;
+use super::telling::MadeSoFar;
 use super::text::t;
 use super::widgets::Segmented;
 use super::widgets::segmented::Choice;
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 /// The middle of the page.
 #[component]
 pub fn CentrePanel() -> impl IntoView {
     let page = page();
+    let has_engine = move || page.desk.with(Option::is_some);
     let compares = steady(move || page.board.comparison.with(Option::is_some));
     let placement = move || page.centre.get() == Centre::Placement && !compares.get();
     view! {
@@ -34,12 +39,12 @@ pub fn CentrePanel() -> impl IntoView {
             </div>
             {move || match page.centre.get() {
                 Centre::Raft => view! { <RaftBench/> }.into_any(),
-                _ if compares.get() => page.later.get().map(|it| (it.compare)()).into_any(),
+                _ if compares.get() => view! { <Compare/> }.into_any(),
                 Centre::Placement => view! { <Stage/> }.into_any(),
-                Centre::Network => page.later.get().map(|it| (it.network)()).into_any(),
-                Centre::Objects => page.later.get().map(|it| (it.objects)()).into_any(),
+                Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
+                Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
             }}
-            {move || page.later.get().map(|later| (later.below)())}
+            {move || has_engine().then(|| view! { <MadeSoFar/><Dock/> })}
         </div>
     }
 }

@@ -9,7 +9,7 @@ use super::page::{Panel, page};
 use super::text::t;
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Tab, Tabs};
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 /// The name of these tabs.
 const NAME: &str = "console";

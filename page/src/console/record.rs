@@ -10,11 +10,11 @@ use crate::steady::memo;
 use crate::text::{PlainWords, t};
 use crate::widgets::menu::{Group, Item};
 use crate::widgets::{Button, Empty};
-use orrery::view::format::instant;
-use orrery::view::intent::{Intent, SeekTo};
-use orrery::view::story::plain;
-use orrery::view::stream::{RecordKind, StreamFilter, StreamQuery, StreamRow, Viewport};
-use orrery::view::words::Lang;
+use orrery_view::format::instant;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::story::plain;
+use orrery_view::stream::{RecordKind, StreamFilter, StreamQuery, StreamRow, Viewport};
+use orrery_view::words::Lang;
 
 /// What is shown at first: without the chatter of messages.
 const KINDS: [RecordKind; 3] = [RecordKind::Command, RecordKind::Action, RecordKind::Write];

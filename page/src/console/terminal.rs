@@ -10,10 +10,10 @@ use web_sys::KeyboardEvent;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery::view::console::{Completion, History, Line, LineKind, Piece};
-use orrery::view::intent::Intent;
-use orrery::view::subject::Subject;
-use orrery::view::words::Lang;
+use orrery_view::console::{Completion, History, Line, LineKind, Piece};
+use orrery_view::intent::Intent;
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 /// The `id` of the line to type in.
 pub const INPUT: &str = "terminal-input";
@@ -72,11 +72,28 @@ pub fn Terminal() -> impl IntoView {
                         key=|(number, _)| *number
                         children=|(_, line)| view! { <OutputLine line=line/> }
                     />
+                    <Queued/>
                 </div>
             </div>
             <Prompt node=input/>
             <Spoken/>
         </div>
+    }
+}
+
+/// The commands that wait while the engine downloads and the cluster boots.
+#[component]
+fn Queued() -> impl IntoView {
+    let queued = page().queued;
+    let line = |line: String| view! { <div class="terminal__queued">{line}</div> };
+    move || {
+        let lines = queued.get();
+        (!lines.is_empty()).then(|| {
+            view! {
+                {lines.into_iter().map(line).collect_view()}
+                <div class="terminal__note" role="status">{t(Lang::commands_queued)}</div>
+            }
+        })
     }
 }
 

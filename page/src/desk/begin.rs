@@ -6,8 +6,8 @@ use super::Desk;
 use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented};
-use orrery::view::document::{Machines, Make};
-use orrery::view::words::Lang;
+use orrery_view::document::{Machines, Make};
+use orrery_view::words::Lang;
 
 /// How many masters there can be.
 const MASTERS: [u8; 3] = [1, 3, 5];

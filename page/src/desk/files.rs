@@ -16,7 +16,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use super::Desk;
 use crate::dom::{self, call, get};
 use crate::page::Panel;
-use orrery::view::library;
+use orrery_view::library;
 
 /// How the names of scripts end.
 const SCRIPT: &str = ".orrery";

@@ -13,9 +13,9 @@ use crate::console::terminal;
 use crate::page::Page;
 use crate::steady::steady;
 use crate::{dom, panic, url};
-use orrery::view::document::{self, Kept, Stand};
-use orrery::view::manuscript::FileView;
-use orrery::view::words::Lang;
+use orrery_view::document::{self, Kept, Stand};
+use orrery_view::manuscript::FileView;
+use orrery_view::words::Lang;
 
 /// So long after the last thing that was done it is kept.
 const REST: Duration = Duration::from_secs(1);

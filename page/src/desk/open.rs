@@ -8,11 +8,10 @@ use super::keep::{Desk, IN_TAB, new_name, prompt};
 use super::shelf;
 use crate::page::Offer;
 use crate::url;
-use orrery::view::document::Make;
-use orrery::view::intent::Intent;
-use orrery::view::library;
-use orrery::view::manuscript::FileView;
-use orrery::view::words::Lang;
+use orrery_view::document::Make;
+use orrery_view::intent::Intent;
+use orrery_view::manuscript::FileView;
+use orrery_view::words::Lang;
 
 /// A message that follows the language.
 type Word = fn(Lang) -> &'static str;
@@ -56,7 +55,7 @@ impl Desk {
             }
             let is_empty = page.manuscript().is_none_or(|(_, text)| text.is_empty());
             if opened.files.is_empty() && is_empty {
-                opened.files.push(library::first());
+                opened.files.extend(page.first_file.get_value());
             }
             // The one that is shown is the first.
             for FileView { name, text } in opened.files.into_iter().rev() {

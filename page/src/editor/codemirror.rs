@@ -11,8 +11,8 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::HtmlElement;
 
 use crate::dom::{self, call};
-use orrery::view::manuscript::{Caret, Diagnostic, Suggestion, Suggestions};
-use orrery::view::words::{EDITOR_PHRASES, Lang};
+use orrery_view::manuscript::{Caret, Diagnostic, Suggestion, Suggestions};
+use orrery_view::words::{EDITOR_PHRASES, Lang};
 
 /// An editor in the page.
 pub struct CodeMirror {

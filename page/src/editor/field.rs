@@ -6,9 +6,9 @@ use web_sys::KeyboardEvent;
 
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery::view::intent::Intent;
-use orrery::view::manuscript::Diagnostic;
-use orrery::view::words::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::manuscript::Diagnostic;
+use orrery_view::words::Lang;
 
 use super::codemirror::{self, CodeMirror};
 
@@ -150,7 +150,7 @@ fn reveal_on_request(
         wanted.set(None);
         let done = rich.with_value(|rich| rich.as_ref().map(|rich| rich.reveal(at)));
         if let (None, Some(area)) = (done, area.get_untracked()) {
-            let offset = orrery::view::manuscript::offset(&area.value(), at);
+            let offset = orrery_view::manuscript::offset(&area.value(), at);
             let _ = area.focus();
             // Fails only for elements without text.
             let _ = area.set_selection_range(offset, offset);

@@ -7,8 +7,8 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery::view::manuscript::free_name;
-use orrery::view::words::Lang;
+use orrery_view::manuscript::free_name;
+use orrery_view::words::Lang;
 
 use super::library::LibraryButton;
 

@@ -7,9 +7,9 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::menu::{Group, Item};
-use orrery::view::library::SCRIPT;
-use orrery::view::manuscript::ExampleView;
-use orrery::view::words::Lang;
+use orrery_view::library::SCRIPT;
+use orrery_view::manuscript::ExampleView;
+use orrery_view::words::Lang;
 
 /// The button that opens the library.
 #[component]
@@ -22,9 +22,9 @@ pub fn LibraryButton() -> impl IntoView {
             detail: example.file.to_string(),
             harmful: false,
             checked: false,
-            on_choose: Callback::new(move |()| match page.later.get_untracked() {
+            on_choose: Callback::new(move |()| match page.desk.get_untracked() {
                 // It brings a cluster of its own.
-                Some(later) if file.ends_with(SCRIPT) => later.desk.open_lesson(text.clone()),
+                Some(desk) if file.ends_with(SCRIPT) => desk.open_lesson(text.clone()),
                 _ => page.files.open(file.clone(), text.clone()),
             }),
         }
@@ -32,7 +32,7 @@ pub fn LibraryButton() -> impl IntoView {
     let open = move |event: MouseEvent| {
         let lang = page.lang.get_untracked();
         let groups = page.board.examples.with_untracked(|groups| {
-            let group = |group: &orrery::view::manuscript::ExampleGroup| Group {
+            let group = |group: &orrery_view::manuscript::ExampleGroup| Group {
                 title: lang.pick(&group.title).to_string(),
                 items: group.examples.iter().map(|example| item(example, lang)).collect(),
             };

@@ -9,7 +9,7 @@ mod problems;
 use leptos::prelude::*;
 
 use super::page::page;
-use orrery::view::intent::Intent;
+use orrery_view::intent::Intent;
 
 pub use files::Files;
 

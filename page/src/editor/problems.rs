@@ -7,10 +7,10 @@ use crate::page::page;
 use crate::steady::memo;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
-use orrery::view::manuscript::{Diagnostic, Severity};
-use orrery::view::words::Lang;
+use orrery_view::manuscript::{Diagnostic, Severity};
+use orrery_view::words::Lang;
 
-use orrery::view::sheet::is_on_machine;
+use orrery_view::sheet::is_on_machine;
 
 /// The list of problems of the file in the editor.
 #[component]

@@ -17,11 +17,11 @@ use crate::desk::Desk;
 use crate::dom::get;
 use crate::page::Page;
 use crate::steady::steady;
-use orrery::view::clock::Speed;
-use orrery::view::console::LineKind;
-use orrery::view::embed::Pane;
-use orrery::view::intent::{Intent, SeekTo};
-use orrery::view::pod::PodId;
+use orrery_view::clock::Speed;
+use orrery_view::console::LineKind;
+use orrery_view::embed::Pane;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::pod::PodId;
 
 /// The file of the editor that the page around writes.
 const FILE: &str = "page.yaml";

@@ -24,9 +24,9 @@ use crate::timebar::TimeBar;
 use crate::url;
 use crate::widgets::menu::MenuHost;
 use crate::widgets::tooltip::TooltipHost;
-use orrery::view::embed::Pane;
-use orrery::view::intent::Intent;
-use orrery::view::words::Lang;
+use orrery_view::embed::Pane;
+use orrery_view::intent::Intent;
+use orrery_view::words::Lang;
 
 /// The page within another.
 pub fn embed(desk: Desk) -> AnyView {

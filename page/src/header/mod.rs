@@ -8,9 +8,9 @@ use super::icons::Icon;
 use super::page::{Centre, Dialog, page};
 use super::text::t;
 use super::widgets::IconButton;
-use orrery::view::hands::break_menu;
-use orrery::view::raft::{RaftView, Troupe};
-use orrery::view::words::Lang;
+use orrery_view::hands::break_menu;
+use orrery_view::raft::{RaftView, Troupe};
+use orrery_view::words::Lang;
 
 /// The mark of the page, from the sheet of symbols.
 const MARK: &str = r##"<use href="#orrery"/>"##;
@@ -57,8 +57,8 @@ fn Size() -> impl IntoView {
         page.lang.get().cluster_summary(masters, workers, board.seed.get())
     };
     let open = move |event: MouseEvent| {
-        if let Some(later) = page.later.get_untracked() {
-            let group = (later.menu)(later.desk);
+        if let Some(desk) = page.desk.get_untracked() {
+            let group = crate::desk::menu(desk);
             page.open_menu_below(&event, group.title.clone(), vec![group]);
         }
     };
@@ -115,7 +115,7 @@ fn BreakButton() -> impl IntoView {
         let mut groups = page.menu_groups(hands);
         if dom::media("(max-width: 899px)") {
             // There is no room for a menu of their own.
-            groups.extend(page.later.get_untracked().map(|later| (later.menu)(later.desk)));
+            groups.extend(page.desk.get_untracked().map(crate::desk::menu));
         }
         page.open_menu_below(&event, label, groups);
     };

@@ -4,9 +4,9 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::t;
-use orrery::view::inspector::{Decision, NodeScore, NodeVerdict};
-use orrery::view::subject::Subject;
-use orrery::view::words::Lang;
+use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 /// The table of scores.
 #[component]

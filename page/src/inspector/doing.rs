@@ -4,8 +4,8 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::t;
-use orrery::view::inspector::{Doing, Queue};
-use orrery::view::words::Lang;
+use orrery_view::inspector::{Doing, Queue};
+use orrery_view::words::Lang;
 
 use super::summary::FieldView;
 

@@ -8,9 +8,9 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::Empty;
-use orrery::view::format::instant;
-use orrery::view::inspector::{EventView, InspectorView};
-use orrery::view::words::Lang;
+use orrery_view::format::instant;
+use orrery_view::inspector::{EventView, InspectorView};
+use orrery_view::words::Lang;
 
 /// The events.
 #[component]

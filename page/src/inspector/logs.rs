@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::steady::memo;
-use orrery::view::inspector::InspectorView;
+use orrery_view::inspector::InspectorView;
 
 /// The end of the logs.
 #[component]

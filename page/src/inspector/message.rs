@@ -5,8 +5,8 @@ use smol_str::SmolStr;
 
 use crate::page::page;
 use crate::text::t;
-use orrery::view::raft::MessageView;
-use orrery::view::words::{Lang, Texts};
+use orrery_view::raft::MessageView;
+use orrery_view::words::{Lang, Texts};
 
 /// The fields of a message.
 #[component]

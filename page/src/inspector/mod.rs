@@ -22,11 +22,12 @@ use super::text::{Look, t};
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Empty, IconButton, Tab, Tabs};
 use crate::sheet::SheetOf;
-use orrery::view::inspector::InspectorView;
-use orrery::view::intent::Intent;
-use orrery::view::sheet::Topic;
-use orrery::view::subject::Subject;
-use orrery::view::words::Lang;
+use crate::telling::TellingFoot;
+use orrery_view::inspector::InspectorView;
+use orrery_view::intent::Intent;
+use orrery_view::sheet::Topic;
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 /// The name of these tabs.
 const NAME: &str = "inspect";
@@ -71,17 +72,17 @@ pub fn Inspector() -> impl IntoView {
                 >
                     {move || {
                         let view = inspected.get()?;
-                        Some((page.later.get()?.inspect)(chosen.get(), view))
+                        Some(panel(chosen.get(), view))
                     }}
                 </div>
-                {move || tells.get().then(|| page.later.get().map(|later| (later.walk)()))}
+                {move || tells.get().then(|| view! { <TellingFoot/> })}
             </Show>
         </div>
     }
 }
 
 /// What a tab shows. It is loaded with the engine: before that there is nothing to inspect.
-pub fn panel(chosen: &str, view: Arc<InspectorView>) -> AnyView {
+fn panel(chosen: &str, view: Arc<InspectorView>) -> AnyView {
     if let Some(story) = &view.story {
         return view! { <Telling steps=story.steps.clone() is_story=true/> }.into_any();
     }

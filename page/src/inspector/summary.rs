@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::Look;
-use orrery::view::inspector::{Field, InspectorView, Section, Value};
+use orrery_view::inspector::{Field, InspectorView, Section, Value};
 
 /// The fields in their sections.
 #[component]

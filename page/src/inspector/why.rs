@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::telling::Telling;
 use crate::text::{Words, t};
-use orrery::view::inspector::{InspectorView, StageView, WriteView};
-use orrery::view::words::Lang;
+use orrery_view::inspector::{InspectorView, StageView, WriteView};
+use orrery_view::words::Lang;
 
 use super::decision::DecisionTable;
 use super::doing::DoingView;

@@ -8,10 +8,10 @@ use crate::dom;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery::view::highlight::yaml_line;
-use orrery::view::host::Notice;
-use orrery::view::inspector::InspectorView;
-use orrery::view::words::Lang;
+use orrery_view::highlight::yaml_line;
+use orrery_view::host::Notice;
+use orrery_view::inspector::InspectorView;
+use orrery_view::words::Lang;
 
 /// The YAML, with colours, to be read and copied.
 #[component]

@@ -6,10 +6,10 @@ use crate::page::page;
 use crate::steady::memo;
 use crate::telling::Disc;
 use crate::text::{Look, t};
-use orrery::view::network::{self, Place, Spot, Station, Way};
-use orrery::view::pod::PodLook;
-use orrery::view::stage::label::keep_ends;
-use orrery::view::words::Lang;
+use orrery_view::network::{self, Place, Spot, Station, Way};
+use orrery_view::pod::PodLook;
+use orrery_view::stage::label::keep_ends;
+use orrery_view::words::Lang;
 
 use super::grid::{Scene, seen};
 

@@ -9,11 +9,11 @@ use crate::page::{Page, page};
 use crate::steady::memo;
 use crate::telling::{Disc, now};
 use crate::text::t;
-use orrery::view::intent::Intent;
-use orrery::view::network::{
+use orrery_view::intent::Intent;
+use orrery_view::network::{
     Column, Direction, Freshness, NetworkView, Place, Station, Way, moved, settled,
 };
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 use super::card::{Cell, dom_id, place_of};
 use super::rules::Reader;

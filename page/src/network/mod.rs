@@ -15,9 +15,9 @@ use super::page::{Page, page};
 use super::steady::memo;
 use super::text::t;
 use super::widgets::{Button, ButtonKind, Empty};
-use orrery::view::intent::Intent;
-use orrery::view::keys::Area;
-use orrery::view::words::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::keys::Area;
+use orrery_view::words::Lang;
 
 pub use rules::Met;
 

@@ -8,11 +8,11 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::steady::memo;
 use crate::text::{Look, t};
-use orrery::view::format::instant;
-use orrery::view::network::RequestRow;
-use orrery::view::pod::PodLook;
-use orrery::view::subject::Subject;
-use orrery::view::words::Lang;
+use orrery_view::format::instant;
+use orrery_view::network::RequestRow;
+use orrery_view::pod::PodLook;
+use orrery_view::subject::Subject;
+use orrery_view::words::Lang;
 
 use super::GRID;
 use super::grid::seen;

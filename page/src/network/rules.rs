@@ -5,10 +5,10 @@ use leptos::prelude::*;
 use crate::page::{Centre, page};
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery::view::intent::Intent;
-use orrery::view::network::{Chain, NodeRules, Rule};
-use orrery::view::telling::{Beat, Told};
-use orrery::view::words::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::network::{Chain, NodeRules, Rule};
+use orrery_view::telling::{Beat, Told};
+use orrery_view::words::Lang;
 
 use super::grid::seen;
 

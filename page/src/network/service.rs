@@ -5,11 +5,11 @@ use leptos::prelude::*;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery::view::hands::Act;
-use orrery::view::intent::Intent;
-use orrery::view::network::{Guard, ServiceRow};
-use orrery::view::subject::ObjectId;
-use orrery::view::words::Lang;
+use orrery_view::hands::Act;
+use orrery_view::intent::Intent;
+use orrery_view::network::{Guard, ServiceRow};
+use orrery_view::subject::ObjectId;
+use orrery_view::words::Lang;
 
 use super::card::Cell;
 use super::grid::{Scene, seen};

@@ -10,9 +10,9 @@ use super::text::{Look, t};
 use super::widgets::treegrid::{Cells, RowKind};
 use super::widgets::{Empty, TreeGrid};
 use crate::steady::memo;
-use orrery::view::object::{Leaf, NodeKey, tree_rows};
-use orrery::view::subject::{ObjectId, Subject};
-use orrery::view::words::Lang;
+use orrery_view::object::{Leaf, NodeKey, tree_rows};
+use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::words::Lang;
 
 /// The tree of objects.
 #[component]
@@ -88,7 +88,7 @@ fn leaves(page: Page) -> Vec<Leaf> {
         let owner = objects.cell(&id)?.with_untracked(|object| object.owner.clone());
         Some(Leaf { key: NodeKey::Object(id.clone()), id, owner })
     };
-    let pod = |id: orrery::view::pod::PodId| {
+    let pod = |id: orrery_view::pod::PodId| {
         let (object, owner) =
             pods.cell(&id)?.with_untracked(|pod| (pod.object(), pod.controller.clone()));
         Some(Leaf { key: NodeKey::Pod(id), id: object, owner })
@@ -169,7 +169,7 @@ fn object_cells(page: Page, id: &ObjectId) -> Cells {
     }
 }
 
-fn pod_cells(page: Page, id: &orrery::view::pod::PodId) -> Cells {
+fn pod_cells(page: Page, id: &orrery_view::pod::PodId) -> Cells {
     let Some(cell) = page.board.pods.cell(id) else {
         return Cells { name: ().into_any(), rest: Vec::new() };
     };

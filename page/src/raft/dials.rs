@@ -6,9 +6,9 @@ use crate::page::page;
 use crate::steady::steady;
 use crate::text::t;
 use crate::widgets::Slider;
-use orrery::view::intent::Intent;
-use orrery::view::raft::{Cables, RaftDeed, RaftView, Timing};
-use orrery::view::words::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::raft::{Cables, RaftDeed, RaftView, Timing};
+use orrery_view::words::Lang;
 
 /// One dial: what it sets, where it can stand, and how it reads and changes the bench.
 #[derive(Clone, Copy)]

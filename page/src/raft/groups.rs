@@ -9,9 +9,9 @@ use web_sys::{Element, MouseEvent, PointerEvent};
 use crate::dom;
 use crate::page::Page;
 use crate::widgets::menu::{Group, Item};
-use orrery::view::intent::Intent;
-use orrery::view::raft::{RING, RaftDeed, member_radius, seat};
-use orrery::view::stage::Point;
+use orrery_view::intent::Intent;
+use orrery_view::raft::{RING, RaftDeed, member_radius, seat};
+use orrery_view::stage::Point;
 
 /// A drag shorter than this is a click.
 const CLICK_PX: f64 = 8.0;

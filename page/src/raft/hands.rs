@@ -8,10 +8,10 @@ use crate::page::{Page, page};
 use crate::steady::memo;
 use crate::text::t;
 use crate::widgets::menu::{Group, Item};
-use orrery::view::intent::Intent;
-use orrery::view::raft::{MemberDeed, MessageDeed, RaftDeed};
-use orrery::view::subject::{MessageId, Part, Place, Subject};
-use orrery::view::words::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::raft::{MemberDeed, MessageDeed, RaftDeed};
+use orrery_view::subject::{MessageId, Part, Place, Subject};
+use orrery_view::words::Lang;
 
 use super::groups::open_cables;
 

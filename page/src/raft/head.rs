@@ -7,12 +7,12 @@ use crate::steady::steady;
 use crate::text::t;
 use crate::widgets::Segmented;
 use crate::widgets::segmented::Choice;
-use orrery::view::intent::Intent;
-use orrery::view::library::RAFT;
-use orrery::view::manuscript::ExampleView;
-use orrery::view::raft::Troupe;
-use orrery::view::story::Fault;
-use orrery::view::words::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::library::RAFT;
+use orrery_view::manuscript::ExampleView;
+use orrery_view::raft::Troupe;
+use orrery_view::story::Fault;
+use orrery_view::words::Lang;
 
 /// Who is on the bench, and what mends everything.
 #[component]
@@ -92,8 +92,8 @@ pub fn Lessons() -> impl IntoView {
                 data-scene=id.to_string()
                 data-tip=move || page.lang.get().pick(&about).to_string()
                 on:click=move |_| {
-                    if let Some(later) = page.later.get_untracked() {
-                        later.desk.open_lesson(text.clone());
+                    if let Some(desk) = page.desk.get_untracked() {
+                        desk.open_lesson(text.clone());
                     }
                 }
             >

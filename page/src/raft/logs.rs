@@ -8,8 +8,8 @@ use crate::dom;
 use crate::page::page;
 use crate::steady::{memo, steady};
 use crate::text::t;
-use orrery::view::raft::{LogCell, LogEdges, RaftMember, RaftView};
-use orrery::view::words::Lang;
+use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
+use orrery_view::words::Lang;
 
 /// How many colours terms have.
 pub const TERM_COLOURS: u64 = 4;

@@ -14,8 +14,8 @@ use leptos::prelude::*;
 
 use super::keys::press;
 use super::page::page;
-use orrery::view::intent::Intent;
-use orrery::view::keys::Area;
+use orrery_view::intent::Intent;
+use orrery_view::keys::Area;
 
 /// The bench.
 #[component]

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::steady::steady;
 use crate::text::t;
-use orrery::view::raft::{Lamp, Saying};
-use orrery::view::words::Lang;
+use orrery_view::raft::{Lamp, Saying};
+use orrery_view::words::Lang;
 
 /// What must always hold, each with a lamp that turns red when it does not.
 #[component]

@@ -8,14 +8,14 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::steady::steady;
 use crate::text::t;
-use orrery::view::flight::{FlightKind, SEEN};
-use orrery::view::node::RaftRole;
-use orrery::view::raft::{
+use orrery_view::flight::{FlightKind, SEEN};
+use orrery_view::node::RaftRole;
+use orrery_view::raft::{
     Pose, RING, RaftMember, RaftMessage, RaftView, member_radius, on_way, seat,
 };
-use orrery::view::stage::Point;
-use orrery::view::subject::{Part, Place, Subject};
-use orrery::view::words::Lang;
+use orrery_view::stage::Point;
+use orrery_view::subject::{Part, Place, Subject};
+use orrery_view::words::Lang;
 
 use super::groups::Drag;
 use super::logs::TERM_COLOURS;

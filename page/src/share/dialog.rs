@@ -17,11 +17,11 @@ use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::tabs::{panel_id, tab_id};
 use crate::widgets::{Button, Modal, Segmented, Tab, Tabs};
-use orrery::view::document::{Kept, Stand};
-use orrery::view::embed::Pane;
-use orrery::view::format::instant;
-use orrery::view::share::{Host, Look, SAFE_LINK_LETTERS, sketch};
-use orrery::view::words::Lang;
+use orrery_view::document::{Kept, Stand};
+use orrery_view::embed::Pane;
+use orrery_view::format::instant;
+use orrery_view::share::{Host, Look, SAFE_LINK_LETTERS, sketch};
+use orrery_view::words::Lang;
 
 use super::address;
 use super::code::Code;

@@ -9,8 +9,8 @@ use wasm_bindgen::{JsCast, JsValue};
 
 use crate::dom;
 use crate::page::Page;
-use orrery::view::drawing::{Frame, Ink, film, still};
-use orrery::view::intent::{Intent, SeekTo};
+use orrery_view::drawing::{Frame, Ink, film, still};
+use orrery_view::intent::{Intent, SeekTo};
 
 /// Pixels of a PNG for each of the drawing: sharp on any screen.
 const SHARPNESS: f64 = 2.0;

@@ -8,7 +8,7 @@ use crate::dom;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 use super::picture;
 

@@ -6,10 +6,10 @@ use leptos::prelude::*;
 
 use crate::page::{Page, Panel};
 use crate::text::Look;
-use orrery::view::hands::Act;
-use orrery::view::intent::Intent;
-use orrery::view::manuscript::Caret;
-use orrery::view::sheet::{Block, Cell, Gauge, Head, Press};
+use orrery_view::hands::Act;
+use orrery_view::intent::Intent;
+use orrery_view::manuscript::Caret;
+use orrery_view::sheet::{Block, Cell, Gauge, Head, Press};
 
 /// Blocks, one below the other.
 pub fn all(page: Page, blocks: Vec<Block>) -> AnyView {
@@ -136,8 +136,8 @@ fn press(page: Page, press: Press) {
     match press {
         Press::Send(Intent::Select(Some(subject))) => page.select(subject),
         Press::Send(Intent::Begin(make)) => {
-            if let Some(later) = page.later.get_untracked() {
-                later.desk.begin(make);
+            if let Some(desk) = page.desk.get_untracked() {
+                desk.begin(make);
             }
         }
         Press::Send(intent) => page.act(Act::Send(intent)),

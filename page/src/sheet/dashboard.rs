@@ -10,8 +10,8 @@ use crate::text::t;
 use crate::url;
 use crate::widgets::Segmented;
 use crate::widgets::segmented;
-use orrery::view::sheet::{Choice, Filter, Topic};
-use orrery::view::words::Lang;
+use orrery_view::sheet::{Choice, Filter, Topic};
+use orrery_view::words::Lang;
 
 /// A part of the view: its value of `tab` in the address, its name, and its sheet if it is one.
 type Part = (&'static str, fn(Lang) -> &'static str, Option<fn(Filter) -> Topic>);

@@ -11,8 +11,8 @@ use crate::page::{Page, page};
 use crate::steady::memo;
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery::view::sheet::{Sheet, Topic};
-use orrery::view::words::Lang;
+use orrery_view::sheet::{Sheet, Topic};
+use orrery_view::words::Lang;
 
 pub use dashboard::Dashboard;
 

@@ -7,9 +7,9 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Panel, page};
 use crate::text::t;
-use orrery::view::stage::roving::MapKey;
-use orrery::view::subject::{Place, Subject};
-use orrery::view::words::Lang;
+use orrery_view::stage::roving::MapKey;
+use orrery_view::subject::{Place, Subject};
+use orrery_view::words::Lang;
 
 use super::disc::Disc;
 use super::scene::{acts, is_selected, scene, tab_stop};

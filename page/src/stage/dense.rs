@@ -6,13 +6,13 @@ use smol_str::SmolStr;
 use crate::page::page;
 use crate::steady::memo;
 use crate::text::Look;
-use orrery::view::node::{NodeCondition, Power, WorkerView};
-use orrery::view::pod::{PodId, PodLook};
-use orrery::view::stage::Rect;
-use orrery::view::stage::label::{LETTER_PX, host_name};
-use orrery::view::stage::layout::WorkerForm;
-use orrery::view::stage::roving::MapKey;
-use orrery::view::subject::Subject;
+use orrery_view::node::{NodeCondition, Power, WorkerView};
+use orrery_view::pod::{PodId, PodLook};
+use orrery_view::stage::Rect;
+use orrery_view::stage::label::{LETTER_PX, host_name};
+use orrery_view::stage::layout::WorkerForm;
+use orrery_view::stage::roving::MapKey;
+use orrery_view::subject::Subject;
 
 use super::scene::{changed, is_selected, scene, tab_stop};
 

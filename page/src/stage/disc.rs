@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::steady::memo;
 use crate::telling::{self, now};
-use orrery::view::subject::Place;
-use orrery::view::telling::Step;
+use orrery_view::subject::Place;
+use orrery_view::telling::Step;
 
 /// The number of the last step that had to do with any of these places.
 #[component]

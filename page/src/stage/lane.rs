@@ -6,8 +6,8 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::steady::memo;
 use crate::text::t;
-use orrery::view::pod::PodId;
-use orrery::view::words::Lang;
+use orrery_view::pod::PodId;
+use orrery_view::words::Lang;
 
 use super::pod::Pod;
 use super::scene::scene;
@@ -33,7 +33,7 @@ pub fn Lane() -> impl IntoView {
     let reasons = memo(move || {
         waiting.with(|ids| {
             let pods = ids.iter().filter_map(|id| page.board.pods.cell(id));
-            orrery::view::pod::reasons(pods.map(|pod| pod.with(|pod| pod.message.clone())))
+            orrery_view::pod::reasons(pods.map(|pod| pod.with(|pod| pod.message.clone())))
         })
     });
     view! {

@@ -6,10 +6,10 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::steady::memo;
 use crate::text::{Look, t};
-use orrery::view::object::LegendEntry;
-use orrery::view::pod::PodLook;
-use orrery::view::subject::{ObjectId, Subject};
-use orrery::view::words::Lang;
+use orrery_view::object::LegendEntry;
+use orrery_view::pod::PodLook;
+use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::words::Lang;
 
 use super::scene::{changed, is_selected, scene};
 

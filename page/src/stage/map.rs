@@ -12,12 +12,12 @@ use crate::page::{Page, page};
 use crate::steady::{memo, steady};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
-use orrery::view::intent::Intent;
-use orrery::view::keys::Area;
-use orrery::view::stage::Rect;
-use orrery::view::stage::layout::{MasterForm, WorkerForm};
-use orrery::view::subject::ObjectId;
-use orrery::view::words::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::keys::Area;
+use orrery_view::stage::Rect;
+use orrery_view::stage::layout::{MasterForm, WorkerForm};
+use orrery_view::subject::ObjectId;
+use orrery_view::words::Lang;
 
 use super::balancer::{Balancer, TerminalMark};
 use super::dense::DenseWorker;
@@ -83,7 +83,10 @@ fn Canvas(
     };
     let title = move || scene.layout.with(|layout| layout.masters_title.style());
     let form = memo(move || scene.layout.with(|layout| layout.worker_form));
-    let booting = steady(move || page.board.clock.with(|clock| clock.booting));
+    // The preview invites too, until a command waits for the engine.
+    let is_idle_preview = move || page.shows_preview.get() && page.queued.with(Vec::is_empty);
+    let booting =
+        steady(move || page.board.clock.with(|clock| clock.booting) && !is_idle_preview());
     let invites =
         memo(move || !booting.get() && is_empty(page) && !(playing.get() && has_workloads(page)));
     view! {

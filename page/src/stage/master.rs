@@ -6,11 +6,11 @@ use smol_str::SmolStr;
 use crate::icons::Icon;
 use crate::page::page;
 use crate::steady::memo;
-use orrery::view::node::{MasterView, Power, RaftRole};
-use orrery::view::stage::layout::{MasterForm, StageLayout};
-use orrery::view::stage::roving::MapKey;
-use orrery::view::subject::{Part, Place, Subject};
-use orrery::view::words::Lang;
+use orrery_view::node::{MasterView, Power, RaftRole};
+use orrery_view::stage::layout::{MasterForm, StageLayout};
+use orrery_view::stage::roving::MapKey;
+use orrery_view::subject::{Part, Place, Subject};
+use orrery_view::words::Lang;
 
 use super::disc::Disc;
 use super::more::MoreButton;
@@ -84,7 +84,7 @@ pub fn Master(
     .into_any()
 }
 
-fn card_of(layout: &StageLayout, index: usize) -> orrery::view::stage::Rect {
+fn card_of(layout: &StageLayout, index: usize) -> orrery_view::stage::Rect {
     layout.masters.get(index).map(|master| master.card).unwrap_or_default()
 }
 

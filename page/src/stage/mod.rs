@@ -20,7 +20,7 @@ use leptos::prelude::*;
 
 use super::page::page;
 use super::text::t;
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 /// The stage.
 #[component]

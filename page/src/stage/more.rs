@@ -5,7 +5,7 @@ use web_sys::MouseEvent;
 
 use crate::icons::Icon;
 use crate::page::page;
-use orrery::view::subject::Subject;
+use orrery_view::subject::Subject;
 
 /// Three dots.
 #[component]

@@ -5,12 +5,12 @@ use smol_str::SmolStr;
 
 use crate::page::page;
 use crate::steady::memo;
-use orrery::view::node::{Duty, EtcdView, MasterView};
-use orrery::view::stage::label::keep_end;
-use orrery::view::stage::layout::MasterForm;
-use orrery::view::stage::roving::MapKey;
-use orrery::view::subject::{Part, Place, Subject};
-use orrery::view::words::Lang;
+use orrery_view::node::{Duty, EtcdView, MasterView};
+use orrery_view::stage::label::keep_end;
+use orrery_view::stage::layout::MasterForm;
+use orrery_view::stage::roving::MapKey;
+use orrery_view::subject::{Part, Place, Subject};
+use orrery_view::words::Lang;
 
 use super::disc::Disc;
 use super::scene::{acts, changed, is_selected, scene, tab_stop};

@@ -9,11 +9,11 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::steady::memo;
-use orrery::view::flight::{Flight, FlightKind};
-use orrery::view::stage::Point;
-use orrery::view::stage::path::Path;
-use orrery::view::stage::pills::{Heading, Pill, declutter, pill_width};
-use orrery::view::subject::{MessageId, Subject};
+use orrery_view::flight::{Flight, FlightKind};
+use orrery_view::stage::Point;
+use orrery_view::stage::path::Path;
+use orrery_view::stage::pills::{Heading, Pill, declutter, pill_width};
+use orrery_view::subject::{MessageId, Subject};
 
 use super::scene::{Scene, scene};
 

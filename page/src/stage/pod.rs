@@ -6,10 +6,10 @@ use web_sys::{MouseEvent, PointerEvent};
 use crate::page::page;
 use crate::steady::memo;
 use crate::text::Look;
-use orrery::view::pod::{PodId, PodView};
-use orrery::view::stage::label::short_name;
-use orrery::view::stage::roving::MapKey;
-use orrery::view::subject::Subject;
+use orrery_view::pod::{PodId, PodView};
+use orrery_view::stage::label::short_name;
+use orrery_view::stage::roving::MapKey;
+use orrery_view::subject::Subject;
 
 use super::more::MoreButton;
 use super::scene::{changed, is_selected, scene, tab_stop};

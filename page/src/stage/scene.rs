@@ -7,13 +7,13 @@ use smol_str::SmolStr;
 
 use crate::page::Page;
 use crate::steady::memo;
-use orrery::view::stage::Rect;
-use orrery::view::stage::layout::{MasterForm, StageInput, StageLayout, WorkerForm};
-use orrery::view::stage::path::Path;
-use orrery::view::stage::route::{self, Spot};
-use orrery::view::stage::roving::{MapKey, Roving};
-use orrery::view::stage::tiles::TileSize;
-use orrery::view::subject::{Part, Place, Subject};
+use orrery_view::stage::Rect;
+use orrery_view::stage::layout::{MasterForm, StageInput, StageLayout, WorkerForm};
+use orrery_view::stage::path::Path;
+use orrery_view::stage::route::{self, Spot};
+use orrery_view::stage::roving::{MapKey, Roving};
+use orrery_view::stage::tiles::TileSize;
+use orrery_view::subject::{Part, Place, Subject};
 
 /// The layout as signals.
 #[derive(Clone, Copy)]

@@ -11,11 +11,11 @@ use crate::steady::memo;
 use crate::text::{Look, t};
 use crate::widgets::TreeGrid;
 use crate::widgets::treegrid::{Cells, RowKind};
-use orrery::view::node::{Bar, bytes, bytes_of, cores, cores_of};
-use orrery::view::pod::{PodId, PodLook};
-use orrery::view::subject::Subject;
-use orrery::view::treegrid::Row;
-use orrery::view::words::Lang;
+use orrery_view::node::{Bar, bytes, bytes_of, cores, cores_of};
+use orrery_view::pod::{PodId, PodLook};
+use orrery_view::subject::Subject;
+use orrery_view::treegrid::Row;
+use orrery_view::words::Lang;
 
 /// A row of the table.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -213,7 +213,7 @@ fn pod_cells(page: Page, id: &PodId) -> Cells {
     };
     let (name, owner, slot) =
         cell.with_untracked(|pod| (pod.name.to_string(), pod.owner.id.slash(), pod.owner.slot));
-    let of = |read: fn(&orrery::view::pod::PodView) -> String| {
+    let of = |read: fn(&orrery_view::pod::PodView) -> String| {
         let cell = cell.clone();
         text(move || cell.with(read))
     };

@@ -7,13 +7,13 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::steady::memo;
 use crate::text::t;
-use orrery::view::flight::{Flight, FlightKind};
-use orrery::view::picture::Cut;
-use orrery::view::stage::layout::{StageLayout, WorkerForm};
-use orrery::view::stage::path::Path;
-use orrery::view::stage::route;
-use orrery::view::subject::Part;
-use orrery::view::words::Lang;
+use orrery_view::flight::{Flight, FlightKind};
+use orrery_view::picture::Cut;
+use orrery_view::stage::layout::{StageLayout, WorkerForm};
+use orrery_view::stage::path::Path;
+use orrery_view::stage::route;
+use orrery_view::subject::Part;
+use orrery_view::words::Lang;
 
 use super::scene::{Scene, scene};
 

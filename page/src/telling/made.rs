@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::steady::memo;
 use crate::text::t;
-use orrery::view::telling::Made;
-use orrery::view::words::Lang;
+use orrery_view::telling::Made;
+use orrery_view::words::Lang;
 
 use super::{Disc, now};
 

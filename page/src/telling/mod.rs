@@ -16,11 +16,11 @@ use super::page::{Centre, Page, page};
 use super::steady::memo;
 use super::text::{PlainWords, t};
 use super::widgets::{Button, ButtonKind, IconButton};
-use orrery::view::clock::Grain;
-use orrery::view::format::instant;
-use orrery::view::intent::{Intent, SeekTo};
-use orrery::view::telling::{Request, Step, Told, neighbour, present};
-use orrery::view::words::Lang;
+use orrery_view::clock::Grain;
+use orrery_view::format::instant;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::telling::{Request, Step, Told, neighbour, present};
+use orrery_view::words::Lang;
 
 /// The steps, with the one at which one stands opened.
 #[component]

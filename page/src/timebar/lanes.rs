@@ -13,11 +13,11 @@ use crate::steady::{memo, steady};
 use crate::telling::now;
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery::view::clock::Grain;
-use orrery::view::intent::Intent;
-use orrery::view::lanes::{AxisTick, BandShape, LanesView, MarkerKind, MarkerShape, Scale, Window};
-use orrery::view::telling::Step;
-use orrery::view::words::Lang;
+use orrery_view::clock::Grain;
+use orrery_view::intent::Intent;
+use orrery_view::lanes::{AxisTick, BandShape, LanesView, MarkerKind, MarkerShape, Scale, Window};
+use orrery_view::telling::Step;
+use orrery_view::words::Lang;
 
 use super::scrubber::Scrubber;
 
@@ -92,9 +92,9 @@ pub fn Lanes() -> impl IntoView {
                 {name(Lang::lane_events)}
             </div>
             <div class="lanes__field" node_ref=node>
-                {move || match by_steps.get().then(|| page.later.get()).flatten() {
-                    Some(later) => (later.steps)(),
-                    None => view! { <Terms/> }.into_any(),
+                {move || match by_steps.get() {
+                    true => view! { <super::Steps/> }.into_any(),
+                    false => view! { <Terms/> }.into_any(),
                 }}
                 <TicksLane of=|lanes| lanes.writes.clone() class="lanes__ticks lanes__ticks--writes"/>
                 <Show when=bench fallback=|| view! { <ClusterLanes/> }>

@@ -11,7 +11,7 @@ use leptos::prelude::*;
 pub use steps::Steps;
 
 use super::text::t;
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 /// The time bar.
 #[component]

@@ -4,9 +4,9 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::PlainWords;
-use orrery::view::format::instant;
-use orrery::view::lanes::MarkerKind;
-use orrery::view::words::Lang;
+use orrery_view::format::instant;
+use orrery_view::lanes::MarkerKind;
+use orrery_view::words::Lang;
 
 use super::lanes::Drawn;
 

@@ -12,10 +12,10 @@ use crate::page::page;
 use crate::steady::memo;
 use crate::text::t;
 use crate::widgets::drag;
-use orrery::view::format::instant;
-use orrery::view::intent::{Intent, SeekTo};
-use orrery::view::keys::Area;
-use orrery::view::words::Lang;
+use orrery_view::format::instant;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::keys::Area;
+use orrery_view::words::Lang;
 
 use super::lanes::Drawn;
 use super::preview::Preview;

@@ -11,12 +11,12 @@ use crate::page::{Page, page};
 use crate::steady::memo;
 use crate::telling::{Disc, now};
 use crate::text::t;
-use orrery::view::inspector::StoryView;
-use orrery::view::intent::{Intent, SeekTo};
-use orrery::view::keys::Area;
-use orrery::view::story::plain;
-use orrery::view::telling::Step;
-use orrery::view::words::Lang;
+use orrery_view::inspector::StoryView;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::keys::Area;
+use orrery_view::story::plain;
+use orrery_view::telling::Step;
+use orrery_view::words::Lang;
 
 /// The lane. One Tab stop; the arrow keys go from step to step.
 #[component]

@@ -7,10 +7,10 @@ use crate::steady::{memo, steady};
 use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::{IconButton, Segmented, Slider};
-use orrery::view::clock::{Grain, Speed};
-use orrery::view::format::instant;
-use orrery::view::intent::{Intent, SeekTo};
-use orrery::view::words::Lang;
+use orrery_view::clock::{Grain, Speed};
+use orrery_view::format::instant;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::words::Lang;
 
 /// The left half of the time bar.
 #[component]

@@ -4,7 +4,7 @@ use leptos::html;
 use leptos::prelude::*;
 
 use crate::text::t;
-use orrery::view::words::Lang;
+use orrery_view::words::Lang;
 
 use super::IconButton;
 

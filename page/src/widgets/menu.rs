@@ -8,8 +8,8 @@ use web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use orrery::view::float::{Side, place};
-use orrery::view::stage::Rect;
+use orrery_view::float::{Side, place};
+use orrery_view::stage::Rect;
 
 /// One item.
 #[derive(Clone)]

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 
 use crate::page::{Toast, page};
 use crate::text::t;
-use orrery::view::host::Notice;
-use orrery::view::words::Lang;
+use orrery_view::host::Notice;
+use orrery_view::words::Lang;
 
 use super::{Button, IconButton};
 

@@ -6,8 +6,8 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 use crate::dom;
-use orrery::view::float::{Side, place};
-use orrery::view::stage::Rect;
+use orrery_view::float::{Side, place};
+use orrery_view::stage::Rect;
 use std::time::Duration;
 
 /// What is shown.

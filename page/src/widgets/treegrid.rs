@@ -9,8 +9,8 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::steady::memo;
 use crate::text::t;
-use orrery::view::treegrid::{Motion, Row, on_key};
-use orrery::view::words::Lang;
+use orrery_view::treegrid::{Motion, Row, on_key};
+use orrery_view::words::Lang;
 
 /// What stands in a row. The first cell holds the name.
 pub struct Cells {

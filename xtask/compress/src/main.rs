@@ -1,16 +1,21 @@
-//! `compress FILE...`: writes a brotli twin beside each file, `FILE.br`.
+//! `compress FILE...`: writes `FILE.br` beside each file, and prints its sizes.
 //!
-//! Servers can hand these out as they are. A package of its own, so that `cargo xtask`, which calls
-//! it, depends on nothing and starts at once.
+//! Each line of output holds the raw, brotli and gzip size of one file. Servers can send the brotli
+//! files as they are. This is a package of its own so that `cargo xtask` starts at once.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
+/// The default level of gzip, which hosts such as GitHub Pages use.
+const GZIP_LEVEL: u8 = 6;
+/// The header and trailer that gzip puts around a deflate stream.
+const GZIP_FRAME_BYTES: usize = 18;
+
 fn main() -> ExitCode {
     for file in std::env::args_os().skip(1) {
-        if let Err(error) = write_twin(Path::new(&file)) {
+        if let Err(error) = compress(Path::new(&file)) {
             eprintln!("error: {}: {error}", file.display());
             return ExitCode::FAILURE;
         }
@@ -18,11 +23,16 @@ fn main() -> ExitCode {
     ExitCode::SUCCESS
 }
 
-fn write_twin(file: &Path) -> io::Result<()> {
+fn compress(file: &Path) -> io::Result<()> {
+    let raw = fs::read(file)?;
+    // Quality 11 of 11, and the largest window that browsers accept.
+    let mut writer = brotli::CompressorWriter::new(Vec::new(), 1 << 16, 11, 24);
+    writer.write_all(&raw)?;
+    let brotli = writer.into_inner();
     let mut name = file.as_os_str().to_owned();
     name.push(".br");
-    // Quality 11 of 11, and the largest window that browsers take: the engine is larger still.
-    let mut writer = brotli::CompressorWriter::new(File::create(name)?, 1 << 16, 11, 24);
-    writer.write_all(&fs::read(file)?)?;
-    writer.flush()
+    fs::write(name, &brotli)?;
+    let gzip = miniz_oxide::deflate::compress_to_vec(&raw, GZIP_LEVEL).len() + GZIP_FRAME_BYTES;
+    println!("{} {} {gzip}", raw.len(), brotli.len());
+    Ok(())
 }

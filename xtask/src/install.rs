@@ -1,11 +1,9 @@
-//! `cargo xtask test install`: Orrery as strangers use it, outside the checkout.
+//! `cargo xtask test install`: Orrery as downstream users get it, outside the checkout.
 //!
-//! A program that depends on the library by git, the command installed from a git address, and a
-//! cluster of it behind a real kubectl. All of it happens in a folder of its own beside our
-//! program.
+//! Type-checks a program that depends on the library by git, installs the command from a git URL,
+//! and runs a real kubectl against `orrery serve`.
 
 use std::env;
-use std::fs;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
@@ -13,6 +11,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use crate::console::{output, run, step};
+use crate::files::{copy, remove_directory, write};
 use crate::{Result, tools};
 
 /// The documentation of the library, which begins with an example.
@@ -24,8 +23,8 @@ const MANIFEST: &str = "examples/deployment.yaml";
 
 /// Runs them all.
 pub fn prove(_filter: &[String]) -> Result<()> {
-    let home = tools::scratch()?.join("strangers");
-    let _ = fs::remove_dir_all(&home);
+    let home = tools::scratch()?.join("install");
+    remove_directory(&home)?;
     let address = publish(&home.join("repository"))?;
     depend(&home, &address)?;
     let orrery = install(&home, &address)?;
@@ -56,9 +55,7 @@ fn publish(repository: &Path) -> Result<String> {
         let (from, to) = (tools::root().join(file), repository.join(file));
         // One that has been deleted is still listed.
         if from.is_file() {
-            let folder = to.parent().expect("a file lies in a folder");
-            let copied = fs::create_dir_all(folder).and_then(|()| fs::copy(&from, &to));
-            copied.map_err(|error| format!("{}: {error}", from.display()))?;
+            copy(&from, &to)?;
         }
     }
     let git = || {
@@ -78,30 +75,18 @@ fn publish(repository: &Path) -> Result<String> {
     Ok(format!("file:///{}", slashes.trim_start_matches('/')))
 }
 
-/// Compiles and runs a program that depends on the library.
+/// Type-checks the library's example as a downstream program. A doc test runs it.
 fn depend(home: &Path, address: &str) -> Result<()> {
     let program = home.join("program");
-    fs::create_dir_all(program.join("src")).map_err(|error| error.to_string())?;
     let manifest = format!(
         "[package]\nname = \"program\"\nedition = \"2024\"\n\n[dependencies]\n\
          orrery = {{ git = \"{address}\", default-features = false }}\n\n[workspace]\n"
     );
-    write(&program.join("Cargo.toml"), &manifest)?;
-    write(&program.join("src/main.rs"), &format!("fn main() {{\n{}}}\n", example()))?;
-    let printed = step("compiling a program that depends on orrery by git", || {
-        let mut cargo = quick(home);
-        output(
-            cargo
-                .current_dir(&program)
-                .args(["run", "--quiet", "--release"])
-                .stderr(Stdio::inherit()),
-        )
-        .ok_or_else(|| "it does not run".to_owned())
-    })?;
-    match printed.lines().filter(|line| line.contains("web-")).count() {
-        3 => Ok(()),
-        _ => Err(format!("it does not say why each of the three pods is where it is: {printed:?}")),
-    }
+    write(&program.join("Cargo.toml"), manifest)?;
+    write(&program.join("src/main.rs"), format!("fn main() {{\n{}}}\n", example()))?;
+    step("type-checking a program that depends on orrery by git", || {
+        run(quick(home).current_dir(&program).args(["check", "--quiet"]))
+    })
 }
 
 /// The example as somebody copies it.
@@ -123,8 +108,7 @@ fn install(home: &Path, address: &str) -> Result<PathBuf> {
     Ok(home.join("bin").join(tools::executable("orrery")))
 }
 
-/// Cargo as strangers call it, but that it optimises nothing: here each program runs for some
-/// seconds.
+/// Returns cargo with optimisation off: the installed command runs for a few seconds only.
 fn quick(home: &Path) -> Command {
     let mut cargo = tools::cargo();
     cargo
@@ -198,8 +182,4 @@ impl Drop for Server {
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
-}
-
-fn write(file: &Path, text: &str) -> Result<()> {
-    fs::write(file, text).map_err(|error| format!("{}: {error}", file.display()))
 }

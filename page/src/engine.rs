@@ -1,0 +1,52 @@
+//! Loads the engine's WebAssembly module and the other files that `index.html` downloads.
+//!
+//! The script in `index.html` reports a failed download and offers a retry, so its promises only
+//! ever resolve.
+
+use js_sys::Promise;
+use js_sys::futures::JsFuture;
+use leptos::prelude::window;
+use wasm_bindgen::prelude::*;
+
+use orrery_view::picture::PictureChange;
+use orrery_view::remote::{Remote, decode};
+
+use crate::dom;
+
+#[wasm_bindgen]
+extern "C" {
+    /// The exports of `orrery-web`.
+    type Module;
+
+    #[wasm_bindgen(method)]
+    fn handle(this: &Module, request: &[u8]) -> Vec<u8>;
+}
+
+/// Waits for the engine's module and starts the cluster of `seed` in it.
+pub async fn start(seed: u64, examples: String) -> Option<Remote> {
+    let module: Module = download("engine").await?.unchecked_into();
+    Some(Remote::start(move |request| module.handle(request), seed, examples))
+}
+
+/// Waits for the bundle of `examples/`.
+pub async fn examples() -> Option<String> {
+    download("examples").await?.as_string()
+}
+
+/// Waits for the field descriptions that `kubectl explain` prints.
+pub async fn descriptions() -> Option<String> {
+    download("descriptions").await?.as_string()
+}
+
+/// Waits for the recorded picture of the first cluster. A build without Node.js has none.
+pub async fn preview() -> Option<Vec<PictureChange>> {
+    let bytes: js_sys::Uint8Array = download("preview").await?.dyn_into().ok()?;
+    Some(decode(&bytes.to_vec()))
+}
+
+/// Awaits `orrery.files[name]()`. Returns `None` outside `index.html`, as in a browser test.
+async fn download(name: &str) -> Option<JsValue> {
+    let files = dom::get(&dom::get(&window(), "orrery"), "files");
+    let promise: Promise = dom::call(&files, name, &[])?.dyn_into().ok()?;
+    JsFuture::from(promise).await.ok()
+}

@@ -1,0 +1,103 @@
+//! The two WebAssembly modules, page and engine: compiled by cargo, then bound by wasm-bindgen.
+//!
+//! Invariant: a module that cargo has not rebuilt is not bound again, so editing one leaves the
+//! other alone, and editing a lesson or a stylesheet leaves both.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use crate::Result;
+use crate::console::{run, step};
+use crate::files::{self, at};
+use crate::tools::{self, Bindgen};
+
+/// How the modules are compiled.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Profile {
+    /// Quick to compile.
+    Dev,
+    /// Small and fast, as shipped.
+    Release,
+}
+
+/// One WebAssembly module.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Module {
+    /// The Leptos UI.
+    Page,
+    /// The simulation.
+    Engine,
+}
+
+/// The output of wasm-bindgen for one module.
+pub struct Bound {
+    /// Holds `NAME.js` and `NAME_bg.wasm`.
+    pub directory: PathBuf,
+    /// The name, which ends with the module's digest.
+    pub name: String,
+    /// The engine's picture of the first cluster. Recording it needs Node.js.
+    pub preview: Option<PathBuf>,
+}
+
+impl Profile {
+    /// Returns cargo's name for the profile, and the directory of its output.
+    const fn names(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Dev => ("dev", "debug"),
+            Self::Release => ("page", "page"),
+        }
+    }
+}
+
+impl Module {
+    /// Returns the cargo package, and the start of the module's file names in the page.
+    const fn names(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Page => ("playground", "playground"),
+            Self::Engine => ("orrery-web", "engine"),
+        }
+    }
+}
+
+/// Returns the command that compiles `modules`.
+pub fn compile(profile: Profile, modules: &[Module]) -> Result<Command> {
+    tools::wasm_target()?;
+    let mut cargo = tools::cargo();
+    cargo.args(["build", "--target", tools::WASM_TARGET, "--profile", profile.names().0]);
+    for module in modules {
+        cargo.args(["--package", module.names().0]);
+    }
+    Ok(cargo)
+}
+
+/// Runs wasm-bindgen on a compiled module, unless its output is up to date.
+pub fn bind(profile: Profile, module: Module) -> Result<Bound> {
+    let (package, stem) = module.names();
+    let output = tools::target()?.join(tools::WASM_TARGET).join(profile.names().1);
+    let compiled = output.join(format!("{}.wasm", package.replace('-', "_")));
+    let name = format!("{stem}-{}", files::digest(&fs::read(&compiled).map_err(at(&compiled))?));
+    let home = output.join("bound").join(stem);
+    let directory = home.join(&name);
+    if !directory.is_dir() {
+        let mut bindgen = Command::new(tools::bindgen(Bindgen::Plain)?);
+        // An interrupted run must not look complete.
+        let staging = home.join("staging");
+        files::remove_directory(&home)?;
+        step(&format!("binding the {stem}"), || {
+            run(bindgen.arg(&compiled).arg(&staging).arg(&name))
+        })?;
+        fs::rename(&staging, &directory).map_err(at(&directory))?;
+    }
+    let preview = home.join("preview.bin");
+    if module == Module::Engine && !preview.is_file() && tools::has_node() {
+        record_preview(&directory.join(&name), &preview)?;
+    }
+    Ok(Bound { directory, name, preview: preview.is_file().then_some(preview) })
+}
+
+fn record_preview(engine: &Path, preview: &Path) -> Result<()> {
+    step("recording the first cluster", || {
+        run(tools::node()?.arg("crates/web/preview.mjs").arg(engine).arg(preview))
+    })
+}
