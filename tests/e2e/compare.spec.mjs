@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
@@ -17,6 +18,7 @@ async function run(page, line, printed) {
   await input.fill(line);
   await input.press("Enter");
   await page.locator(".terminal__line", { hasText: printed }).last().waitFor();
+  await idle(page);
 }
 
 /** Lets time run until so many pods run. */
@@ -29,17 +31,19 @@ async function playUntil(page, pods) {
 
 /** Makes a second branch, on which there is one pod more, and compares it with the first. */
 async function compare(page, word) {
-  await page.locator("[data-booting]").waitFor({ state: "detached" });
+  await ready(page);
   await run(page, "kubectl create deployment web --image=nginx", "created");
   await playUntil(page, 1);
   await page.locator(".scrubber").focus();
   await page.keyboard.press("ArrowLeft");
   await page.locator(".rewound").waitFor();
+  await idle(page);
   await run(page, "kubectl scale deployment web --replicas=2", "scaled");
   await playUntil(page, 2);
   await page.locator("#branch-menu").click();
   await page.getByRole("group", { name: word.compare }).getByRole("menuitem").first().click();
   await page.locator(".compare__map svg").nth(1).waitFor();
+  await idle(page);
 }
 
 const marks = (page, side) => page.locator(".compare__map").nth(side).locator("path[stroke-linecap]");
@@ -56,12 +60,11 @@ for (const variant of variants) {
       // Until they part they are one.
       await page.locator(".compare__head .button").click();
       await page.locator(".compare__count", { hasText: word.same }).waitFor();
+      await idle(page);
       assert.equal(await marks(page, 0).count(), 0);
       await page.getByRole("button", { name: word.end }).click();
       await page.locator(".stage__port").waitFor();
-      assert.ok(
-        await page.locator("#branch-menu").evaluate((menu) => menu === document.activeElement),
-      );
+      await page.locator("#branch-menu:focus").waitFor();
     }));
 }
 

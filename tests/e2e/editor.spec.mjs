@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertAccessible, usePlayground, variants } from "./lib/playground.mjs";
+import { elapse, eventually, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 const manifest = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: 웹\n";
@@ -10,6 +11,8 @@ const manifest = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: 웹\n";
 /** Visits the page with an editor in it; `body` gets the page and its editing area. */
 function withEditor(variant, body) {
   return playground.visit(variant, async (page) => {
+    // The editor has timeouts of its own, which must not expire while the cluster boots.
+    await ready(page);
     await page.evaluate(async (doc) => {
       const editor = await import("./lazy/editor.js");
       const parent = document.createElement("div");
@@ -121,9 +124,10 @@ test("completions come from the page and replace the word", () =>
     await page.keyboard.type("me", { delay: 20 });
     const option = page.getByRole("option", { name: "metadata" });
     await option.waitFor();
-    assert.match(await option.innerText(), new RegExp(`5:3 of ${manifest.length + 2}`));
+    const detail = new RegExp(`5:3 of ${manifest.length + 2}`);
+    await eventually(async () => assert.match(await option.innerText(), detail));
     // CodeMirror ignores a choice made within moments of the list's appearance.
-    await page.waitForTimeout(150);
+    await elapse(page, 150);
     await page.keyboard.press("Tab");
     assert.equal(await text(page), `${manifest}metadata`);
   }));

@@ -4,13 +4,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
 /** Visits the page and waits until its cluster is up. */
 function visit(variant, body) {
   return playground.visit(variant, async (page) => {
-    await page.locator(".page[data-booting]").waitFor({ state: "detached" });
+    await ready(page);
     await body(page);
   });
 }
@@ -24,8 +25,9 @@ const running = (page) => page.locator(".pod__face", { hasText: "Running" });
 /** Has the first example run until its pods do. */
 async function runExample(page) {
   await page.getByRole("button", { name: /^(Run an example|예제 실행)$/ }).click();
-  await running(page).nth(2).waitFor({ timeout: 60_000 });
+  await running(page).nth(2).waitFor();
   await pause(page).click();
+  await idle(page);
 }
 
 /** Types a line into the terminal. */
@@ -97,6 +99,8 @@ test("the arrow down goes from a node to its pods", () =>
 test("what Tab suggests can be read above the line", () =>
   visit({}, async (page) => {
     await type(page, "kubectl api-resources");
+    await page.getByRole("log").getByText("volumeattributesclasses").first().waitFor();
+    await idle(page);
     const input = page.locator("#terminal-input");
     await input.pressSequentially("kubectl get ");
     await input.press("Tab");

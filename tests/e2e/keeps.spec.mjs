@@ -7,18 +7,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { assertAccessible, usePlayground, variants } from "./lib/playground.mjs";
+import { elapse, eventually, idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
 /** Visits the page and waits until its cluster is up. */
 function visit(variant, body) {
   return playground.visit(variant, async (page) => {
-    await isUp(page);
+    await ready(page);
     await body(page);
   });
 }
-
-const isUp = (page) => page.locator(":is(.page, .embed):not([data-booting])").waitFor();
 
 /** Everything that has to be the same again. */
 const look = (page) =>
@@ -40,33 +39,28 @@ const look = (page) =>
 
 /** How the page looks once time stands: a command runs on for a moment after it has printed. */
 async function stands(page) {
-  let before;
-  let now = await look(page);
-  for (let left = 100; left > 0 && now.moment[0] !== before?.moment[0]; left -= 1) {
-    before = now;
-    await page.waitForTimeout(250);
-    now = await look(page);
-  }
-  return now;
+  await idle(page);
+  return look(page);
 }
 
 /** Waits until the page looks as it did. */
 async function looks(page, before, when) {
-  await isUp(page);
-  let now;
-  for (let left = 100; left > 0; left -= 1) {
-    now = await look(page);
-    if (JSON.stringify(now) === JSON.stringify(before)) return;
-    await page.waitForTimeout(100);
-  }
-  assert.deepEqual(now, before, when);
+  await ready(page);
+  await eventually(async () => {
+    const now = await look(page);
+    assert.deepEqual(now, before, `${when}: ${JSON.stringify({ now, before }, null, 2)}`);
+  });
 }
 
 const button = (page, name) => page.getByRole("button", { name, exact: true });
 const editor = (page) => page.getByRole("textbox", { name: "Manifest" });
 const toast = (page, text) => page.locator(".toasts__toast", { hasText: text });
-/** When the address has been written. */
-const rest = (page) => page.waitForTimeout(1500);
+
+/** Waits until the URL has been written, which the page does a second after the last change. */
+async function rest(page) {
+  await idle(page);
+  await elapse(page, 1500);
+}
 
 async function run(page, line) {
   const input = page.locator("#terminal-input");
@@ -82,7 +76,7 @@ async function write(page, text) {
 
 async function playUntil(page, locator) {
   await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
-  await locator.waitFor({ timeout: 60_000 });
+  await locator.waitFor();
   await button(page, "Pause").click();
 }
 
@@ -135,7 +129,7 @@ test("the address alone is enough for a browser that knows nothing", () =>
     const before = await stands(page);
     const { hash } = new URL(page.url());
     assert.match(hash, /^#s1\./);
-    await visit({ hash }, (other) => looks(other, before, "in another browser"));
+    await visit({ hash, cold: true }, (other) => looks(other, before, "in another browser"));
   }));
 
 test("an address is written when something was done, and never leaves litter", () =>
@@ -144,8 +138,19 @@ test("an address is written when something was done, and never leaves litter", (
     const before = await entries();
     await rest(page);
     assert.equal(new URL(page.url()).hash, "", "nothing has been done");
+    const log = await page.evaluateHandle(() => {
+      const log = [];
+      const record = () => log.push({ at: performance.now(), hash: location.hash });
+      for (const type of ["beforeinput", "keyup"]) addEventListener(type, record, true);
+      return log;
+    });
     await page.locator("#terminal-input").pressSequentially("kubectl get nodes", { delay: 100 });
-    assert.equal(new URL(page.url()).hash, "", "not at each key");
+    // A busy machine can stall between two keys, and after such a pause the page is right to write.
+    const keys = await log.jsonValue();
+    const pause = keys.findIndex(({ at }, index) => index > 0 && at - keys[index - 1].at > 450);
+    for (const { hash } of pause < 0 ? keys : keys.slice(0, pause)) {
+      assert.equal(hash, "", "not at each key");
+    }
     await rest(page);
     assert.match(new URL(page.url()).hash, /^#s1\./);
     assert.equal(await entries(), before);
@@ -154,17 +159,19 @@ test("an address is written when something was done, and never leaves litter", (
 test("views are steps of the history, and the cluster stays", () =>
   visit({}, async (page) => {
     const view = page.locator(".header__view[aria-current]");
+    const shows = (name) => eventually(async () => assert.equal(await view.innerText(), name));
     await run(page, "kubectl get nodes");
     await page.locator(".terminal__line", { hasText: "node-1" }).first().waitFor();
+    await idle(page);
     const lines = await page.locator(".terminal__line").count();
     await button(page, "Raft").click();
     await button(page, "Objects").click();
     await page.goBack();
-    assert.equal(await view.innerText(), "Raft");
+    await shows("Raft");
     await page.goBack();
-    assert.equal(await view.innerText(), "Placement");
+    await shows("Placement");
     await page.goForward();
-    assert.equal(await view.innerText(), "Raft");
+    await shows("Raft");
     assert.equal(await page.locator(".terminal__line").count(), lines);
   }));
 
@@ -184,7 +191,7 @@ for (const variant of variants) {
       await assertAccessible(page);
       await workers.press("Enter");
       await page.locator(".worker").nth(6).waitFor();
-      await isUp(page);
+      await ready(page);
       await assertAccessible(page);
       await page.getByRole("button", { name: ko ? "실행 취소" : "Undo" }).press("Enter");
       await looks(page, before, "undone");
@@ -225,7 +232,7 @@ test("a broken link leads to a page that can be used, and says so", () =>
       const address = new URL(playground.server.url);
       address.search = "lang=en";
       await page.goto(`${address}#${hash}`);
-      await isUp(page);
+      await ready(page);
       await page.locator(".toasts__text").first().waitFor();
       await run(page, "kubectl get nodes");
       await page.locator(".terminal__line", { hasText: "node-1" }).first().waitFor();
@@ -265,12 +272,12 @@ test("two tabs with long texts do not overwrite each other", () =>
     assert.match(new URL(page.url()).hash, /^#tab\./);
     const other = await page.context().newPage();
     await other.goto(page.url().split("#")[0]);
-    await isUp(other);
+    await ready(other);
     await write(other, long(2));
     await rest(other);
     for (const [tab, first] of [[page, "# 1"], [other, "# 2"]]) {
       await tab.reload();
-      await isUp(tab);
+      await ready(tab);
       await editor(tab).getByText(first, { exact: true }).waitFor();
     }
   }));

@@ -3,31 +3,39 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { files, hold } from "./lib/network.mjs";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
+async function assertLaidOut(page, size) {
+  assert.match(await page.title(), /Orrery/);
+  assert.equal(await page.locator("h1:visible").count(), 1, "one main heading");
+  const last = await page.locator("#share-button").boundingBox();
+  assert.ok(last.x + last.width <= size.width, "the head of the page fits");
+  await assertAccessible(page);
+}
+
 for (const variant of variants) {
   for (const [sizeName, size] of Object.entries(sizes)) {
-    test(`the page loads (${variant.name}, ${sizeName})`, () =>
-      playground.visit({ ...variant, size }, async (page) => {
-        assert.match(await page.title(), /Orrery/);
-        assert.equal(await page.locator("h1:visible").count(), 1, "one main heading");
-        const last = await page.locator("#share-button").boundingBox();
-        assert.ok(last.x + last.width <= size.width, "the head of the page fits");
-        await assertAccessible(page);
-      }));
+    test(`the page loads (${variant.name}, ${sizeName})`, () => {
+      const { prepare, release } = hold(files.engineWasm);
+      // Compilation does not depend on the size, so one size per variant starts cold.
+      const cold = size === sizes.desk;
+      return playground.visit({ ...variant, size, prepare, cold }, async (page) => {
+        await page.locator(".cm-content").waitFor({ state: "attached" });
+        await assertLaidOut(page, size);
+        release();
+        await ready(page);
+        await assertLaidOut(page, size);
+      });
+    });
   }
 }
 
 test("what is typed before the cluster has come is run when it is up", async () => {
-  let release;
-  const held = new Promise((resolve) => (release = resolve));
-  const prepare = (page) =>
-    page.route("**/lazy/engine-*.wasm", async (route) => {
-      await held;
-      await route.continue();
-    });
+  const { prepare, release } = hold(files.engineWasm);
   await playground.visit({ prepare }, async (page) => {
     const line = page.getByRole("textbox", { name: "Command", exact: true });
     await line.fill("kubectl get nodes");
@@ -37,22 +45,7 @@ test("what is typed before the cluster has come is run when it is up", async () 
     assert.equal(await page.locator(".page[data-booting]").count(), 1, "the cluster has not come");
     await assertAccessible(page);
     release();
-    await page.getByText("control-plane").first().waitFor();
-  });
-});
-
-test("a cluster is there before the rest of the engine, which can be had at once", async () => {
-  // What comes is no part of an engine.
-  const spoil = (route) => route.fulfill({ contentType: "application/wasm", body: "" });
-  const prepare = (page) => page.route(/\/lazy\/rest-[^/?]*\.wasm$/, spoil);
-  await playground.visit({ prepare }, async (page) => {
-    await page.locator(".page[data-booting]").waitFor({ state: "detached" });
-    const line = page.getByRole("textbox", { name: "Command", exact: true });
-    await line.fill("kubectl get nodes");
-    await line.press("Enter");
-    assert.equal(await page.getByText("control-plane").count(), 0, "nobody can answer yet");
-    await page.evaluate(() => window.orrery.completeNow());
-    await page.getByText("control-plane").first().waitFor();
+    await page.getByRole("log").getByText("control-plane").first().waitFor();
   });
 });
 

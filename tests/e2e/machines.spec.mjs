@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
@@ -55,14 +56,14 @@ async function open(page, script) {
 async function playUntil(page, locator) {
   const time = page.locator(".scrubber");
   for (const key of "llllk") await time.press(key);
-  await locator.waitFor({ timeout: 60_000 });
+  await locator.waitFor();
   await time.press("k");
 }
 
 const visit = (options, body) =>
   playground.visit(options, async (page) => {
     await page.locator(".dock").waitFor({ state: "attached" });
-    await page.locator(".page[data-booting]").waitFor({ state: "detached" });
+    await ready(page);
     await body(page, words[options.lang]);
   });
 

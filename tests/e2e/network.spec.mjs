@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
@@ -43,7 +44,7 @@ const example = (name) => readFile(new URL(`../../examples/${name}.yaml`, import
 const look = (variant, body) =>
   playground.visit({ ...variant, query: { view: "network" } }, async (page) => {
     await page.locator(".network .empty").waitFor();
-    await page.locator(".page[data-booting]").waitFor({ state: "detached" });
+    await ready(page);
     await body(page, words[variant.lang ?? "en"]);
   });
 
@@ -66,7 +67,7 @@ const walk = (page, name) => page.locator(".telling__foot").getByRole("button", 
 /** Lets time run until `locator` is there. */
 async function playUntil(page, word, locator) {
   await timeButton(page, word.play).click();
-  await locator.waitFor({ timeout: 60_000 });
+  await locator.waitFor();
   await timeButton(page, word.pause).click();
 }
 
@@ -91,6 +92,7 @@ for (const variant of variants) {
       await playUntil(page, word, cards(page).nth(2));
       await page.getByRole("button", { name: word.send }).click();
       await requests(page).filter({ hasText: word.answered }).click();
+      await idle(page);
       const got = await page.locator(".net__got b").allInnerTexts();
       assert.equal(got.reduce((sum, count) => sum + Number(count), 0), 20, String(got));
       await assertAccessible(page);
@@ -100,11 +102,12 @@ for (const variant of variants) {
 test("an empty network brings a Service and a caller, and a request is walked hop by hop", () =>
   look({}, async (page, word) => {
     await page.getByRole("button", { name: word.run }).click();
-    await cards(page).nth(2).waitFor({ timeout: 60_000 });
-    await page.locator(".net__row--callers .net__card").waitFor({ timeout: 60_000 });
+    await cards(page).nth(2).waitFor();
+    await page.locator(".net__row--callers .net__card").waitFor();
     await timeButton(page, word.pause).click();
     await page.getByRole("button", { name: word.send }).click();
     await requests(page).first().click();
+    await idle(page);
     assert.match(await stepNow(page).innerText(), /answers with 200/);
     const told = [];
     for (let step = 0; step < 3; step += 1) {
@@ -114,6 +117,7 @@ test("an empty network brings a Service and a caller, and a request is walked ho
         const title = document.querySelector(".telling__step--now .telling__title");
         return title && title.innerText !== text;
       }, before);
+      await idle(page);
       told.unshift(await stepNow(page).innerText());
     }
     assert.match(told[0], /^CoreDNS finds web\.default/);
@@ -123,6 +127,7 @@ test("an empty network brings a Service and a caller, and a request is walked ho
     await walk(page, word.next).click();
     const hit = page.locator(".met .ipt__rule--hit .ipt__to");
     await hit.nth(1).waitFor();
+    await idle(page);
     assert.match(await page.locator(".net__rules--on").innerText(), /picks 10\./);
     await assertAccessible(page);
     // All of it is in the link.
@@ -138,7 +143,7 @@ test("the keyboard alone is enough", () =>
   look({}, async (page, word) => {
     await page.getByRole("button", { name: word.run }).focus();
     await page.keyboard.press("Enter");
-    await cards(page).nth(2).waitFor({ timeout: 60_000 });
+    await cards(page).nth(2).waitFor();
     await timeButton(page, word.pause).click();
     await page.getByRole("button", { name: word.send }).focus();
     await page.keyboard.press("Enter");
@@ -164,7 +169,7 @@ test("the keyboard alone is enough", () =>
 test("a phone is enough", () =>
   look({ size: sizes.phone }, async (page, word) => {
     await page.getByRole("button", { name: word.run }).click();
-    await cards(page).nth(2).waitFor({ timeout: 60_000 });
+    await cards(page).nth(2).waitFor();
     await page.getByRole("button", { name: word.send }).click();
     await requests(page).first().click();
     await page.locator(".telling__step--now").waitFor();

@@ -24,7 +24,7 @@ test("an installed page runs a cluster below any path", () =>
     const line = page.getByRole("textbox", { name: "Command", exact: true });
     await line.fill("kubectl get nodes");
     await line.press("Enter");
-    await page.getByText("control-plane").first().waitFor();
+    await page.getByRole("log").getByText("control-plane").first().waitFor();
   }));
 
 test("the package names the licences of its parts", () => {

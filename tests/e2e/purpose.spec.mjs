@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 const example = (name) =>
@@ -53,7 +54,7 @@ const words = {
 function visit(variant, body) {
   return playground.visit(variant, async (page) => {
     await page.locator(".worker", { hasText: "Ready" }).nth(2).waitFor();
-    await page.locator(".page[data-booting]").waitFor({ state: "detached" });
+    await ready(page);
     await body(page, words[variant.lang ?? "en"]);
   });
 }
@@ -77,7 +78,7 @@ const caption = (page) => page.locator(".caption__text");
 async function playUntil(page, word, locator) {
   await page.getByRole("slider").first().waitFor();
   await timeButton(page, word.play).click();
-  await locator.waitFor({ timeout: 60_000 });
+  await locator.waitFor();
   await timeButton(page, word.pause).click();
 }
 
@@ -94,6 +95,7 @@ for (const variant of variants) {
       await tiles(page).first().click();
       const answer = page.locator(".answer");
       await answer.waitFor();
+      await idle(page);
       assert.match(await answer.innerText(), word.placed);
       assert.ok(await page.locator(".scores__row--chosen").count(), "the scores are shown");
       const causes = page.locator(".telling__title");
@@ -109,16 +111,20 @@ for (const variant of variants) {
       let heartbeats = 0;
       for (let step = 0; step < 60 && heartbeats < 3; step += 1) {
         await button(page, word.forward).click();
+        await idle(page);
         if (/heartbeat/.test(await told.innerText())) heartbeats += 1;
       }
       assert.equal(heartbeats, 3, "heartbeats were seen arriving");
       const position = page.locator(".position");
       const before = await position.innerText();
       await button(page, word.forward).click();
+      await idle(page);
       assert.notEqual(await position.innerText(), before);
       await button(page, word.back).click();
+      await idle(page);
       assert.equal((await position.innerText()).split("/")[0], before.split("/")[0]);
       await button(page, word.toNow).click();
+      await idle(page);
       await assertAccessible(page);
     }));
 
@@ -135,7 +141,7 @@ for (const variant of variants) {
       for (let stop = 0; stop < 5; stop += 1) await page.keyboard.press("ArrowRight");
       await timeButton(page, word.play).click();
       const rest = page.locator(".worker:not(.card--off) .pod__face", { hasText: "Running" });
-      await rest.nth(2).waitFor({ timeout: 60_000 });
+      await rest.nth(2).waitFor();
       await timeButton(page, word.pause).click();
       await page.locator(".card--off .card__name").first().click();
       await page.getByText(word.off).first().waitFor();
@@ -160,11 +166,13 @@ test("the keyboard alone is enough", () =>
     await page.locator(".skip").focus();
     await page.keyboard.press("Enter");
     await page.keyboard.press("k");
-    await tiles(page).nth(2).waitFor({ timeout: 60_000 });
+    await tiles(page).nth(2).waitFor();
     await page.keyboard.press("k");
+    await idle(page);
     const position = page.locator(".position");
     const before = await position.innerText();
     await page.keyboard.press(",");
+    await idle(page);
     assert.notEqual(await position.innerText(), before);
     await page.keyboard.press(".");
     await page.getByRole("textbox", { name: word.terminal }).focus();

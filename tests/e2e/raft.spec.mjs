@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { eventually, idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 const speedWord = /^(Speed|속도)$/;
@@ -13,8 +14,9 @@ const pauseWord = /^(Pause|일시 중지)$/;
 /** Visits the bench and waits until its cluster is up. */
 function visit({ query, ...variant }, body) {
   return playground.visit({ ...variant, query: { view: "raft", ...query } }, async (page) => {
-    await page.locator(".page[data-booting]").waitFor({ state: "detached" });
+    await ready(page);
     await leader(page).waitFor();
+    await idle(page);
     await body(page);
     assert.equal(await page.locator(".raft .lamp").count(), 6);
     assert.equal(await page.locator(".lamp--broken").count(), 0, "what must hold holds");
@@ -34,6 +36,7 @@ async function play(page, lesson) {
 async function told(page, number) {
   const now = page.locator(".telling__step--now");
   await now.locator(".disc", { hasText: new RegExp(`^${number}$`) }).waitFor();
+  await idle(page);
   return text(now.locator(".telling__note"));
 }
 
@@ -66,13 +69,12 @@ async function term(member) {
 }
 
 /** Waits until `read` gives something true, and gives it. */
-async function until(what, read) {
-  for (let turn = 0; turn < 300; turn += 1) {
+function until(what, read) {
+  return eventually(async () => {
     const value = await read();
-    if (value) return value;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-  assert.fail(`it never came to this: ${what}`);
+    assert.ok(value, `timed out waiting until ${what}`);
+    return value;
+  });
 }
 
 /** The leader's name and term once there is one whose term is at least `least`. */
@@ -373,7 +375,10 @@ test("hands on a message, on a member, on the cables", () =>
   visit({}, async (page) => {
     const forward = page.getByRole("button", { name: "Step forward" });
     const message = page.locator(".ring__message").first();
-    for (let step = 0; step < 80 && (await message.count()) === 0; step += 1) await forward.click();
+    for (let step = 0; step < 80 && (await message.count()) === 0; step += 1) {
+      await forward.click();
+      await idle(page);
+    }
     await message.click();
     await page.locator(".message__name", { hasText: "term" }).first().waitFor();
     const hands = page.getByRole("group", { name: "What to do with it" });
@@ -399,6 +404,7 @@ test("messages travel, step by step", () =>
     const seen = new Set();
     for (let step = 0; step < 80 && !seen.has("heartbeat"); step += 1) {
       await forward.click();
+      await idle(page);
       for (const label of await page.locator(".ring__message").allInnerTexts()) seen.add(label);
     }
     assert.ok(seen.has("heartbeat"), `only these were seen: ${[...seen].join(", ")}`);

@@ -6,17 +6,16 @@ import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
-
-const up = (page) => page.locator("[data-booting]").waitFor({ state: "detached" });
 
 const play = (page) => page.locator(".transport").getByRole("button", { name: "Play" });
 const pause = (page) => page.locator(".transport").getByRole("button", { name: "Pause" });
 
 /** Opens the dialog and gives it. */
 async function share(page) {
-  await up(page);
+  await ready(page);
   await page.locator("#share-button").click();
   const dialog = page.getByRole("dialog");
   await dialog.waitFor();
@@ -25,6 +24,7 @@ async function share(page) {
 
 /** Runs a line in the terminal and waits until it has printed `words`. */
 async function run(page, line, words) {
+  await ready(page);
   const field = page.getByRole("textbox", { name: "Command", exact: true });
   await field.fill(line);
   await field.press("Enter");
@@ -54,7 +54,7 @@ test("a link leads a stranger to the same cluster and moment", async () => {
   const { hash } = new URL(sent.link);
   assert.match(hash, /^#s1\./);
   await playground.visit({ hash }, async (page) => {
-    await up(page);
+    await ready(page);
     await page.locator(".position__time", { hasText: sent.time }).waitFor();
     await page.locator(".legend__name", { hasText: "web" }).waitFor();
   });
@@ -63,7 +63,7 @@ test("a link leads a stranger to the same cluster and moment", async () => {
 test("the dialog by keyboard: the first key copies", () =>
   playground.visit({}, async (page) => {
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-    await up(page);
+    await ready(page);
     await page.locator("#share-button").focus();
     await page.keyboard.press("Enter");
     await page.getByRole("dialog").waitFor();
@@ -73,7 +73,7 @@ test("the dialog by keyboard: the first key copies", () =>
     assert.match(copied, /#s1\./);
     await page.keyboard.press("Escape");
     await page.getByRole("dialog").waitFor({ state: "detached" });
-    assert.equal(await page.evaluate(() => document.activeElement.id), "share-button");
+    await page.locator("#share-button:focus").waitFor();
   }));
 
 test("a refused clipboard leaves the link selected", () =>
@@ -163,6 +163,7 @@ const frame = (query, more = "") =>
 test("an embed without storage, in a sandbox, has its whole map in view", () =>
   visitCourse(frame("view=placement,time", 'sandbox="allow-scripts"'), async (page) => {
     const cluster = page.frameLocator("iframe");
+    await ready(cluster);
     await cluster.locator(".worker").nth(2).waitFor();
     const { height } = await cluster.locator(".canvas").boundingBox();
     const port = await cluster.locator(".stage__port").boundingBox();
@@ -178,6 +179,7 @@ test("keys and wheel stay with the page until the embed is clicked, and Esc give
       addEventListener("keydown", (event) => globalThis.pressed.push(event.key));
     });
     const cluster = page.frameLocator("iframe");
+    await ready(cluster);
     await cluster.locator(".worker").nth(2).waitFor();
     const pressed = () => page.evaluate(() => globalThis.pressed);
     await page.keyboard.press("ArrowRight");
@@ -191,6 +193,7 @@ test("keys and wheel stay with the page until the embed is clicked, and Esc give
     assert.deepEqual(await pressed(), ["ArrowRight"], "now they are the embed's");
     await page.keyboard.press("Escape");
     await page.keyboard.press("Escape");
+    await page.waitForFunction(() => document.activeElement.tagName !== "IFRAME");
     await page.keyboard.press("ArrowLeft");
     assert.deepEqual((await pressed()).at(-1), "ArrowLeft");
   }));
@@ -200,6 +203,7 @@ test("three at once, each with its panes", () =>
     frame("view=raft") + frame("view=yaml,placement,time") + frame("view=terminal,record"),
     async (page) => {
       const cluster = (index) => page.frameLocator("iframe").nth(index);
+      for (const index of [0, 1, 2]) await ready(cluster(index));
       await cluster(0).locator(".member--leader").waitFor();
       await cluster(1).locator(".editor").waitFor();
       await cluster(1).getByRole("button", { name: "Placement" }).click();
@@ -214,7 +218,7 @@ for (const variant of variants) {
     playground.visit(
       { ...variant, size: { width: 600, height: 400 }, query: { embed: "1", view: "placement,yaml,time" } },
       async (page) => {
-        await up(page);
+        await ready(page);
         await assertAccessible(page);
       },
     ));
@@ -224,12 +228,14 @@ test("the sample page: a picture first, YAML that becomes live, a page that talk
   playground.visit({ path: "embed/sample.html" }, async (page) => {
     const poster = page.frameLocator("iframe").first();
     await poster.getByRole("link", { name: /Run this cluster/ }).click();
+    await ready(poster);
     await poster.locator(".worker").nth(2).waitFor();
     await page.getByRole("button", { name: /Run it in a cluster/ }).click();
     const live = page.frameLocator("kube-orrery:last-of-type iframe").last();
+    await ready(live);
     await live.locator(".worker").nth(2).waitFor();
     await page.getByRole("button", { name: "Scale to 5" }).click();
-    await page.getByText("5 pods of web run.").waitFor({ timeout: 60_000 });
+    await page.getByText("5 pods of web run.").waitFor();
   }));
 
 test("whatever is sent to an embed, it goes on", () =>

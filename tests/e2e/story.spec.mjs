@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
@@ -14,11 +15,12 @@ const words = {
 
 /** Waits for the cluster, types a line, and follows it. */
 async function follow(page, line) {
-  await page.locator("[data-booting]").waitFor({ state: "detached" });
+  await ready(page);
   const input = page.locator("#terminal-input");
   await input.fill(line);
   await input.press("Enter");
   await page.locator(".terminal__line", { hasText: "created" }).waitFor();
+  await idle(page);
   await page.locator(".terminal__follow").last().click();
 }
 
@@ -32,18 +34,21 @@ for (const variant of variants) {
       const [first, next, back] = words[variant.lang];
       await follow(page, "kubectl create deployment web --image=nginx --replicas=2");
       await steps(page).first().click();
+      await idle(page);
       assert.equal(await now(page).innerText(), first);
       await assertAccessible(page);
       // What has not happened yet is waited for.
       for (let step = 2; step <= 8; step += 1) {
         await button(page, next).click();
         await page.locator(".telling__step--now .disc", { hasText: String(step) }).waitFor();
+        await idle(page);
       }
       assert.equal(await page.locator(".pod__face").count(), 2);
       assert.equal(await page.locator(".made__item").count(), 3, "Deployment, ReplicaSet, Pods");
       await assertAccessible(page);
       await button(page, back).click();
       await page.locator(".telling__step--now .disc", { hasText: "7" }).waitFor();
+      await idle(page);
       assert.ok(await page.locator(".disc-spot .disc").count(), "numbers stand on the map");
     }));
 
@@ -51,8 +56,10 @@ for (const variant of variants) {
     playground.visit({ ...variant, hash: "example=spread" }, async (page) => {
       const [, next] = words[variant.lang];
       await steps(page).nth(4).waitFor();
-      await button(page, next).click();
-      await button(page, next).click();
+      for (let step = 0; step < 2; step += 1) {
+        await idle(page);
+        await button(page, next).click();
+      }
       await page.locator(".pod__face", { hasText: "Running" }).nth(2).waitFor();
       await assertAccessible(page);
     }));
@@ -68,6 +75,7 @@ const stand = (page, number) =>
 test("in a story every step is equally wide over time, and the true scale is a click away", () =>
   playground.visit({ hash: "example=spread" }, async (page) => {
     await lane(page).nth(4).waitFor();
+    await idle(page);
     const widths = await lane(page).evaluateAll((all) => all.map((it) => it.clientWidth));
     assert.ok(Math.max(...widths) - Math.min(...widths) <= 1, String(widths));
     await lane(page).nth(2).click();
@@ -76,6 +84,7 @@ test("in a story every step is equally wide over time, and the true scale is a c
     await page.keyboard.press("ArrowRight");
     await stand(page, 4);
     await page.keyboard.press("ArrowLeft");
+    await stand(page, 3);
     await page.keyboard.press("ArrowLeft");
     await stand(page, 2);
     assert.ok(await bandNow(page).evaluate((band) => band === document.activeElement));
@@ -92,6 +101,7 @@ test("in a story every step is equally wide over time, and the true scale is a c
 test("a story that plays tells each step for as long as the others, and ends with the last", () =>
   playground.visit({ hash: "example=spread" }, async (page) => {
     await lane(page).nth(4).waitFor();
+    await idle(page);
     const speed = page.getByRole("slider", { name: "Speed" });
     await speed.focus();
     for (let stop = 0; stop < 2; stop += 1) await page.keyboard.press("ArrowRight");
@@ -110,6 +120,7 @@ test("a story that plays tells each step for as long as the others, and ends wit
     const play = page.locator(".transport__button--main");
     await play.click();
     await stand(page, 5);
+    await page.waitForFunction(() => window.stood.at(-1).step === "5");
     const stood = await page.evaluate(() => window.stood.filter(({ step }) => Number(step) > 1));
     assert.deepEqual(stood.map(({ step }) => step), ["2", "3", "4", "5"]);
     const spans = stood.slice(1).map(({ at }, index) => at - stood[index].at);
@@ -121,11 +132,12 @@ test("a story that plays tells each step for as long as the others, and ends wit
 
 test("what is refused ends the story with a cross", () =>
   playground.visit({}, async (page) => {
-    await page.locator("[data-booting]").waitFor({ state: "detached" });
+    await ready(page);
     const input = page.locator("#terminal-input");
     await input.fill("kubectl run web --image=nginx -n nowhere");
     await input.press("Enter");
     await page.locator(".terminal__line", { hasText: "not found" }).waitFor();
+    await idle(page);
     await page.locator(".terminal__follow").last().click();
     await page.locator(".steps__go--trouble .disc--trouble svg").waitFor();
     assert.equal(await lane(page).count(), 3);
@@ -137,6 +149,7 @@ test("a story is walked through with the keyboard alone", () =>
     await follow(page, "kubectl run web --image=nginx");
     await steps(page).first().locator("button").focus();
     await page.keyboard.press("Enter");
+    await idle(page);
     const first = await now(page).innerText();
     await button(page, "Next").focus();
     await page.keyboard.press("Enter");
@@ -150,6 +163,7 @@ test("a story is walked through with the keyboard alone", () =>
 test("on a phone the map stays above the words, and the steps replace the time bar", () =>
   playground.visit({ size: sizes.phone, hash: "example=pending" }, async (page) => {
     await steps(page).nth(2).waitFor();
+    await idle(page);
     await lane(page).nth(1).click();
     await stand(page, 2);
     assert.equal(await page.locator(".transport").isVisible(), false);
@@ -166,6 +180,7 @@ test("on a phone the map stays above the words, and the steps replace the time b
 test("a story is part of a link, and can stand in another page", () =>
   playground.visit({ hash: "example=pending" }, async (page) => {
     await steps(page).nth(2).waitFor();
+    await idle(page);
     await button(page, "Next").click();
     await stand(page, 2);
     const title = await now(page).innerText();
@@ -174,6 +189,7 @@ test("a story is part of a link, and can stand in another page", () =>
     for (const query of [{}, { embed: "1" }]) {
       await playground.visit({ hash, query }, async (other) => {
         await steps(other).nth(2).waitFor();
+        await idle(other);
         assert.equal(await now(other).innerText(), title);
         // Over time they are there as well, forwards and backwards.
         await lane(other).first().click();
@@ -190,8 +206,10 @@ test("the causes of a pod stay while one walks along them", () =>
     await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
     await page.locator(".pod__face", { hasText: "Running" }).click();
     await page.locator(".transport").getByRole("button", { name: "Pause", exact: true }).click();
+    await idle(page);
     const causes = await steps(page).count();
     await steps(page).first().locator("button").click();
     await page.locator(".telling__step--now").waitFor();
+    await idle(page);
     assert.equal(await steps(page).count(), causes);
   }));

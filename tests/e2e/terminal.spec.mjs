@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
@@ -34,7 +35,7 @@ const words = {
 /** Visits the page, waits until its cluster is up, and focuses the terminal. */
 function visit(variant, body) {
   return playground.visit(variant, async (page) => {
-    await page.locator(".page[data-booting]").waitFor({ state: "detached" });
+    await ready(page);
     const word = words[variant.lang ?? "en"];
     await body(page, page.getByRole("textbox", { name: word.input, exact: true }), word);
   });
@@ -104,12 +105,16 @@ test("the last line is in view, also for somebody who read further up and types 
       });
     await run(page, line, "kubectl api-resources");
     await output.getByText("volumeattributesclasses").first().waitFor();
+    await idle(page);
     assert.ok((await fromEnd()) < 4, "the end of a long output is shown");
     await output.evaluate((log) => log.scrollBy(0, -400));
     await page.waitForFunction(() => document.querySelector(".terminal__output").scrollTop < -300);
+    // The page learns of the scroll position in the next frame.
+    await idle(page);
     assert.ok((await fromEnd()) > 300, "it can be scrolled");
     await run(page, line, "kubectl get nodes");
     await output.getByText("Ready").last().waitFor();
+    await idle(page);
     assert.ok((await fromEnd()) < 4, "a new command leads back to the end");
   }));
 

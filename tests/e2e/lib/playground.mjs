@@ -1,4 +1,4 @@
-// What every end-to-end test needs: the page in a real browser, watched for errors.
+// Opens the page in a real browser and watches it for errors.
 //
 //   const playground = usePlayground();
 //   for (const variant of variants) {
@@ -6,24 +6,24 @@
 //       playground.visit(variant, async (page) => { ... playwright-core's Page ... }));
 //   }
 //
-// A visit fails when the page logs an error (as a browser itself does for a missing file), throws,
-// or cannot load something.
+// A visit fails when the page logs an error, throws, or cannot load a file.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { after, before } from "node:test";
-import { chromium } from "playwright-core";
+import { launch, Profile } from "./browser.mjs";
+import { watchErrors } from "./errors.mjs";
 import { startServer } from "./server.mjs";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-/** Both languages in both themes: what every view has to be right in. */
+/** Both languages in both themes. Every view is tested in all four. */
 export const variants = ["ko", "en"].flatMap((lang) =>
   ["light", "dark"].map((theme) => ({ name: `${lang}, ${theme}`, lang, theme })),
 );
 
-/** The sizes of a phone, a tablet and a desk. */
+/** Viewport sizes of a phone, a tablet and a desktop. */
 export const sizes = {
   phone: { width: 390, height: 844 },
   tablet: { width: 768, height: 1024 },
@@ -31,36 +31,29 @@ export const sizes = {
 };
 
 /**
- * Starts the browser and the server before the tests of a file and ends them afterwards. `site` says
- * what is served and where; without it, the last build.
+ * Starts the browser and the server before the tests of a file and stops them afterwards. `site`
+ * holds the options of `startServer`.
  */
 export function usePlayground(site) {
-  const playground = new Playground(site);
+  const playground = new Playground(site, { testing: true });
   before(() => playground.start());
   after(() => playground.stop());
   return playground;
 }
 
 export class Playground {
-  constructor(site) {
+  /** Profiles that visits share, by locale. */
+  #profiles = new Map();
+
+  /** `testing` trades realistic timing for less CPU time, so benchmarks must leave it off. */
+  constructor(site, { testing = false } = {}) {
     this.site = site;
+    this.testing = testing;
   }
 
   async start() {
     this.server = await startServer(this.site);
-    this.browser = await chromium.launch({
-      executablePath: process.env.CHROME,
-      args: [
-        "--headless=new",
-        "--no-sandbox",
-        "--disable-gpu",
-        "--disable-quic",
-        "--no-first-run",
-        "--disable-background-networking",
-        "--disable-component-update",
-        "--disable-sync",
-      ],
-    });
+    this.browser = await launch({ testing: this.testing });
   }
 
   async stop() {
@@ -69,9 +62,17 @@ export class Playground {
   }
 
   /**
-   * Opens the page as a new person would and hands it to `body`. `query` and `hash` add to the
-   * address, `path` is that of another file of the build or of another site, `size` is one of `sizes`,
-   * `motion` whether things may move, and `prepare` is called before the page is asked for.
+   * Opens the page in a new tab with empty storage and history, and passes it to `body`.
+   *
+   * - `path`: another file of the build, or the URL of another site.
+   * - `query`, `hash`: added to the URL.
+   * - `size`: the viewport, usually one of `sizes`.
+   * - `motion`: the value of `prefers-reduced-motion`.
+   * - `prepare`: called with the tab before it navigates.
+   * - `cold`: use a new browser context, in which nothing is compiled yet. On by default with
+   *   `prepare`.
+   * - `shown`: selector of the element to wait for before `body` is called.
+   * - `failedLoads`: patterns of URLs that must fail to load. See `watchErrors`.
    */
   async visit(
     {
@@ -83,51 +84,64 @@ export class Playground {
       query = {},
       hash = "",
       prepare,
+      cold = Boolean(prepare),
+      shown = "main",
+      failedLoads = [],
     },
     body,
   ) {
-    const context = await this.browser.newContext({
-      viewport: size,
-      locale: lang === "ko" ? "ko-KR" : "en-US",
-      colorScheme: theme,
-      reducedMotion: motion,
-    });
-    try {
-      const page = await context.newPage();
-      const errors = watch(page);
+    const locale = lang === "ko" ? "ko-KR" : "en-US";
+    const visit = async (page) => {
+      const assertNoErrors = watchErrors(page, failedLoads);
+      await page.setViewportSize(size);
+      await page.emulateMedia({ colorScheme: theme, reducedMotion: motion });
       await prepare?.(page);
       const address = new URL(path, this.server.url);
       address.search = new URLSearchParams({ lang, theme, ...query });
       address.hash = hash;
       await page.goto(String(address));
-      await page.locator("main").first().waitFor();
+      await page.locator(shown).first().waitFor();
       const result = await body(page);
-      assert.deepEqual(errors, [], "the page reported errors");
+      assertNoErrors();
       return result;
+    };
+    return cold || !this.testing ? this.#inNewProfile(locale, visit) : this.#inShared(locale, visit);
+  }
+
+  async #inNewProfile(locale, visit) {
+    const profile = await Profile.open(this.browser, { locale, viewport: sizes.desk });
+    try {
+      return await visit(await profile.context.newPage());
     } finally {
-      await context.close();
+      await profile.close();
+    }
+  }
+
+  async #inShared(locale, visit) {
+    if (!this.#profiles.has(locale)) {
+      this.#profiles.set(locale, await Profile.open(this.browser, { locale, viewport: sizes.desk }));
+    }
+    const profile = this.#profiles.get(locale);
+    try {
+      return await profile.withTab(this.server.url, visit);
+    } catch (error) {
+      // The renderer may hang or have crashed, which must not fail the next test too.
+      this.#profiles.delete(locale);
+      await profile.close();
+      throw error;
     }
   }
 }
 
-/** Fails with one line per finding when axe-core finds anything on the page as it is now. */
+/** Fails with one line per violation that axe-core finds on the page in its current state. */
 export async function assertAccessible(page) {
-  await page.evaluate(axe);
-  const { violations } = await page.evaluate(() => globalThis.axe.run());
-  const findings = violations.flatMap(({ id, help, nodes }) =>
-    nodes.map(({ target, failureSummary }) => `${id} (${help}) at ${target}: ${failureSummary}`),
-  );
-  assert.deepEqual(findings, [], "axe-core found something");
-}
-
-/** Collects everything that went wrong on a page. */
-function watch(page) {
-  const errors = [];
-  page.on("pageerror", (error) => errors.push(`thrown: ${error.stack ?? error}`));
-  page.on("console", (message) => {
-    const { url } = message.location();
-    if (message.type() === "error") errors.push(`logged: ${message.text()} (${url})`);
+  if (!(await page.evaluate(() => "axe" in globalThis))) await page.evaluate(axe);
+  const findings = await page.evaluate(async () => {
+    // All rules still run. This only skips describing the elements that pass, which is slow.
+    const { violations } = await globalThis.axe.run({ resultTypes: ["violations"] });
+    return violations.flatMap(({ id, help, nodes }) =>
+      nodes.map(({ target, failureSummary }) => `${id} (${help}) at ${target}: ${failureSummary}`),
+    );
   });
-  page.on("requestfailed", (request) => errors.push(`not loaded: ${request.url()}`));
-  return errors;
+  assert.deepEqual(findings, [], "axe-core found something");
 }

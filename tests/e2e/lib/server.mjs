@@ -1,21 +1,23 @@
-// A web server for `dist/`, as strict as a careful host would be.
+// A strict web server for the built page: `dist/`, or the directory that ORRERY_DIST names.
 //
 // It serves the page from a folder, not from the root, because addresses must be relative, and
 // with the content security policy that docs/embedding.md names, so that every test also shows that
-// the page keeps to it.
+// the page keeps to it. It sends no cache headers, so the browser can reuse no response.
 
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import { extname, join, normalize } from "node:path";
+import { extname, join, normalize, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const dist = fileURLToPath(new URL("../../../dist/", import.meta.url));
+const built = fileURLToPath(new URL("../../../dist", import.meta.url));
+const dist = resolve(process.env.ORRERY_DIST || built) + sep;
 
 const types = {
   ".html": "text/html; charset=utf-8",
   ".js": "text/javascript; charset=utf-8",
   ".css": "text/css; charset=utf-8",
+  ".txt": "text/plain; charset=utf-8",
   ".json": "application/json",
   ".svg": "image/svg+xml",
   ".png": "image/png",
@@ -25,10 +27,14 @@ const types = {
 /**
  * Serves the page in `files` below the path `folder` until `close()`; `url` is its address. When it is
  * `packed`, the brotli twins of the files go over the wire, as from a web server that people use.
+ * `requests` lists the path of every request so far.
  */
 export async function startServer({ files = dist, folder = "/a/folder/", packed = false } = {}) {
+  const requests = [];
   const server = createServer((request, response) => {
-    answer(new URL(request.url, "http://host").pathname, files, folder, packed).then(
+    const { pathname } = new URL(request.url, "http://host");
+    requests.push(pathname);
+    answer(pathname, files, folder, packed).then(
       ([headers, body]) => response.writeHead(200, headers).end(body),
       () => response.writeHead(404).end("not found"),
     );
@@ -36,6 +42,7 @@ export async function startServer({ files = dist, folder = "/a/folder/", packed 
   await new Promise((ready) => server.listen(0, "127.0.0.1", ready));
   return {
     url: `http://127.0.0.1:${server.address().port}${folder}`,
+    requests,
     close() {
       server.close();
       server.closeAllConnections();

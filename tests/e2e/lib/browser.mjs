@@ -1,0 +1,126 @@
+// Starts Chromium and manages its browser contexts.
+
+import { chromium } from "playwright-core";
+import { TIMEOUT_MS } from "./wait.mjs";
+
+const flags = [
+  "--headless=new",
+  "--no-sandbox",
+  "--disable-gpu",
+  "--disable-quic",
+  "--no-first-run",
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+];
+
+const disabledFeatures = [
+  // The address bar's popups are web pages, which cost a CPU second for every new context.
+  "WebUIOmniboxPopup",
+  "WebUIOmniboxAimPopup",
+  // Chromium reads only the last --disable-features, so Playwright's own list is repeated here.
+  "AimEnabled",
+  "AvoidCorsURLLoaderRestartOnRedirect",
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "HttpsFirstBalancedModeAutoEnable",
+  "HttpsUpgrades",
+  "LensOverlay",
+  "MediaRouter",
+  "NetworkTimeServiceQuerying",
+  "OptimizationHints",
+  "PaintHolding",
+  "PreconnectToSearch",
+  "TcpPortRandomizationWin",
+  "ThirdPartyStoragePartitioning",
+];
+
+const testingFlags = [
+  `--disable-features=${disabledFeatures.join(",")}`,
+  // V8 shares compiled wasm within a process. See `Profile`.
+  "--process-per-site",
+  // Optimize only very hot wasm functions. At the default budget a short test spends more time in
+  // the optimizing compiler than the faster code saves.
+  "--js-flags=--wasm-tiering-budget=1000000000",
+];
+
+/** Starts the Chromium that the environment variable CHROME names. */
+export function launch({ testing }) {
+  const args = testing ? [...flags, ...testingFlags] : flags;
+  return chromium.launch({ executablePath: process.env.CHROME, args });
+}
+
+/**
+ * A browser context whose tabs reuse compiled wasm.
+ *
+ * Compiling is most of the cost of opening the page. V8 reuses the code of a module with the same
+ * bytes while any tab of the process references it, so one blank tab stays open and holds every
+ * module. Each test still gets its own tab, which resets history, session storage, routes,
+ * listeners, emulation and input state.
+ */
+export class Profile {
+  #holder;
+
+  static async open(browser, options) {
+    const context = await browser.newContext(options);
+    context.setDefaultTimeout(TIMEOUT_MS);
+    return new Profile(context);
+  }
+
+  constructor(context) {
+    this.context = context;
+  }
+
+  close() {
+    return this.context.close();
+  }
+
+  /** Calls `body` with a new tab for the site at `url`, then closes every tab opened meanwhile. */
+  async withTab(url, body) {
+    this.#holder ??= await this.#openHolder(url);
+    await this.#reset(url);
+    const openBefore = this.context.pages();
+    const page = await this.context.newPage();
+    const held = [];
+    page.on("response", (response) => {
+      if (!response.ok() || !response.url().endsWith(".wasm")) return;
+      // Failing to hold a module only costs time, and happens when a failed test closes the context.
+      held.push(this.#holder.evaluate(holdModule, response.url()).catch(() => {}));
+    });
+    const result = await body(page);
+    await Promise.all(held);
+    for (const tab of this.context.pages()) {
+      if (!openBefore.includes(tab)) await tab.close();
+    }
+    return result;
+  }
+
+  async #openHolder(url) {
+    const holder = await this.context.newPage();
+    const blank = String(new URL("blank.html", url));
+    const body = '<!doctype html><link rel="icon" href="data:,">';
+    await holder.route(blank, (route) => route.fulfill({ contentType: "text/html", body }));
+    await holder.goto(blank);
+    return holder;
+  }
+
+  /** Clears the state that belongs to the context rather than to a tab. */
+  async #reset(url) {
+    await this.context.clearPermissions();
+    const devtools = await this.context.newCDPSession(this.#holder);
+    await devtools.send("Storage.clearDataForOrigin", {
+      origin: new URL(url).origin,
+      storageTypes: "cookies,local_storage,indexeddb,cache_storage,service_workers",
+    });
+    await devtools.detach();
+  }
+}
+
+/** Runs in the blank tab: keeps a reference to the wasm module at `url`. */
+async function holdModule(url) {
+  globalThis.modules ??= new Map();
+  if (!globalThis.modules.has(url)) {
+    globalThis.modules.set(url, WebAssembly.compileStreaming(fetch(url)));
+  }
+  await globalThis.modules.get(url);
+}
