@@ -8,7 +8,7 @@ use orrery_api::rpc::Selection;
 use orrery_api::types::{EndpointSlice, ServicePort};
 use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Typed};
 use orrery_client::{Client, Delta, Inbound, IndexBy, Informer, Progress};
-use orrery_sim::{Duration, Rng};
+use orrery_sim::{Duration, Rng, SharedSort};
 
 /// How often a program lists what it may not watch. Models the longest pause of reflector.go.
 const RELIST: Duration = Duration::from_secs(30);
@@ -77,7 +77,7 @@ impl Caches {
             let addresses = ready.filter_map(|endpoint| endpoint.addresses.first()?.parse().ok());
             found.extend(addresses.filter_map(|ip| Some((ip, number?))));
         }
-        found.sort_unstable();
+        found.shared_sort();
         found.dedup();
         found
     }

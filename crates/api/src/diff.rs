@@ -8,6 +8,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::ops::Range;
 
+use orrery_sim::SharedSort;
+
 /// Unchanged lines shown around a change.
 const CONTEXT: usize = 3;
 
@@ -111,7 +113,7 @@ fn blocks(old: &[&str], new: &[&str]) -> Vec<Part> {
         open.push((i + count..in_old.end, j + count..in_new.end));
         matches.push(found);
     }
-    matches.sort_unstable();
+    matches.shared_sort();
     let (mut parts, mut i, mut j): (Vec<Part>, _, _) = (Vec::new(), 0, 0);
     for (start_old, start_new, count) in matches.into_iter().chain([(old.len(), new.len(), 0)]) {
         if i < start_old || j < start_new {

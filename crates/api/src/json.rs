@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use super::Value;
+use orrery_sim::SharedSort;
 
 impl Value {
     /// The value as JSON on one line, keys sorted.
@@ -71,7 +72,7 @@ fn write_ordered(out: &mut String, value: &Value, first: &[&str], depth: usize) 
         Value::Map(fields) if !fields.is_empty() => {
             let rank = |key: &str| first.iter().position(|other| *other == key);
             let mut entries: Vec<_> = fields.iter().collect();
-            entries.sort_by_key(|(key, _)| rank(key).unwrap_or(first.len()));
+            entries.shared_sort_by_key(|(key, _)| rank(key).unwrap_or(first.len()));
             out.push('{');
             for (at, (key, item)) in entries.into_iter().enumerate() {
                 separate(out, at, below);

@@ -7,6 +7,7 @@ use std::fmt;
 use super::codec::{List, StrMap};
 use super::types::{LabelSelector, LabelSelectorRequirement};
 use super::{Object, Str};
+use orrery_sim::SharedSort;
 
 /// A compiled label selector: requirements that must all hold.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -88,7 +89,7 @@ impl Selector {
 
     /// Requires all of `requirements`, whatever their order.
     pub(super) fn from_requirements(mut requirements: Vec<Requirement>) -> Self {
-        requirements.sort_by(|a, b| a.key.cmp(&b.key));
+        requirements.shared_sort_by(|a, b| a.key.cmp(&b.key));
         Self { requirements: requirements.into(), nothing: false }
     }
 }
@@ -167,7 +168,7 @@ impl Requirement {
             _ => return None,
         };
         let mut values = expression.values.to_vec();
-        values.sort();
+        values.shared_sort();
         Some(Self { key: expression.key.clone(), operator, values: values.into() })
     }
 

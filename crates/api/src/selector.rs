@@ -5,6 +5,7 @@
 use super::labels::{Operator, Requirement, Selector};
 use super::{Str, quote};
 use crate::formats::{label_value, qualified_name};
+use orrery_sim::SharedSort;
 
 const BINARY_OPERATORS: &str = "in, notin, =, ==, !=, gt, lt";
 
@@ -115,7 +116,7 @@ impl<'a> Parser<'a> {
             Operator::In | Operator::NotIn => self.values()?,
             _ => vec![self.exact_value()?],
         };
-        values.sort();
+        values.shared_sort();
         values.dedup();
         check_values(key, operator, &values)?;
         let values = values.into_iter().map(Str::from).collect();

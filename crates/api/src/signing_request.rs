@@ -4,6 +4,7 @@
 //! whatever the bytes are.
 
 use super::base64;
+use orrery_sim::SharedSort;
 
 const SET: u8 = 0x31;
 const ALTERNATIVE_NAMES: &[u8] = &[0x55, 0x1d, 0x11];
@@ -125,7 +126,7 @@ impl SigningRequest {
         };
         let body = elements(&self.subject).first().map_or(&[][..], |name| name.body);
         let mut sets = elements(body);
-        sets.sort_by_key(|set| rank(set).unwrap_or(ORDER.len()));
+        sets.shared_sort_by_key(|set| rank(set).unwrap_or(ORDER.len()));
         let parts: Vec<u8> = sets.iter().flat_map(|set| set.whole.iter().copied()).collect();
         // Its length is the same, so is what stands before it.
         let head = self.subject.len() - parts.len().min(self.subject.len());

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use super::codec::{Codec, List, Measure};
 use super::{Fields, Str, Value};
+use orrery_sim::SharedSort;
 
 /// Text to text with sorted keys: labels, annotations, data.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -61,7 +62,7 @@ impl StrMap {
 impl FromIterator<(Str, Str)> for StrMap {
     fn from_iter<I: IntoIterator<Item = (Str, Str)>>(entries: I) -> Self {
         let mut entries: Vec<_> = entries.into_iter().collect();
-        entries.sort_by(|a, b| a.0.cmp(&b.0));
+        entries.shared_sort_by(|a, b| a.0.cmp(&b.0));
         entries.dedup_by(|later, earlier| {
             let same = later.0 == earlier.0;
             if same {

@@ -14,6 +14,7 @@ use orrery_api::{
     Body, Cause, Fields, Key, Object, Resource, Status, Str, StrMap, Timestamp, Value, quote,
 };
 use orrery_etcd::mvcc::{self, KeyRange, Op};
+use orrery_sim::SharedSort;
 
 /// The first port that is shown when nothing is really taken.
 const DRY_RUN_PORT: i64 = 32_769;
@@ -182,7 +183,7 @@ fn ranges(ctx: &Ctx<'_>) -> Vec<Range> {
         .flat_map(|all| all.iter())
         .collect();
     all.retain(|cidr| !cidr.meta().is_deleting());
-    all.sort_by_key(|cidr| cidr.name() != "kubernetes");
+    all.shared_sort_by_key(|cidr| cidr.name() != "kubernetes");
     let texts = all.iter().flat_map(|cidr| cidr.part("spec").at("cidrs").items());
     let flag = all.is_empty().then_some(ctx.cache.options.services);
     texts.filter_map(|text| Range::parse(text.text())).chain(flag).collect()

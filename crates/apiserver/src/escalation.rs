@@ -11,6 +11,7 @@ use super::rbac;
 use orrery_api::rights::uncovered;
 use orrery_api::rpc::{Access, Request, Subject};
 use orrery_api::{Key, Resource, Status, Str, Value, quote};
+use orrery_sim::SharedSort;
 
 /// Refuses a role or binding that gives more than who makes the request may give; `old` is what it
 /// replaces.
@@ -95,7 +96,7 @@ fn everything() -> [Value; 2] {
 fn reason(who: &Subject, missing: &[Value]) -> String {
     let groups: Vec<String> = who.groups.iter().map(|group| quote(group)).collect();
     let mut lines: Vec<String> = compacted(missing).iter().map(describe).collect();
-    lines.sort_unstable();
+    lines.shared_sort();
     lines.dedup();
     format!(
         "user {} (groups=[{}]) is attempting to grant RBAC permissions not currently held:\n{}",

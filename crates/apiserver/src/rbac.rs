@@ -6,7 +6,7 @@
 use super::cache::WatchCache;
 use orrery_api::rpc::{Access, Subject};
 use orrery_api::{Change, Key, Object, Resource, Str, Value, quote};
-use orrery_sim::Set;
+use orrery_sim::{Set, SharedSort};
 
 /// Bindings by whom they name: a subject, and the namespace and name of a binding.
 #[derive(Clone, Debug, Default)]
@@ -48,7 +48,7 @@ impl Bindings {
             let found = found.take_while(|(who, place, _)| who == subject && place == namespace);
             names.extend(found.map(|(_, _, name)| name.clone()));
         }
-        names.sort_unstable();
+        names.shared_sort();
         names.dedup();
         names
     }

@@ -19,6 +19,8 @@ mod traffic;
 use std::fmt;
 use std::time::Duration;
 
+use orrery_sim::SharedSort;
+
 pub use editor::{TYPED, keystrokes};
 
 /// The names of all figures, in the order in which they are measured best.
@@ -174,7 +176,7 @@ impl fmt::Display for Figure {
 
 /// The value below which `percent` of all lie. Panics when there are none.
 pub fn percentile(values: &mut [f64], percent: usize) -> f64 {
-    values.sort_by(f64::total_cmp);
+    values.shared_sort_by(f64::total_cmp);
     values[(values.len() * percent).div_ceil(100).saturating_sub(1)]
 }
 

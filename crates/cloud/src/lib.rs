@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 use orrery_api::{Str, Uid};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 pub use balancer::{Balancer, Port, Wanted};
 pub use bill::Money;
@@ -87,7 +87,7 @@ impl Cloud {
     /// The balancers, in the order of their addresses.
     pub fn balancers(&self) -> Vec<&Balancer> {
         let mut all: Vec<_> = self.balancers.values().collect();
-        all.sort_by_key(|balancer| balancer.ip);
+        all.shared_sort_by_key(|balancer| balancer.ip);
         all
     }
 

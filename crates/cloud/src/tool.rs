@@ -5,7 +5,7 @@
 
 use super::{Calls, Cloud, bill};
 use orrery_api::Str;
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// What the command has to say, or what it wants done to machines.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -130,7 +130,7 @@ fn disks(cloud: &Cloud) -> Vec<Vec<String>> {
 fn routes(cloud: &Cloud) -> Vec<Vec<String>> {
     let row = |(to, range): (&Str, &Str)| vec![range.to_string(), to.to_string()];
     let mut all: Vec<_> = cloud.routes.iter().map(row).collect();
-    all.sort();
+    all.shared_sort();
     table(["DESTINATION", "TARGET"], all)
 }
 

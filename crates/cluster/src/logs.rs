@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use super::Cluster;
 use orrery_api::{Key, Str};
 use orrery_kubelet::Kubelet;
-use orrery_sim::{HostId, Log, Map, Time};
+use orrery_sim::{HostId, Log, Map, SharedSort, Time};
 
 const LINES_MAX: usize = 1_000_000;
 const BYTES_MAX: usize = 96 << 20;
@@ -143,7 +143,7 @@ impl Cluster {
                     .take(most),
             );
         }
-        found.sort_by_key(|line| Reverse(line.time));
+        found.shared_sort_by_key(|line| Reverse(line.time));
         found.truncate(most);
         found
     }
@@ -161,7 +161,7 @@ impl Cluster {
         kubelet.catch_up(self.now);
         let read = self.logs.read.insert(host, self.now).unwrap_or_default();
         let mut lines: Vec<LogLine> = printed(kubelet, read, self.now).flatten().collect();
-        lines.sort_by_key(|line| line.time);
+        lines.shared_sort_by_key(|line| line.time);
         lines.iter().for_each(|line| self.logs.push(line.time, line.pod.as_str(), &line.text));
     }
 }

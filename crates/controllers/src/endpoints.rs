@@ -18,7 +18,7 @@ use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::types::{EndpointPort, ObjectMeta, ObjectReference, Pod, Service};
 use orrery_api::{Body, Fields, Key, Object, Resource, Status, Str, StrMap, Typed, Value};
 use orrery_client::Delta;
-use orrery_sim::Rng;
+use orrery_sim::{Rng, SharedSort};
 
 /// How many addresses an object may hold. Models maxCapacity.
 const ADDRESSES_MAX: usize = 1000;
@@ -240,7 +240,7 @@ impl Group {
     fn subset(self) -> Value {
         let mut subset = Fields::new();
         for (name, mut list) in [("addresses", self.ready), ("notReadyAddresses", self.not_ready)] {
-            list.sort_by(|a, b| a.0.cmp(&b.0));
+            list.shared_sort_by(|a, b| a.0.cmp(&b.0));
             if !list.is_empty() {
                 let addresses: Value = list.into_iter().map(|(_, address)| address).collect();
                 subset.insert(name, addresses);

@@ -13,6 +13,7 @@ mod caches;
 mod condition;
 mod config;
 mod controller;
+mod dyn_controller;
 mod manager;
 mod own_writes;
 mod ownership;
@@ -75,7 +76,7 @@ macro_rules! controllers {
         /// All controllers of the process.
         #[derive(Clone, Debug)]
         struct Controllers {
-            $($field: Runner<$controller>,)*
+            $($field: Runner<<$controller as Controller>::Key>,)*
         }
 
         /// The names of the controllers, in the order of the list.
@@ -88,7 +89,8 @@ macro_rules! controllers {
                 $(let $field = {
                     let name = names.next().expect("a controller has a name");
                     let rng = rng.split(name.as_str());
-                    Runner::new(name, server, first_space + name.0, config, rng)
+                    let controller = dyn_controller::boxed::<$controller>(config, rng);
+                    Runner::new(name, controller, server, first_space + name.0, config)
                 };)*
                 Self { $($field,)* }
             }
@@ -103,7 +105,7 @@ macro_rules! controllers {
                 let (mut names, mut watches) = (Name::all(), Vec::new());
                 $(
                     let name = names.next().expect("a controller has a name");
-                    gather::<$controller>(name, &mut watches);
+                    gather(name, <$controller>::watches(), &mut watches);
                 )*
                 watches
             }

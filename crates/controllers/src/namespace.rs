@@ -13,7 +13,7 @@ use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload, Propagation, S
 use orrery_api::types::{Condition, Namespace, Pod};
 use orrery_api::{Collection, Key, Kind, Object, Resource, Str, Timestamp, Typed};
 use orrery_client::Delta;
-use orrery_sim::{Duration, Rng, Time};
+use orrery_sim::{Duration, Rng, SharedSort, Time};
 
 /// How long after its deletion a namespace is looked at, so that caches everywhere know of it by
 /// then. Models namespaceDeletionGracePeriod.
@@ -217,7 +217,7 @@ impl Sweep {
     /// What is wrong, in the order of [`CONDITIONS`]: reasons and messages.
     fn troubles(&self) -> [Option<(&'static str, String)>; 5] {
         let joined = |mut texts: Vec<String>| {
-            texts.sort_unstable();
+            texts.shared_sort();
             texts.join(", ")
         };
         let remaining = self.left.iter().map(|(resource, count)| {
@@ -323,7 +323,7 @@ fn on_discovered(mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
 fn partly_discovered(stale: &[Str]) -> Str {
     let why = |api: &Str| format!("{api}: stale GroupVersion discovery: {api}");
     let mut all: Vec<String> = stale.iter().map(why).collect();
-    all.sort_unstable();
+    all.shared_sort();
     let (count, all) = (all.len(), all.join(", "));
     format!(
         "Discovery failed for some groups, {count} failing: unable to retrieve the complete list \

@@ -14,7 +14,7 @@ use orrery_api::rpc::{Call, DeleteOptions, Part};
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Key, Object, Resource, Status, Str};
 use orrery_client::Delta;
-use orrery_sim::{Duration, Map, Rng, Set, Time};
+use orrery_sim::{Duration, Map, Rng, Set, SharedSort, Time};
 
 /// How often upstream looks. Models gcCheckPeriod.
 const PERIOD: Duration = Duration::from_secs(20);
@@ -231,7 +231,7 @@ impl PodGc {
             Some((!is_evicted, object.meta().creation_timestamp, object.name().to_owned()))
         };
         let mut oldest: Vec<_> = self.finished.keys().map(|key| (order(key), key)).collect();
-        oldest.sort();
+        oldest.shared_sort();
         for (_, key) in oldest.into_iter().take(surplus) {
             ctx.add(Item::Pod(key.clone(), false));
         }

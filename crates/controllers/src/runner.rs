@@ -9,7 +9,8 @@ use std::sync::Arc;
 use super::Name;
 use super::caches::Caches;
 use super::config::Config;
-use super::controller::{Controller, Ctx, Keys, Next, Replies, Said};
+use super::controller::{Ctx, Keys, Next, Profile, Replies, Said};
+use super::dyn_controller::DynController;
 use super::manager::{Out, Timer, Wake};
 use super::own_writes::{OwnWrites, writes};
 use super::record::{Failure, Record, Subject};
@@ -56,17 +57,19 @@ pub(super) trait Run {
     fn restart(&mut self, config: &Config, rng: Rng, out: &mut Out);
 }
 
-/// A controller with everything it needs to run.
+/// A controller with everything it needs to run. It is generic over the key alone, so all
+/// controllers with one key type share its code.
 #[derive(Clone, Debug)]
-pub(super) struct Runner<C: Controller> {
+pub(super) struct Runner<K> {
     name: Name,
-    controller: C,
+    profile: &'static Profile,
+    controller: Box<dyn DynController<K>>,
     started: bool,
-    queue: WorkQueue<C::Key>,
+    queue: WorkQueue<K>,
     client: Client<Token>,
     /// What each worker has in hand.
-    hands: Vec<Option<Work<C>>>,
-    own_writes: OwnWrites<C::Key>,
+    hands: Vec<Option<Work<K>>>,
+    own_writes: OwnWrites<K>,
     teller: Teller,
 }
 
@@ -82,9 +85,8 @@ enum Token {
 
 /// A key whose worker waits for answers.
 #[derive(Clone, Debug)]
-struct Work<C: Controller> {
-    key: C::Key,
-    progress: C::Progress,
+struct Work<K> {
+    key: K,
     replies: Vec<Option<Arc<Response>>>,
     missing: usize,
     /// The record of the step that sent the requests.
@@ -131,10 +133,17 @@ fn account(name: &'static str) -> &'static str {
     }
 }
 
-impl<C: Controller> Runner<C> {
+impl<K: Ord + Clone> Runner<K> {
     /// A controller at the start of its process. `space` keeps its requests apart from others'.
-    pub(super) fn new(name: Name, server: Address, space: u8, config: &Config, rng: Rng) -> Self {
-        let user = match C::PROFILE.name {
+    pub(super) fn new(
+        name: Name,
+        controller: Box<dyn DynController<K>>,
+        server: Address,
+        space: u8,
+        config: &Config,
+    ) -> Self {
+        let profile = controller.profile();
+        let user = match profile.name {
             // Without it there may be no service accounts to be: it is the manager itself.
             "service-account-token-controller" => "system:kube-controller-manager".to_owned(),
             // Upstream it is a part of the apiserver.
@@ -143,22 +152,28 @@ impl<C: Controller> Runner<C> {
         };
         let agent = Str::new_static("kube-controller-manager");
         let identity = Identity { user: user.into(), agent };
-        let (factor, (qps, burst)) = (config.costs.rate_factor, C::PROFILE.rate);
+        let (factor, (qps, burst)) = (config.costs.rate_factor, profile.rate);
         let rate = (qps.saturating_mul(factor), burst.saturating_mul(factor));
         let client = Client::new(server, identity, rate, space);
-        Self::with_client(name, client, config, rng)
+        Self::with_client(name, controller, client)
     }
 
-    fn with_client(name: Name, client: Client<Token>, config: &Config, rng: Rng) -> Self {
+    fn with_client(
+        name: Name,
+        controller: Box<dyn DynController<K>>,
+        client: Client<Token>,
+    ) -> Self {
+        let profile = controller.profile();
         Self {
             name,
-            controller: C::new(config, rng),
+            profile,
+            controller,
             started: false,
-            queue: WorkQueue::new(C::PROFILE.workers, C::PROFILE.delays),
+            queue: WorkQueue::new(profile.workers, profile.delays),
             client,
-            hands: vec![None; C::PROFILE.workers],
+            hands: vec![None; profile.workers],
             own_writes: OwnWrites::new(),
-            teller: Teller::new(C::PROFILE.source),
+            teller: Teller::new(profile.source),
         }
     }
 
@@ -166,12 +181,12 @@ impl<C: Controller> Runner<C> {
     fn step(
         &mut self,
         env: &mut Env<'_>,
-        (worker, key): (usize, C::Key),
+        (worker, key): (usize, K),
         causes: Causes,
-        resume: Option<(C::Progress, Replies)>,
+        resume: Option<Replies>,
     ) {
         let mut ctx = Ctx::new(env.out.now(), env.caches, env.config);
-        let next = self.controller.reconcile(&mut ctx, &key, resume);
+        let next = self.controller.reconcile(&mut ctx, (worker, &key), resume);
         let Ctx { said, keys, .. } = ctx;
         let idle = said.is_empty() && keys.is_empty();
         if idle && matches!(next, Next::Done | Next::Requeue(_)) {
@@ -194,7 +209,7 @@ impl<C: Controller> Runner<C> {
             }
         }
         match next {
-            Next::Call(calls, progress) => self.call(env, (worker, key), calls, progress),
+            Next::Call(calls, ()) => self.call(env, (worker, key), calls),
             end => self.finish(env, key, end, current),
         }
         env.out.resume(before);
@@ -214,37 +229,25 @@ impl<C: Controller> Runner<C> {
         }
     }
 
-    fn call(
-        &mut self,
-        env: &mut Env<'_>,
-        (worker, key): (usize, C::Key),
-        calls: Vec<Call>,
-        progress: C::Progress,
-    ) {
+    fn call(&mut self, env: &mut Env<'_>, (worker, key): (usize, K), calls: Vec<Call>) {
         assert!(!calls.is_empty(), "a controller that waits for answers has asked something");
         let missing = calls.len();
         let replies = vec![None; missing];
         let record = env.out.current();
-        self.hands[worker] = Some(Work { key, progress, replies, missing, record });
+        self.hands[worker] = Some(Work { key, replies, missing, record });
         for (number, call) in calls.into_iter().enumerate() {
-            let is_awaited = !C::PROFILE.awaits.is_empty() && writes(&call);
+            let is_awaited = !self.profile.awaits.is_empty() && writes(&call);
             let token = Token::Work { worker: worker as u8, number: number as u32, is_awaited };
             self.client.call_after(env.config.costs.reconcile, env.out, call, token);
         }
     }
 
-    fn finish(
-        &mut self,
-        env: &mut Env<'_>,
-        key: C::Key,
-        next: Next<C::Progress>,
-        reason: RecordId,
-    ) {
+    fn finish(&mut self, env: &mut Env<'_>, key: K, next: Next<()>, reason: RecordId) {
         let now = env.out.now();
         match next {
             Next::Failed(error) => {
                 let about = self.controller.subject(&key);
-                let dropped = self.queue.failures(&key) >= C::PROFILE.retries_max;
+                let dropped = self.queue.failures(&key) >= self.profile.retries_max;
                 let failure = Failure { controller: self.name, about, error, dropped };
                 env.out.record(Record::Failed(Arc::new(failure)));
                 if dropped {
@@ -271,7 +274,7 @@ impl<C: Controller> Runner<C> {
         let worker = usize::from(worker);
         let Some(work) = &mut self.hands[worker] else { return };
         if is_awaited {
-            self.own_writes.note(&work.key, &response, C::PROFILE.awaits);
+            self.own_writes.note(&work.key, &response, self.profile.awaits);
         }
         let reply = &mut work.replies[number as usize];
         work.missing -= usize::from(reply.is_none());
@@ -281,12 +284,12 @@ impl<C: Controller> Runner<C> {
         {
             let replies = Replies::new(work.replies.into_iter().flatten().collect());
             let causes = Causes::with(env.out.current(), &[work.record]);
-            self.step(env, (worker, work.key), causes, Some((work.progress, replies)));
+            self.step(env, (worker, work.key), causes, Some(replies));
         }
     }
 }
 
-impl<C: Controller> Run for Runner<C> {
+impl<K: Ord + Clone> Run for Runner<K> {
     fn on_change(&mut self, env: &mut Env<'_>, delta: &Delta) {
         if env.config.disabled.contains(&self.name) {
             return;
@@ -298,7 +301,7 @@ impl<C: Controller> Run for Runner<C> {
     fn start_if_synced(&mut self, env: &mut Env<'_>) {
         if self.started
             || env.config.disabled.contains(&self.name)
-            || !env.caches.are_synced(&C::watches())
+            || !env.caches.are_synced(&self.controller.watches())
         {
             return;
         }
@@ -349,7 +352,8 @@ impl<C: Controller> Run for Runner<C> {
 
     fn restart(&mut self, config: &Config, rng: Rng, out: &mut Out) {
         self.client.abandon(out, |_| true);
-        *self = Self::with_client(self.name, self.client.clone(), config, rng);
+        let controller = self.controller.restarted(config, rng);
+        *self = Self::with_client(self.name, controller, self.client.clone());
     }
 }
 
@@ -375,9 +379,13 @@ impl Teller {
     }
 }
 
-/// Which resources `C` and the other controllers watch, gathered into `watches`.
-pub(super) fn gather<C: Controller>(name: Name, watches: &mut Vec<(Resource, Vec<Name>)>) {
-    for resource in C::watches() {
+/// Adds the controller `name` to the watchers of each of `resources`.
+pub(super) fn gather(
+    name: Name,
+    resources: Vec<Resource>,
+    watches: &mut Vec<(Resource, Vec<Name>)>,
+) {
+    for resource in resources {
         match watches.binary_search_by_key(&resource, |(resource, _)| *resource) {
             Ok(at) if watches[at].1.contains(&name) => {}
             Ok(at) => watches[at].1.push(name),

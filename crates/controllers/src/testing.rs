@@ -10,7 +10,7 @@ use super::{Config, Input, Manager, Record};
 use orrery_api::rpc::*;
 use orrery_api::types::*;
 use orrery_api::{Body, Change, Key, Kind, Object, Resource, Status, Str, Timestamp, Typed, Value};
-use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
+use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, SharedSort, Time};
 
 /// Where the simulation starts.
 pub(super) const START: Time = Time::from_secs(1_767_225_600);
@@ -115,7 +115,7 @@ impl World {
         let events = self.all::<Event>();
         let told = events.iter().filter(|event| event.body.reason == reason);
         let mut messages: Vec<Str> = told.map(|event| event.body.message.clone()).collect();
-        messages.sort();
+        messages.shared_sort();
         messages
     }
 

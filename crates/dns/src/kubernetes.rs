@@ -10,6 +10,7 @@ use super::corefile::Plugin;
 use super::message::{Code, Data, Kind, Question, Record, absolute, is_within, reversed};
 use orrery_api::types::{Endpoint, EndpointSlice, Service};
 use orrery_api::{Collection, Key, Object, Str};
+use orrery_sim::SharedSort;
 
 const SERVICE_NAME: &str = "kubernetes.io/service-name";
 /// How many names may lead to one another.
@@ -222,7 +223,7 @@ impl<'a> Kubernetes<'a> {
                 records.push(of(format!("{host}.{service}.{}", slice.namespace())));
             }
         }
-        records.sort_by_key(|record: &Record| record.data.to_string());
+        records.shared_sort_by_key(|record: &Record| record.data.to_string());
         records.dedup();
         if records.is_empty() { Err(NoName) } else { Ok(records) }
     }

@@ -11,6 +11,7 @@ use orrery_api::{Stored, quote};
 use orrery_cli_runtime::flags::{Flag, Flags};
 use orrery_etcd::mvcc::{KeyRange, KeyValue, RangeEnd, Ranged, StoredValue};
 use orrery_etcd::rpc::{Reply, Request};
+use orrery_sim::SharedSort;
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -176,8 +177,8 @@ impl Order {
         };
         match self.by {
             By::Key => {}
-            By::Value => found.kvs.sort_by_cached_key(|kv| kv.value.text()),
-            _ => found.kvs.sort_by_key(number),
+            By::Value => found.kvs.shared_sort_by_cached_key(|kv| kv.value.text()),
+            _ => found.kvs.shared_sort_by_key(number),
         }
         if self.descends {
             found.kvs.reverse();

@@ -5,6 +5,7 @@
 //! words, what follows them, what it does), then its flags, its description and its examples.
 
 use super::version;
+use orrery_sim::SharedSort;
 
 const TEXTS: &str = include_str!("help.txt");
 /// How far apart tabs are.
@@ -84,8 +85,8 @@ pub fn of(program: &str, path: &str) -> Option<String> {
     let mut own = entry.flags.clone();
     let default = "[=false]";
     own.push(Flag { name: "help", letter: "h", is_persistent: false, default, about: &about });
-    own.sort_by_key(|flag| flag.name);
-    inherited.sort_by_key(|flag| flag.name);
+    own.shared_sort_by_key(|flag| flag.name);
+    inherited.shared_sort_by_key(|flag| flag.name);
     let below: Vec<&Entry<'_>> = all.iter().filter(|it| it.is_below(entry.path)).collect();
     Some(match program {
         "etcdutl" => plain(entry, &below, &own, &inherited),
@@ -121,7 +122,7 @@ fn sections(
             below.iter().filter(is_leaf).map(|it| (format!("  {}", name(it)), it.about)).collect();
         if is_root {
             rows.push(("  help".to_owned(), "Help about any command"));
-            rows.sort();
+            rows.shared_sort();
         }
         out += &format!("\nCOMMANDS:\n{}", tabbed(&rows));
     }

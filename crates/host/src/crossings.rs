@@ -173,7 +173,7 @@ fn message(id: MessageId, summary: &Summary, pose: Pose, lost: bool) -> Option<R
 mod tests {
     use super::*;
     use orrery_cluster::{Config, Session};
-    use orrery_sim::Duration;
+    use orrery_sim::{Duration, SharedSort};
 
     /// What is drawn of members alone in a few seconds, at so many frames a second.
     fn frames(seconds: u64) -> Vec<(Time, Vec<RaftMessage>)> {
@@ -197,7 +197,7 @@ mod tests {
         for (now, drawn) in frames {
             let mut pairs: Vec<_> =
                 drawn.iter().map(|m| (m.from.min(m.to), m.from.max(m.to))).collect();
-            pairs.sort_unstable();
+            pairs.shared_sort();
             let count = pairs.len();
             pairs.dedup();
             assert_eq!(pairs.len(), count, "{drawn:?}");

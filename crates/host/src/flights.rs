@@ -9,7 +9,7 @@ use orrery_network::Packet;
 use smol_str::format_smolstr;
 
 use orrery_cluster::{Cluster, Payload, Record, Said, Summary};
-use orrery_sim::{RecordId, Time};
+use orrery_sim::{RecordId, SharedSort, Time};
 use orrery_view::clock::Speed;
 use orrery_view::flight::{Flight, FlightKind, SEEN};
 use orrery_view::subject::MessageId;
@@ -33,7 +33,7 @@ pub fn held(cluster: &Cluster) -> Vec<Flight> {
     let now = cluster.now();
     let moving = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= now);
     let mut moving: Vec<_> = moving.collect();
-    moving.sort_by_key(|(at, seq, _)| (*at, *seq));
+    moving.shared_sort_by_key(|(at, seq, _)| (*at, *seq));
     let moving = moving.into_iter().map(|(at, seq, packet)| {
         let way = at.since(packet.sent).as_secs_f64().max(f64::EPSILON);
         let fraction = now.since(packet.sent).as_secs_f64() / way;

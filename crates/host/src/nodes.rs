@@ -8,7 +8,7 @@ use orrery_apiserver::{Stored, key_of};
 use orrery_cluster::{Cluster, Component};
 use orrery_etcd::raft::Role;
 use orrery_network::{Action, Ends};
-use orrery_sim::HostId;
+use orrery_sim::{HostId, SharedSort};
 use orrery_view::node::{
     BalancerView, Bar, Duty, EtcdView, MasterView, NodeCondition, Power, RaftRole, WorkerView,
 };
@@ -116,7 +116,7 @@ pub fn cuts(cluster: &Cluster) -> Vec<Cut> {
             }
         }
     }
-    cuts.sort();
+    cuts.shared_sort();
     cuts.dedup();
     cuts
 }

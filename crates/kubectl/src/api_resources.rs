@@ -13,6 +13,7 @@ use orrery_api::discovery::{self, Entry};
 use orrery_api::{Served, Str, Value};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
+use orrery_sim::SharedSort;
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -80,9 +81,9 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let mut resources = listed(env);
     resources.retain(is_meant);
     match flags.text("sort-by") {
-        "" => resources.sort_by_key(|r| (r.group.clone(), r.plural.clone())),
-        "name" => resources.sort_by_key(|r| r.plural.clone()),
-        "kind" => resources.sort_by_key(|r| r.kind.clone()),
+        "" => resources.shared_sort_by_key(|r| (r.group.clone(), r.plural.clone())),
+        "name" => resources.shared_sort_by_key(|r| r.plural.clone()),
+        "kind" => resources.shared_sort_by_key(|r| r.kind.clone()),
         _ => return Err(Error::plain("--sort-by accepts only name or kind")),
     }
     if let Some(format) = printed {

@@ -7,6 +7,7 @@ use super::error::Error;
 use super::script::{Env, Next};
 use super::task::{Local, Task};
 use orrery_api::discovery;
+use orrery_sim::SharedSort;
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -28,7 +29,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let custom = env.custom().map(|served| served.resource.api_version());
     let mut versions: Vec<String> =
         discovery::all().iter().map(|entry| entry.group_version()).chain(custom).collect();
-    versions.sort_unstable();
+    versions.shared_sort();
     versions.dedup();
     Ok(Local::say(versions.join("\n"), Next::Exit(0)))
 }

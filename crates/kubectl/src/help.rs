@@ -6,6 +6,7 @@ use super::command::{ALIASES, Command};
 use super::flags::{self, Flag, Kind};
 use super::task::COMMANDS;
 use super::{examples, globals};
+use orrery_sim::SharedSort;
 
 /// Commands that only hold others, with what they are about.
 pub const GROUPS: &[(&str, &str)] = &[
@@ -154,7 +155,7 @@ fn inside(path: &str) -> String {
     if names.is_empty() {
         return String::new();
     }
-    names.sort_unstable();
+    names.shared_sort();
     let width = names.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
     let line = |(name, about): &(&str, &str)| format!("  {name:width$}   {about}\n");
     format!("\nAvailable Commands:\n{}", names.iter().map(line).collect::<String>())
@@ -162,7 +163,7 @@ fn inside(path: &str) -> String {
 
 fn options<'a>(flags: impl Iterator<Item = &'a Flag>) -> String {
     let mut shown: Vec<&Flag> = flags.filter(|flag| flag.deprecated.is_none()).collect();
-    shown.sort_by_key(|flag| flag.name);
+    shown.shared_sort_by_key(|flag| flag.name);
     shown.into_iter().map(option).collect::<Vec<_>>().join("\n")
 }
 

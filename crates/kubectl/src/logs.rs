@@ -13,7 +13,7 @@ use orrery_api::rpc::Selection;
 use orrery_api::{
     Connect, Fields, Key, LogOptions, Object, Resource, Timestamp, Value, parse_rfc3339, quote,
 };
-use orrery_sim::Duration;
+use orrery_sim::{Duration, SharedSort};
 
 /// `logs`.
 pub const LOGS: Command = Command {
@@ -317,7 +317,7 @@ fn pods(ctx: &mut Ctx<'_>, object: &Object) -> Flow<Vec<Object>> {
     if pods.is_empty() {
         return Err(Error::plain("timed out waiting for the condition").into());
     }
-    pods.sort_by_key(|pod| {
+    pods.shared_sort_by_key(|pod| {
         let value = pod.to_value();
         let phase = match value.at_path(&["status", "phase"]).text() {
             "Running" => 0,

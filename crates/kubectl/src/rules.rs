@@ -4,6 +4,7 @@
 //! CompactRules and CombineResourceGroup.
 
 use orrery_api::Value;
+use orrery_sim::SharedSort;
 
 /// What may be done with one resource, or with one path.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -41,7 +42,7 @@ pub fn compacted(rules: &[Value]) -> Vec<Rule> {
             all.push(Rule { path, verbs: verbs.clone(), ..Rule::default() });
         }
     }
-    all.sort_by_key(Rule::order);
+    all.shared_sort_by_key(Rule::order);
     all
 }
 

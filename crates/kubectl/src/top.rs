@@ -18,6 +18,7 @@ use orrery_api::{HttpRequest, Object, Quantity, Resource, Str, Value};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 use orrery_manifest as manifest;
+use orrery_sim::SharedSort;
 
 /// `top node`.
 pub const NODE: Command = Command {
@@ -156,9 +157,9 @@ impl Top {
         }
         let mut rows: Vec<Row> = items.iter().flat_map(|item| self.rows(item)).collect();
         match self.sort.as_str() {
-            "cpu" => rows.sort_by(|a, b| (b.cpu, &a.names).cmp(&(a.cpu, &b.names))),
-            "memory" => rows.sort_by(|a, b| (b.memory, &a.names).cmp(&(a.memory, &b.names))),
-            _ => rows.sort_by(|a, b| a.names.cmp(&b.names)),
+            "cpu" => rows.shared_sort_by(|a, b| (b.cpu, &a.names).cmp(&(a.cpu, &b.names))),
+            "memory" => rows.shared_sort_by(|a, b| (b.memory, &a.names).cmp(&(a.memory, &b.names))),
+            _ => rows.shared_sort_by(|a, b| a.names.cmp(&b.names)),
         }
         let text = match self.is_node {
             true => {

@@ -22,7 +22,7 @@ use orrery_api::rpc::{Response, Selection, ToClient};
 use orrery_api::types::{Node, Pod, PodSpec, Uid};
 use orrery_api::{Key, Resource, Typed};
 use orrery_client::{Client, Delta, Inbound, Informer, Progress};
-use orrery_sim::{Address, Duration, Map, Rng, Time};
+use orrery_sim::{Address, Duration, Map, Rng, SharedSort, Time};
 
 /// The agent of one node.
 #[derive(Clone, Debug)]
@@ -278,7 +278,7 @@ impl Kubelet {
         match progress {
             Progress::Changed(mut deltas) => {
                 // Those that have been here longest have the first claim to the node.
-                deltas.sort_by_key(|delta| delta.object().meta().creation_timestamp);
+                deltas.shared_sort_by_key(|delta| delta.object().meta().creation_timestamp);
                 self.on_pods(deltas, out);
                 self.clean_up(out);
                 self.make_mirrors(out);

@@ -8,7 +8,7 @@ use super::host::{Host, Out};
 use super::start::HEAR;
 use super::worker::PodWorker;
 use orrery_api::{Key, Object, Resource, Status, Str, Value, volumes};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, SharedSort, Time};
 use orrery_workload::MACHINE;
 
 /// How often it is looked whether a disk is there.
@@ -27,7 +27,7 @@ impl Hold {
     fn of(self, volume: &str, all: &[Value]) -> Self {
         let Self::Fails(why) = self else { return self };
         let mut all: Vec<&str> = all.iter().map(|it| it.at("name").text()).collect();
-        all.sort_unstable();
+        all.shared_sort();
         Self::Fails(format!(
             "Unable to attach or mount volumes: unmounted volumes=[{}], unattached volumes=[], \
              failed to process volumes=[{volume}]: {why}",

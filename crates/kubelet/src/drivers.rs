@@ -9,6 +9,7 @@ use super::host::{Host, Out, Token};
 use super::worker::Stage;
 use orrery_api::rpc::{Call, Part, Patch, Payload, Response};
 use orrery_api::{Key, Object, Resource, Str, Value, volumes};
+use orrery_sim::SharedSort;
 
 const CSI_NODES: Resource = Resource::CSINODES;
 
@@ -102,7 +103,7 @@ impl Kubelet {
     pub(super) fn note_disks(&mut self) {
         let workers = self.workers.values().filter(|worker| worker.stage != Stage::Stopped);
         let mut disks: Vec<Str> = workers.flat_map(|worker| worker.disks.iter().cloned()).collect();
-        disks.sort_unstable();
+        disks.shared_sort();
         disks.dedup();
         if *self.host.runtime.in_use != *disks {
             self.host.runtime.in_use = disks.into();

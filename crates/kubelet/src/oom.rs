@@ -12,6 +12,7 @@ use super::node::reference;
 use super::static_pods::KILLED;
 use super::{Config, Used};
 use orrery_api::types::{Container, Pod, ResourceList};
+use orrery_sim::SharedSort;
 use orrery_workload::{self as workload, usage};
 
 /// How gladly the kernel ends a container when memory runs out: its `oom_score_adj`.
@@ -57,7 +58,7 @@ impl Kubelet {
                 running.extend(used.iter().any(is_it).then_some(found));
             }
         }
-        running.sort_by_key(|(score, ..)| *score);
+        running.shared_sort_by_key(|(score, ..)| *score);
         let mut taken = running.iter().map(|(.., bytes)| *bytes).fold(0, u64::saturating_add);
         while let Some((_, worker, at, bytes)) = running.pop().filter(|_| taken > memory) {
             taken -= bytes;

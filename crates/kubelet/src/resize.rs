@@ -17,7 +17,7 @@ use orrery_api::codec::Codec;
 use orrery_api::qos::QosClass;
 use orrery_api::types::{Container, Pod, PodCondition, PodSpec, ResourceRequirements, Uid};
 use orrery_api::{List, Str, Timestamp, Typed, Value};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// What the status says while a wish waits.
 const PENDING: &str = "PodResizePending";
@@ -170,7 +170,7 @@ impl Kubelet {
             let worker = self.workers.get(&uid).filter(|worker| worker.waits_for_resources());
             waiting.extend(worker.map(|worker| (worker.resize_order(), uid)));
         }
-        waiting.sort_unstable();
+        waiting.shared_sort();
         for (_, uid) in waiting {
             match self.refusal_to_resize(uid) {
                 None => self.work(uid, out, PodWorker::grant_resources),

@@ -18,7 +18,7 @@ use orrery_api::types::{
     PodStatus,
 };
 use orrery_api::{List, Str, Timestamp, quote};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// The conditions that are the kubelet's. Models pkg/kubelet/types PodConditionByKubelet.
 const OWN: [&str; 5] =
@@ -192,7 +192,7 @@ fn container_statuses(
     let mut statuses: Vec<_> = containers.iter().enumerate().map(status).collect();
     // Only init containers keep their order.
     if first >= view.pod.spec.init_containers.len() {
-        statuses.sort_by(|a, b| a.name.cmp(&b.name));
+        statuses.shared_sort_by(|a, b| a.name.cmp(&b.name));
     }
     statuses.into()
 }

@@ -12,6 +12,7 @@ use super::{Certificate, kubelet, manifest, network, text_of};
 use orrery_api::Str;
 use orrery_kubelet::cri::Plugins;
 use orrery_programs::files::{Entry, Kind};
+use orrery_sim::SharedSort;
 
 /// The certificate that the API server shows.
 pub const CERTIFICATE: &str = "/etc/kubernetes/pki/apiserver.crt";
@@ -83,7 +84,7 @@ pub fn examine(look: &Look<'_>) -> Vec<Finding> {
         PROGRAMS.into_iter().for_each(|name| doctor.program(name));
     }
     doctor.surroundings();
-    doctor.found.sort_by_key(|finding| finding.ailment);
+    doctor.found.shared_sort_by_key(|finding| finding.ailment);
     doctor.found
 }
 

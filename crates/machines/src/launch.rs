@@ -8,6 +8,7 @@ use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Typed, Value};
 use orrery_kubelet::workload::words;
 use orrery_programs::files::Files;
+use orrery_sim::SharedSort;
 
 /// The programs of the control plane.
 pub const PROGRAMS: [&str; 4] =
@@ -32,7 +33,7 @@ impl Launch {
         }
         let mut texts = manifest::texts(folder, files);
         // Reading takes its time, and mostly the file is called as its pod is.
-        texts.sort_by_key(|(file, ..)| !file.starts_with(name));
+        texts.shared_sort_by_key(|(file, ..)| !file.starts_with(name));
         texts.into_iter().find_map(|(file, text, _)| {
             let pod = manifest::read(&text).ok().filter(|pod| pod.name() == name)?;
             Some(Self { file: format!("{folder}/{file}"), pod })

@@ -9,7 +9,7 @@ use orrery_api::Str;
 use orrery_kubelet::cri::Container;
 use orrery_kubelet::{Kubelet, Seen};
 use orrery_programs::files::{Entry, Kind, Shown};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 const PODS: &str = "/var/log/pods";
 const LINKS: &str = "/var/log/containers";
@@ -119,7 +119,7 @@ impl Shown for Logs {
             }
             _ => self.audit_in(path).into_iter().collect(),
         };
-        all.sort_by(|a, b| a.0.cmp(&b.0));
+        all.shared_sort_by(|a, b| a.0.cmp(&b.0));
         all.dedup_by(|a, b| a.0 == b.0);
         all
     }

@@ -5,6 +5,7 @@
 
 use super::VERSION;
 use orrery_programs::files::{Files, Kind};
+use orrery_sim::SharedSort;
 
 /// What dpkg knows of packages.
 pub const STATUS: &str = "/var/lib/dpkg/status";
@@ -111,7 +112,7 @@ pub fn available(files: &dyn Files) -> Vec<String> {
             .collect::<Vec<_>>()
     };
     let mut all: Vec<String> = minors.flat_map(patches).collect();
-    all.sort_by_key(|version| std::cmp::Reverse(number(version)));
+    all.shared_sort_by_key(|version| std::cmp::Reverse(number(version)));
     all.dedup();
     all
 }

@@ -1,6 +1,7 @@
 //! Where things stand in a text: lines and columns, and the places of everything in a document.
 
 use orrery_api::{Fields, Step, Str, Value};
+use orrery_sim::SharedSort;
 
 /// A place in a text: line and column, both counted from 1, columns in characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -137,7 +138,7 @@ impl MapBuilder {
     pub(super) fn finish(self, span: Span, duplicates: &mut Vec<Duplicate>) -> (Value, Spot) {
         let mut written = self.entries;
         // Stable, so that of equal keys the last one stays last.
-        written.sort_by(|a, b| a.entry.key.cmp(&b.entry.key));
+        written.shared_sort_by(|a, b| a.entry.key.cmp(&b.entry.key));
         let mut fields = Vec::with_capacity(written.len());
         let mut spots: Vec<Entry> = Vec::with_capacity(written.len());
         let mut explicit_before = false;

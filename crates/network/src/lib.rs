@@ -12,7 +12,7 @@ mod rule;
 
 use std::sync::Arc;
 
-use orrery_sim::{Address, Duration, HostId, Rng, Time};
+use orrery_sim::{Address, Duration, HostId, Rng, SharedSort, Time};
 
 pub use flow::{Cidr, Flow, Protocol};
 pub use packet::{Packet, Transport};
@@ -358,7 +358,7 @@ impl<P> Network<P> {
         }
         self.stuck.retain(|packet| packet.from != address && packet.to != address);
         self.abandoned.retain(|(end, _)| *end != address);
-        peers.sort_unstable();
+        peers.shared_sort();
         peers.dedup();
         peers
     }

@@ -14,7 +14,7 @@ use orrery_api::rpc::{Selection, ToClient, ToServer};
 use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
 use orrery_client::{Client, Delta, Identity, Inbound, Informer, Progress};
 use orrery_network::Flow;
-use orrery_sim::{Address, Duration, Outbox, Rng, Time};
+use orrery_sim::{Address, Duration, Outbox, Rng, SharedSort, Time};
 
 /// How long it takes to write rules.
 const WRITING: Duration = Duration::from_millis(30);
@@ -285,7 +285,7 @@ impl Agent {
             _ => owner(delta.object()),
         };
         let mut services: Vec<Key> = changed.iter().filter_map(service).collect();
-        services.sort_unstable();
+        services.shared_sort();
         services.dedup();
         out.record(Record::Wrote(services));
     }

@@ -3,6 +3,8 @@
 //! Models what was done to the recorded transcripts when they were recorded; applied to both sides
 //! of a comparison, it leaves what must be equal. Invariant: normalising twice changes nothing.
 
+use orrery_sim::SharedSort;
+
 /// Characters of the hash of a pod template: a decimal number in the alphabet of names.
 const HASH: &[u8] = b"bcdf456789";
 /// Characters of the random end of a name.
@@ -30,7 +32,7 @@ pub fn common_lines(expected: &str, output: &str) -> (usize, usize) {
 pub fn normalise(output: &str) -> String {
     let lines = output.lines().filter(|line| !is_job(line));
     let mut lines: Vec<String> = lines.map(|line| spaces(&line_of(line))).collect();
-    lines.sort_by_key(|line| line.starts_with("Handling connection for "));
+    lines.shared_sort_by_key(|line| line.starts_with("Handling connection for "));
     sort_logs(&mut lines);
     sort_tables(&mut lines);
     sort_events(&mut lines);
@@ -264,7 +266,7 @@ fn sort_logs(lines: &mut [String]) {
         None => String::new(),
     };
     for block in lines.chunk_by_mut(|a, b| !source(a).is_empty() && !source(b).is_empty()) {
-        block.sort_by_key(source);
+        block.shared_sort_by_key(source);
     }
 }
 
@@ -274,7 +276,7 @@ fn sort_tables(lines: &mut [String]) {
     while at < lines.len() {
         if is_heading(&lines[at]) {
             let end = lines[at..].iter().position(String::is_empty).map_or(lines.len(), |n| at + n);
-            lines[at + 1..end].sort();
+            lines[at + 1..end].shared_sort();
             at = end;
         }
         at += 1;
@@ -300,7 +302,7 @@ fn sort_events(lines: &mut [String]) {
         if lines[at] == "Events:" && lines[at + 2].starts_with("  ----") {
             let from = at + 3;
             let rows = lines[from..].iter().take_while(|line| is_row(line)).count();
-            lines[from..from + rows].sort();
+            lines[from..from + rows].shared_sort();
             at = from + rows;
         }
         at += 1;
@@ -315,7 +317,7 @@ fn sort_variables(lines: &mut [String]) {
         !name.is_empty() && name.chars().all(is_letter)
     };
     for block in lines.chunk_by_mut(|a, b| is_variable(a) && is_variable(b)) {
-        block.sort();
+        block.shared_sort();
     }
 }
 

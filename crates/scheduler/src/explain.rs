@@ -11,7 +11,7 @@ use super::cycle::{Outcome, Verdict};
 use super::framework::{Code, Ctx, Status};
 use super::plugins::node_resources_fit::shortages;
 use orrery_api::{Key, List, Str, Uid};
-use orrery_sim::Fingerprint;
+use orrery_sim::{Fingerprint, SharedSort};
 
 /// Up to this many nodes a decision tells of every one.
 const SMALL_CLUSTER: usize = 20;
@@ -256,7 +256,7 @@ fn scored(outcome: &Outcome<'_>, kept: usize, last: &mut List<PluginScore>) -> V
         order.select_nth_unstable_by_key(kept, rank);
         order.truncate(kept);
     }
-    order.sort_unstable_by_key(rank);
+    order.shared_sort_by_key(rank);
     let score = |at: usize, plugin: usize| {
         let place = plugin * nodes.len() + at;
         let small = |score: i64| score.clamp(i32::MIN.into(), i32::MAX.into()) as i32;
@@ -299,7 +299,7 @@ fn refusals(outcome: &Outcome<'_>) -> List<Refusal> {
     if let Some(status) = diagnosis.absent.as_ref().filter(|_| absent > 0) {
         count(status, absent as u32);
     }
-    refusals.sort_by_key(|refusal| Reverse(refusal.nodes));
+    refusals.shared_sort_by_key(|refusal| Reverse(refusal.nodes));
     refusals.into()
 }
 

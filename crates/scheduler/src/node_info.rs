@@ -10,6 +10,7 @@ use orrery_api::{Str, Typed, Uid};
 
 use super::pod::{HostPort, LabelSetId, Placed};
 use super::resources::{CpuMemory, Resources};
+use orrery_sim::SharedSort;
 
 /// The label that tells every node from every other.
 pub const HOSTNAME: &str = "kubernetes.io/hostname";
@@ -118,7 +119,7 @@ impl NodeInfo {
         self.pods_max = node.status.allocatable.get("pods").map_or(0, |pods| pods.value());
         let names = node.status.images.iter().flat_map(|image| image.names.iter());
         let mut images: Vec<_> = names.cloned().collect();
-        images.sort();
+        images.shared_sort();
         images.dedup();
         self.images = images;
         (self.taints, self.is_unschedulable) = (node.spec.taints.clone(), node.spec.unschedulable);

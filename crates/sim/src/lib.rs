@@ -13,6 +13,7 @@ mod memo;
 mod outbox;
 mod queue;
 mod rng;
+mod sort;
 mod stored_value;
 mod time;
 
@@ -23,5 +24,6 @@ pub use memo::Memo;
 pub use outbox::{Address, Causes, Effect, HostId, Outbox, RecordId};
 pub use queue::Queue;
 pub use rng::Rng;
+pub use sort::SharedSort;
 pub use stored_value::StoredValue;
 pub use time::{Duration, Time};

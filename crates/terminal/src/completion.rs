@@ -9,6 +9,7 @@ use orrery_api::discovery;
 use orrery_api::{Key, Resource, Str};
 use orrery_etcdctl as etcdctl;
 use orrery_kubectl::help;
+use orrery_sim::SharedSort;
 
 /// What the terminal may complete with, beside what its programs are made of.
 pub trait Known {
@@ -44,7 +45,7 @@ pub fn complete(line: &str, known: &dyn Known) -> Completion {
     let before = if is_new { &words[..] } else { &words[..words.len() - 1] };
     let (prefix, mut options) = candidates(before, last, known);
     options.retain(|option| option.starts_with(prefix));
-    options.sort_unstable();
+    options.shared_sort();
     options.dedup();
     options.truncate(OPTIONS_MAX);
     let head = &line[..line.len() - prefix.len()];

@@ -12,7 +12,7 @@ use orrery_kubectl::flags;
 use orrery_kubectl::task::COMMANDS;
 use orrery_programs::Place;
 use orrery_programs::files::Entry;
-use orrery_sim::{Duration, Effect, HostId, RecordId};
+use orrery_sim::{Duration, Effect, HostId, RecordId, SharedSort};
 
 /// How the server of a test answers.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -80,7 +80,7 @@ impl World {
     fn type_line(&mut self, line: &str) {
         self.handle(Input::Line(line.into()));
         for _ in 0..STEPS_MAX {
-            self.timers.sort_by_key(|(at, _)| *at);
+            self.timers.shared_sort_by_key(|(at, _)| *at);
             if !self.terminal.busy() || self.timers.is_empty() {
                 break;
             }

@@ -8,6 +8,7 @@ use std::fmt;
 
 use super::Field;
 use orrery_api::{Cause, Quantity, Str, Value, quote};
+use orrery_sim::SharedSort;
 
 /// Complaints that are longer together are kept no more: nobody reads them, and some name every
 /// item of one list for every item of another.
@@ -129,7 +130,7 @@ impl Errors {
 
     /// Adds complaints in the order of their texts.
     pub fn append_sorted(&mut self, mut other: Self) {
-        other.causes.sort_by_cached_key(ToString::to_string);
+        other.causes.shared_sort_by_cached_key(ToString::to_string);
         self.causes.append(&mut other.causes);
         self.bytes += other.bytes;
     }

@@ -6,6 +6,7 @@ use super::common::distinct;
 use super::{Errors, Field, Rules, meta, quantity};
 use orrery_api::formats as text;
 use orrery_api::{Quantity, Str};
+use orrery_sim::SharedSort;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
@@ -64,7 +65,7 @@ fn item(item: &Field, kind: &str, errors: &mut Errors) {
             errors.required(&item.at("limits"), detail);
         }
     }
-    names.sort();
+    names.shared_sort();
     names.dedup();
     names.iter().for_each(|name| relations(item, name, errors));
 }

@@ -4,6 +4,7 @@ use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, quantity};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::SharedSort;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 
@@ -30,7 +31,7 @@ fn update(quota: &Field, old: &Field, errors: &mut Errors) {
     let sorted = |spec: &Value| {
         let mut scopes: Vec<_> =
             spec.at("scopes").items().iter().map(|scope| scope.text().to_owned()).collect();
-        scopes.sort();
+        scopes.shared_sort();
         scopes.dedup();
         scopes
     };

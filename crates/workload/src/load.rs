@@ -12,7 +12,7 @@ use std::sync::Arc;
 use super::known::failed;
 use orrery_programs::net::{Fetch, Heard, Said, phrase};
 use orrery_programs::{Start, Stream};
-use orrery_sim::{Duration, Log, Time};
+use orrery_sim::{Duration, Log, SharedSort, Time};
 
 /// How many requests there may be, and how many at a time.
 const REQUESTS_MAX: u32 = 1_000_000;
@@ -211,7 +211,7 @@ impl Load {
     fn report(&self, now: Time) -> String {
         let mut took: Vec<f64> =
             self.took.iter().map(|micros| f64::from(*micros) / 1000.0).collect();
-        took.sort_by(f64::total_cmp);
+        took.shared_sort_by(f64::total_cmp);
         let (count, seconds) = (took.len() as f64, now.since(self.begun).as_secs_f64());
         let mean = took.iter().sum::<f64>() / count;
         let spread =

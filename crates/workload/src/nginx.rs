@@ -5,6 +5,7 @@
 use orrery_api::Str;
 use orrery_programs::files::{Files, Kind};
 use orrery_programs::glob;
+use orrery_sim::SharedSort;
 
 /// A server that listens at a port.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -262,7 +263,7 @@ fn site(inner: &[Directive], file: &str) -> Result<Vec<Site>, String> {
             _ => {}
         }
     }
-    ports.sort_unstable();
+    ports.shared_sort();
     ports.dedup();
     let ports = if ports.is_empty() { vec![80] } else { ports };
     Ok(ports.into_iter().map(|port| Site { port, ..site.clone() }).collect())

@@ -176,11 +176,12 @@ static SERVERS: &[Server] = &[
 #[cfg(test)]
 mod tests {
     use super::*;
+    use orrery_sim::SharedSort;
 
     #[test]
     fn every_image_is_listed_once() {
         let mut names: Vec<_> = SERVERS.iter().map(|server| server.name).collect();
-        names.sort_unstable();
+        names.shared_sort();
         assert!(names.windows(2).all(|pair| pair[0] != pair[1]));
     }
 }

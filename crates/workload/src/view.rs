@@ -12,7 +12,7 @@ use orrery_api::Str;
 use orrery_programs::files::{Entry, Fault, Files, Kind, folder_of, followed, whole};
 use orrery_programs::shell::Shell;
 use orrery_programs::{self as programs, Place, Seat, Start, Stream, World};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// The folders of every image.
 const FOLDERS: [&str; 26] = [
@@ -270,7 +270,7 @@ impl Files for View<'_> {
                     inside.push((name, entry));
                 }
             }
-            inside.sort_by(|a, b| a.0.cmp(&b.0));
+            inside.shared_sort_by(|a, b| a.0.cmp(&b.0));
             return Ok(inside);
         }
         names.extend(FOLDERS.iter().chain(&DEVICES).filter_map(|inner| first(inner)));
@@ -285,7 +285,7 @@ impl Files for View<'_> {
             let common = programs::names().filter(|name| scene.image.has(name, false));
             names.extend(common.map(Str::new_static));
         }
-        names.sort_unstable();
+        names.shared_sort();
         names.dedup();
         let found = names.into_iter().filter_map(|name| {
             let path = format!("{start}{name}");

@@ -105,7 +105,7 @@ fn ours() -> BTreeMap<String, Fields> {
         // Both kinds of moments are one there.
         text[..end].replace('m', if text.starts_with('m') { "t" } else { "m" })
     };
-    let table = include_str!("../../../src/api/schema/table.txt");
+    let table = include_str!("../../../crates/api/src/schema/table.txt");
     let read = |line: &str| {
         let mut words = line.split(' ');
         let name = words.next().unwrap_or_default().to_owned();

@@ -13,7 +13,7 @@ use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{Pod, Service};
 use orrery_api::{HttpRequest, Key, Object, Resource, Str, Value};
 use orrery_client::Delta;
-use orrery_sim::{Map, Rng, Set};
+use orrery_sim::{Map, Rng, Set, SharedSort};
 
 /// Where the nginx beside it serves without and with TLS.
 const PORTS: [u16; 2] = [80, 443];
@@ -68,7 +68,7 @@ impl Gateways {
         let all = caches.all(gateways()).iter();
         let is_its = |it: &&Object| it.part("spec").at("gatewayClassName").text() == self.class;
         let mut all: Vec<&Object> = all.filter(is_its).collect();
-        all.sort_by_key(|gateway| (gateway.meta().creation_timestamp, gateway.key()));
+        all.shared_sort_by_key(|gateway| (gateway.meta().creation_timestamp, gateway.key()));
         all
     }
 
@@ -184,7 +184,7 @@ impl Gateways {
             let parents = self.parents(route, caches).into_iter();
             let its = parents.filter(|(it, _)| parent(route, it) == Some(gateway.key()));
             let mut own: Vec<Str> = its.filter_map(|(_, found)| found.ok()).flatten().collect();
-            own.sort_unstable();
+            own.shared_sort();
             own.dedup();
             names.extend(own);
         }
@@ -268,7 +268,7 @@ impl Gateways {
             names.any(|name| here.contains(&name.as_str()))
         };
         let mut found: Vec<&Object> = found.filter(is_taken).collect();
-        found.sort_by_key(|route| (route.meta().creation_timestamp, route.key()));
+        found.shared_sort_by_key(|route| (route.meta().creation_timestamp, route.key()));
         found
     }
 }

@@ -13,7 +13,7 @@ use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{LoadBalancerStatus, Service, ServiceStatus};
 use orrery_api::{Key, Object, Resource, Str, Typed, Value, base64};
 use orrery_client::Delta;
-use orrery_sim::{Rng, Set};
+use orrery_sim::{Rng, Set, SharedSort};
 
 /// What speakers need to trust one another.
 const MEMBERLIST: &str = "memberlist";
@@ -76,7 +76,7 @@ impl Controller {
         }
         let turn = |pool| Pool::turn(pool, service, caches).map(|turn| (turn, pool));
         let mut all: Vec<(i64, &Pool)> = self.pools.iter().filter_map(turn).collect();
-        all.sort_by_key(|(turn, _)| *turn);
+        all.shared_sort_by_key(|(turn, _)| *turn);
         let mut tried = all.into_iter().map(|(_, pool)| pool);
         let found = tried.find_map(|pool| {
             Some((self.allocations.assign_any(&key, &needs, pool)?, pool.name.clone()))

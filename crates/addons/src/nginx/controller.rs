@@ -13,7 +13,7 @@ use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{Node, Service};
 use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, Typed, Value};
 use orrery_client::Delta;
-use orrery_sim::{Duration, Map, Rng, Time};
+use orrery_sim::{Duration, Map, Rng, SharedSort, Time};
 
 /// How often addresses are filled in. Models status.go UpdateInterval.
 const PERIOD: Duration = Duration::from_secs(60);
@@ -117,7 +117,7 @@ impl Ingress {
     fn of_host<'a>(&self, host: &str, caches: &'a Caches) -> Vec<&'a Object> {
         let keys = self.hosts.keys(host);
         let mut all: Vec<_> = keys.filter_map(|key| caches.get(Resource::INGRESSES, key)).collect();
-        all.sort_by_key(|ingress| (ingress.meta().creation_timestamp, ingress.key()));
+        all.shared_sort_by_key(|ingress| (ingress.meta().creation_timestamp, ingress.key()));
         all
     }
 

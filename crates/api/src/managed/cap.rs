@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{Entry, Managers};
 use crate::Str;
+use orrery_sim::SharedSort;
 
 /// How many managers may have updated an object, those who apply to it not counted.
 const UPDATERS_MAX: usize = 10;
@@ -21,7 +22,7 @@ impl Managers {
         if count <= UPDATERS_MAX {
             return;
         }
-        updaters.sort();
+        updaters.shared_sort();
         let mut first: BTreeMap<Str, String> = BTreeMap::new();
         for (time, identity) in updaters {
             let Some(at) = self.position(&identity).filter(|_| count > UPDATERS_MAX) else {

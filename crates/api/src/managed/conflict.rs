@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use super::Entry;
 use super::set::FieldSet;
 use crate::{Cause, Reason, Status, Value, quote};
+use orrery_sim::SharedSort;
 
 /// Fields of one manager that would change.
 #[derive(Clone, Debug)]
@@ -44,7 +45,7 @@ fn described(entry: &Entry) -> String {
 
 /// The refusal for these conflicts. Models NewConflictError.
 pub(super) fn refusal(mut conflicts: Vec<Conflict>) -> Status {
-    conflicts.sort_by(|a, b| a.identity.cmp(&b.identity));
+    conflicts.shared_sort_by(|a, b| a.identity.cmp(&b.identity));
     let cause = |manager: &str, field: &String| Cause {
         reason: "FieldManagerConflict".into(),
         message: format!("conflict with {manager}").into(),

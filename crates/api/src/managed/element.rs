@@ -220,6 +220,7 @@ impl Reader<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use orrery_sim::SharedSort;
 
     #[test]
     fn reads_what_it_writes_and_shows_it() {
@@ -252,7 +253,7 @@ mod tests {
     fn numbers_are_in_the_order_of_numbers() {
         let mut texts =
             vec!["v:\"a\"", "k:{\"port\":443}", "v:10", "k:{\"port\":80}", "v:9", "f:z"];
-        texts.sort_by_key(|text| Element::parse(text).unwrap());
+        texts.shared_sort_by_key(|text| Element::parse(text).unwrap());
         let sorted = ["f:z", "k:{\"port\":80}", "k:{\"port\":443}", "v:9", "v:10", "v:\"a\""];
         assert_eq!(texts, sorted);
     }

@@ -24,7 +24,7 @@ pub use versions::Versions;
 
 use super::{Status, Str, Timestamp, Value};
 use conflict::Conflict;
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 use walk::Comparison;
 
 /// Who makes a change, and by which door.
@@ -111,7 +111,7 @@ impl Managers {
     /// The list as it is stored: appliers first, the oldest of each first.
     pub fn to_value(&self) -> Value {
         let mut sorted: Vec<&Entry> = self.0.iter().collect();
-        sorted.sort_by(|a, b| a.order().cmp(&b.order()));
+        sorted.shared_sort_by(|a, b| a.order().cmp(&b.order()));
         sorted.into_iter().map(Entry::dump).collect()
     }
 

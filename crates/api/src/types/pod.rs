@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::{LabelSelector, ObjectMeta};
 use crate::codec::{Codec, List, Measure, StrMap, object};
 use crate::{Quantity, Str, Timestamp, Value};
+use orrery_sim::SharedSort;
 
 /// A group of containers on one node.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -348,7 +349,7 @@ impl ResourceList {
 impl FromIterator<(Str, Quantity)> for ResourceList {
     fn from_iter<I: IntoIterator<Item = (Str, Quantity)>>(entries: I) -> Self {
         let mut entries: Vec<_> = entries.into_iter().collect();
-        entries.sort_by(|a, b| a.0.cmp(&b.0));
+        entries.shared_sort_by(|a, b| a.0.cmp(&b.0));
         Self(entries.into())
     }
 }

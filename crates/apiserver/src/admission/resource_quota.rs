@@ -11,6 +11,7 @@ use orrery_api::resources::is_pod_level_resource;
 use orrery_api::rpc::Part;
 use orrery_api::types::{Container, Pod, PodSpec, ResourceQuota, ResourceQuotaStatus};
 use orrery_api::{Key, Object, Quantity, Resource, Status, Str, Typed};
+use orrery_sim::SharedSort;
 
 /// Resources of pods that a quota makes every container name.
 const COMPUTE: [&str; 6] =
@@ -158,7 +159,7 @@ fn missing(spec: &PodSpec, names: &[Str]) -> String {
         let all = spec.containers.iter().chain(spec.init_containers.iter());
         let mut names: Vec<&str> =
             all.filter(lacks).map(|container| container.name.as_str()).collect();
-        names.sort_unstable();
+        names.shared_sort();
         if !names.is_empty() {
             complaints.push(format!("{name} for: {}", names.join(",")));
         }

@@ -5,6 +5,7 @@
 
 use orrery_api::{Cause, Value};
 use orrery_cel::{Bounds, worst};
+use orrery_sim::SharedSort;
 use orrery_validation::{Errors, Field};
 
 /// What one expression may cost.
@@ -52,7 +53,7 @@ impl Costs {
         if self.total <= SCHEMA_MAX {
             return Vec::new();
         }
-        self.expensive.sort_by_key(|(cost, _)| std::cmp::Reverse(*cost));
+        self.expensive.shared_sort_by_key(|(cost, _)| std::cmp::Reverse(*cost));
         self.expensive.truncate(NAMED_MAX);
         let forbidden = |field: String, why: &str| Cause {
             reason: "FieldValueForbidden".into(),

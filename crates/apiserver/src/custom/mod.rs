@@ -19,6 +19,7 @@ use super::cache::WatchCache;
 use orrery_api::decode::{self, Decoded};
 use orrery_api::rpc::{Call, Part};
 use orrery_api::{Cause, Fields, Key, List, Object, Resource, Served, Status, Str, Value};
+use orrery_sim::SharedSort;
 use orrery_validation::{Errors, semantically_equal};
 
 /// Mistakes after which rules are not looked at. Models hasBlockingErr.
@@ -48,7 +49,7 @@ pub fn served(cache: &WatchCache) -> List<Served> {
     let all = cache.collection(DEFINITIONS).into_iter().flat_map(|all| all.iter());
     let established = all.map(Object::to_value).filter(is_established);
     let mut served: Vec<Served> = established.flat_map(|value| versions(&value)).collect();
-    served.sort_by_key(|served| {
+    served.shared_sort_by_key(|served| {
         let info = served.resource.info();
         (info.group, info.version, info.plural)
     });

@@ -214,6 +214,7 @@ impl Queuing {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use orrery_sim::SharedSort;
 
     fn level(name: &'static str, [nominal, least, most]: [u32; 3]) -> Level<u32> {
         Level {
@@ -237,7 +238,7 @@ mod tests {
         assert_eq!(queuing(1, 1).hand(u64::MAX), [0]);
         for hash in 0..1000_u64 {
             let mut hand = queuing(16, 4).hand(hash.wrapping_mul(0x9E37_79B9_7F4A_7C15));
-            hand.sort_unstable();
+            hand.shared_sort();
             hand.dedup();
             assert!(hand.len() == 4 && hand[3] < 16, "{hand:?}");
         }

@@ -8,6 +8,7 @@ use crate::cache::WatchCache;
 use orrery_api::Resource;
 use orrery_api::rpc::{Access, Subject};
 use orrery_api::{Object, Str, Value};
+use orrery_sim::SharedSort;
 
 /// The level of whoever no schema is for.
 pub const CATCH_ALL: &str = "catch-all";
@@ -43,7 +44,7 @@ impl Schemas {
         };
         let all = all.into_iter().flat_map(|all| all.iter()).map(schema);
         let mut all: Vec<Schema> = all.filter(|schema| is_level(schema.level())).collect();
-        all.sort_by(|a, b| (a.precedence, &a.name).cmp(&(b.precedence, &b.name)));
+        all.shared_sort_by(|a, b| (a.precedence, &a.name).cmp(&(b.precedence, &b.name)));
         Self(all)
     }
 

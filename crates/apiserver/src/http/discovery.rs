@@ -6,7 +6,7 @@
 use super::media::Shape;
 use orrery_api::discovery::{self, Entry};
 use orrery_api::{Served, Str, Value};
-use orrery_sim::Fingerprint;
+use orrery_sim::{Fingerprint, SharedSort};
 
 /// A group and one of its versions.
 type Api<'a> = (&'a str, &'a str);
@@ -68,7 +68,7 @@ pub fn document(
 /// Every group version that is served, such as `apps/v1`, or `v1` for the core.
 pub fn group_versions() -> Vec<String> {
     let mut found: Vec<String> = discovery::all().iter().map(Entry::group_version).collect();
-    found.sort();
+    found.shared_sort();
     found.dedup();
     found
 }
@@ -109,7 +109,7 @@ fn versions<'a>(apis: &[Api<'a>], name: &str) -> Vec<&'a str> {
             versions.push(version);
         }
     }
-    versions.sort_unstable_by_key(|version| std::cmp::Reverse(rank(version)));
+    versions.shared_sort_by_key(|version| std::cmp::Reverse(rank(version)));
     versions
 }
 
@@ -138,7 +138,7 @@ fn group(apis: &[Api<'_>], name: &str, head: &str) -> String {
 fn entries<'a>(all: &'a [Listed], group_version: &str) -> Vec<&'a Listed> {
     let mut entries: Vec<&Listed> =
         all.iter().filter(|entry| entry.group_version() == group_version).collect();
-    entries.sort_by_key(|entry| entry.plural);
+    entries.shared_sort_by_key(|entry| entry.plural);
     entries
 }
 

@@ -4,6 +4,7 @@
 //! that takes JSON as well gets that.
 
 use orrery_api::{Reason, Status};
+use orrery_sim::SharedSort;
 
 /// How a document is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -47,7 +48,7 @@ pub fn negotiate(accept: &str, lists: bool, watches: bool) -> Result<(Media, Sha
     }
     let mut clauses: Vec<(u32, Clause<'_>)> = accept.split(',').map(Clause::parse).collect();
     // Equal weights keep the client's order.
-    clauses.sort_by_key(|(weight, _)| std::cmp::Reverse(*weight));
+    clauses.shared_sort_by_key(|(weight, _)| std::cmp::Reverse(*weight));
     let taken = || clauses.iter().filter(|(weight, _)| *weight > 0).map(|(_, clause)| clause);
     let mut found = taken().filter_map(Clause::meaning);
     if let Some(found) = found.find(|(media, _)| !watches || *media == Media::Json) {

@@ -12,7 +12,7 @@ use crate::read::no_such_part;
 use crate::{Phase, custom};
 use orrery_api::discovery as served;
 use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Status, Value};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 impl Apiserver {
     /// What is at the path of a request. Whatever is to be done there: where there is nothing,
@@ -116,7 +116,7 @@ fn index() -> String {
         "v1" => "/api/v1".to_owned(),
         version => format!("/apis/{version}"),
     }));
-    paths.sort();
+    paths.shared_sort();
     let paths: Vec<String> = paths.iter().map(|path| format!("\"{path}\"")).collect();
     format!("{{\"paths\":[{}]}}", paths.join(","))
 }

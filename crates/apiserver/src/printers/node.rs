@@ -6,7 +6,7 @@ use super::cells::{NONE, age, column, joined, name, wide};
 use orrery_api::rpc::Column;
 use orrery_api::types::{Node, NodeSystemInfo, ObjectMeta};
 use orrery_api::{Object, Str};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// The columns of Nodes.
 pub const COLUMNS: &[Column] = &[
@@ -65,7 +65,7 @@ fn roles(meta: &ObjectMeta) -> Str {
     };
     let mut roles: Vec<Str> =
         meta.labels.iter().filter_map(role).filter(|role| !role.is_empty()).collect();
-    roles.sort();
+    roles.shared_sort();
     roles.dedup();
     if roles.is_empty() { NONE } else { joined(&roles) }
 }

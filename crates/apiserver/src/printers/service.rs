@@ -7,7 +7,7 @@ use super::cells::{NONE, age, column, joined, labels, name, wide};
 use orrery_api::rpc::Column;
 use orrery_api::types::{Service, ServicePort, ServiceStatus};
 use orrery_api::{Object, Str, Value};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// The columns of Services.
 pub const COLUMNS: &[Column] = &[
@@ -59,7 +59,7 @@ fn balancers(status: &ServiceStatus) -> Vec<Str> {
     };
     let mut addresses: Vec<Str> = status.load_balancer.ingress.iter().map(address).collect();
     addresses.retain(|address| !address.is_empty());
-    addresses.sort();
+    addresses.shared_sort();
     addresses.dedup();
     addresses
 }

@@ -3,6 +3,7 @@
 //! Models sigs.k8s.io/yaml/kyaml. Invariant: what is printed reads as the same value.
 
 use orrery_api::{Value, quote};
+use orrery_sim::SharedSort;
 
 /// Keys that other readers of YAML take for something else than text.
 const AMBIGUOUS: [&str; 12] =
@@ -38,7 +39,7 @@ fn write(out: &mut String, value: &Value, first: &[&str], depth: usize) {
             out.push('{');
             let place = |key: &str| first.iter().position(|known| *known == key);
             let mut entries: Vec<_> = fields.iter().collect();
-            entries.sort_by_key(|(key, _)| place(key).unwrap_or(usize::MAX));
+            entries.shared_sort_by_key(|(key, _)| place(key).unwrap_or(usize::MAX));
             for (key, item) in entries {
                 indent(out, depth + 1);
                 match is_plain(key) {

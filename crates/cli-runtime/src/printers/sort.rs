@@ -8,6 +8,7 @@ use std::cmp::Ordering;
 use super::custom_columns::relaxed;
 use super::jsonpath::Template;
 use orrery_api::{Quantity, Value, quote};
+use orrery_sim::SharedSort;
 
 /// The order of `objects` by what `path` finds in each: the index of the first, the second …
 pub fn order(objects: &[Value], path: &str) -> Result<Vec<usize>, String> {
@@ -23,7 +24,7 @@ pub fn order(objects: &[Value], path: &str) -> Result<Vec<usize>, String> {
     }
     let mut order: Vec<usize> = (0..objects.len()).collect();
     // What has no such field comes first.
-    order.sort_by(|&a, &b| match (&keys[a], &keys[b]) {
+    order.shared_sort_by(|&a, &b| match (&keys[a], &keys[b]) {
         (Some(a), Some(b)) => compare(a, b),
         (a, b) => a.is_some().cmp(&b.is_some()),
     });

@@ -4,6 +4,7 @@ use super::clean::{Origin, clean, origin};
 use crate::{Command, Session};
 use orrery_api::{Object, Resource, Value};
 use orrery_manifest as manifest;
+use orrery_sim::SharedSort;
 
 /// A cluster as files.
 #[derive(Clone, PartialEq, Debug)]
@@ -59,7 +60,7 @@ impl Export {
                 }
             }
         }
-        objects.sort_by_key(|(place, ..)| *place);
+        objects.shared_sort_by_key(|(place, ..)| *place);
         let texts: Vec<String> =
             objects.iter().map(|(_, _, value)| manifest::to_yaml(value)).collect();
         let nodes: Vec<Value> = cluster

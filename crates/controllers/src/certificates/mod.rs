@@ -14,7 +14,7 @@ use orrery_api::{
     Key, Object, Resource, SigningRequest, Status, Timestamp, Value, base64, parse_rfc3339, quote,
 };
 use orrery_client::Delta;
-use orrery_sim::{Duration, Fingerprint, Rng, Time};
+use orrery_sim::{Duration, Fingerprint, Rng, SharedSort, Time};
 
 const REQUESTS: Resource = Resource::CERTIFICATESIGNINGREQUESTS;
 
@@ -270,7 +270,7 @@ fn check(request: &SigningRequest, usages: &[&str], signer: &str) -> Result<(), 
         return Err("subject common name does not begin with system:node:".to_owned());
     }
     let mut wanted = [own_usage, "digital signature", "key encipherment"];
-    wanted.sort_unstable();
+    wanted.shared_sort();
     // Keys that cannot encipher need not.
     let is_all = wanted.iter().all(|usage| *usage == "key encipherment" || usages.contains(usage));
     match is_all && usages.iter().all(|usage| wanted.contains(usage)) {

@@ -14,7 +14,7 @@ use orrery_api::cron::{Schedule, Zone};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, Propagation};
 use orrery_api::{Codec, Key, Object, Resource, Str, Timestamp, Uid, Value};
 use orrery_client::Delta;
-use orrery_sim::{Duration, Rng, Time};
+use orrery_sim::{Duration, Rng, SharedSort, Time};
 
 /// The controller; it remembers nothing.
 #[derive(Clone, Debug)]
@@ -167,7 +167,7 @@ fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
                 ((start.is_null(), start.text().to_owned(), job.name()), job)
             })
             .collect();
-        done.sort_by(|(a, _), (b, _)| a.cmp(b));
+        done.shared_sort_by(|(a, _), (b, _)| a.cmp(b));
         let count = done.len().saturating_sub(limit.max(0) as usize);
         surplus.extend(done[..count].iter().map(|(_, object)| job(object)));
     }

@@ -9,6 +9,7 @@ use orrery_api::types::{
     Deployment, DeploymentStatus, PodTemplateSpec, ReplicaSet, ReplicaSetSpec,
 };
 use orrery_api::{IntOrString, Object, Typed, Uid};
+use orrery_sim::SharedSort;
 
 /// A Deployment and the ReplicaSets it manages, as a worker knows them: from the cache at first,
 /// then with what its own requests were answered.
@@ -212,7 +213,7 @@ impl Rollout {
         if to_add > 0 {
             active.reverse();
         }
-        active.sort_by_key(|set| -size(set));
+        active.shared_sort_by_key(|set| -size(set));
         let mut added = 0;
         let mut sizes = Vec::with_capacity(active.len());
         for set in &active {
@@ -259,7 +260,7 @@ impl Rollout {
 
     /// Models ReplicaSetsByCreationTimestamp.
     fn sort(&mut self) {
-        self.sets.sort_by(|a, b| {
+        self.sets.shared_sort_by(|a, b| {
             let key = |set: &Typed<ReplicaSet>| set.meta().creation_timestamp;
             key(a).cmp(&key(b)).then_with(|| a.name().cmp(b.name()))
         });
@@ -421,7 +422,7 @@ mod tests {
             let rollout = rollout(replicas, ("3", "2"), sets);
             let mut steps: Vec<_> =
                 rollout.resize().iter().map(|step| (step.set.0, step.to)).collect();
-            steps.sort_unstable();
+            steps.shared_sort();
             assert_eq!(steps, expected);
         };
         // The example of the documentation: 10 to 15, with 8 and 5 running.

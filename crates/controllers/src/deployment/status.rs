@@ -7,7 +7,7 @@ use super::rollout::{Rollout, total};
 use crate::condition;
 use orrery_api::types::{Condition, Deployment, DeploymentStatus, ReplicaSet};
 use orrery_api::{Str, Timestamp, Typed};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, SharedSort, Time};
 
 pub(super) const PROGRESSING: &str = "Progressing";
 const AVAILABLE: &str = "Available";
@@ -177,7 +177,7 @@ pub(super) fn superfluous(rollout: &Rollout) -> Vec<&Typed<ReplicaSet>> {
     let mut old = rollout.old_sets();
     old.retain(|set| !set.meta().is_deleting());
     let beyond = old.len().saturating_sub(limit.max(0) as usize);
-    old.sort_by_key(|set| revision::revision(set.meta()));
+    old.shared_sort_by_key(|set| revision::revision(set.meta()));
     let is_idle = |set: &&Typed<ReplicaSet>| {
         set.status.replicas == 0
             && super::rollout::size(set) == 0

@@ -5,6 +5,7 @@ use crate::testing::World;
 use orrery_api::codec::StrMap;
 use orrery_api::types::*;
 use orrery_api::{Cause, IntOrString, Object, Resource, Status, Str, Typed};
+use orrery_sim::SharedSort;
 
 fn template(image: &str) -> PodTemplateSpec {
     let metadata = ObjectMeta { labels: StrMap::from([("app", "web")]), ..ObjectMeta::default() };
@@ -88,7 +89,7 @@ fn scalings(world: &World) -> Vec<String> {
     let mut events: Vec<_> = world.all::<Event>();
     events.retain(|event| event.body.reason == "ScalingReplicaSet");
     // Names end in the time of the event.
-    events.sort_by(|a, b| a.name().cmp(b.name()));
+    events.shared_sort_by(|a, b| a.name().cmp(b.name()));
     events.iter().map(|event| short(&event.body.message)).collect()
 }
 
@@ -99,7 +100,7 @@ fn revisions(world: &World) -> Vec<(Str, Str)> {
         (revision.into(), set.spec.template.spec.containers[0].image.clone())
     };
     let mut revisions: Vec<_> = sets.iter().map(revision).collect();
-    revisions.sort();
+    revisions.shared_sort();
     revisions
 }
 
@@ -226,7 +227,7 @@ fn resizes_in_the_middle_of_a_rollout_in_proportion() {
     let sizes = |world: &World| {
         let sets = world.all::<ReplicaSet>();
         let mut sizes: Vec<_> = sets.iter().map(|set| set.spec.replicas.unwrap()).collect();
-        sizes.sort_unstable();
+        sizes.shared_sort();
         sizes
     };
     assert_eq!(sizes(&world), [5, 8]);

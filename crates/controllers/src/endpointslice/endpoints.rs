@@ -8,6 +8,7 @@ use orrery_api::types::{
     Endpoint, EndpointConditions, EndpointPort, Node, ObjectReference, Pod, Service, ServicePort,
 };
 use orrery_api::{IntOrString, List, Object, Str, Typed};
+use orrery_sim::SharedSort;
 
 /// A family of addresses.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -133,7 +134,7 @@ pub(crate) fn sort_ports(ports: &mut [EndpointPort]) {
 /// above it, as `shown`. Models DeepHashObject.
 pub(crate) fn sort_by_hash(ports: &mut [EndpointPort], shown: impl Fn([&str; 4]) -> String) {
     let text = |field: &Option<Str>| field.clone().unwrap_or(Str::new_static("<nil>"));
-    ports.sort_by_cached_key(|port| {
+    ports.shared_sort_by_cached_key(|port| {
         let (name, protocol) = (text(&port.name), text(&port.protocol));
         let (number, above) = (port.port.unwrap_or(0).to_string(), text(&port.app_protocol));
         Md5::digest(shown([&name, &number, &protocol, &above]))

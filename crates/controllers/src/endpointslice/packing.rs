@@ -11,6 +11,7 @@ use orrery_api::types::{
     Endpoint, EndpointPort, EndpointSlice, EndpointSliceBody, ObjectMeta, Service,
 };
 use orrery_api::{List, Str, Typed};
+use orrery_sim::SharedSort;
 
 /// How many endpoints a slice holds at most. Models --max-endpoints-per-slice.
 pub(super) const SLICE_MAX: usize = 100;
@@ -88,7 +89,7 @@ impl Plan {
             }
         }
         // The fullest first.
-        changed.sort_by_key(|(_, endpoints)| std::cmp::Reverse(endpoints.len()));
+        changed.shared_sort_by_key(|(_, endpoints)| std::cmp::Reverse(endpoints.len()));
         for (_, endpoints) in &mut changed {
             fill(endpoints, &mut desired);
         }

@@ -5,7 +5,7 @@ use orrery_api::codec::StrMap;
 use orrery_api::rpc::DeleteOptions;
 use orrery_api::types::*;
 use orrery_api::{IntOrString, Object, Str};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, SharedSort};
 
 fn meta(name: &str) -> ObjectMeta {
     let labels = StrMap::from([("app", "web")]);
@@ -58,7 +58,7 @@ fn slices(world: &World) -> Vec<Told> {
         (port, slice.body.endpoints.iter().map(told).collect())
     };
     let mut slices: Vec<_> = world.all::<EndpointSlice>().iter().map(|s| slice(s)).collect();
-    slices.sort();
+    slices.shared_sort();
     slices
 }
 
@@ -190,7 +190,7 @@ fn hints(world: &World) -> Vec<(Str, String)> {
         (endpoint.node_name.clone().unwrap(), hints)
     };
     let mut told: Vec<_> = all.map(told).collect();
-    told.sort();
+    told.shared_sort();
     told
 }
 

@@ -4,7 +4,7 @@ use crate::testing::World;
 use orrery_api::codec::StrMap;
 use orrery_api::types::*;
 use orrery_api::{Object, Str, Timestamp};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, SharedSort};
 
 /// A pod with the tolerations that admission gives to every pod.
 fn pod(name: &str) -> Object {
@@ -28,7 +28,7 @@ fn taints(world: &World, node: &str) -> Vec<String> {
     let taints = node.spec.taints.iter();
     let mut taints: Vec<_> =
         taints.map(|taint| format!("{}:{}", taint.key, taint.effect)).collect();
-    taints.sort();
+    taints.shared_sort();
     taints
 }
 

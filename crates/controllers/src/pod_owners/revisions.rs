@@ -10,6 +10,7 @@ use orrery_api::types::{ObjectMeta, PodTemplateSpec};
 use orrery_api::{Codec, Object, Resource, Str, Value};
 
 use super::{Sight, selector};
+use orrery_sim::SharedSort;
 
 /// The label by which pods tell their revision.
 pub const HASH_LABEL: &str = "controller-revision-hash";
@@ -30,7 +31,7 @@ impl Revisions {
             (value.at("revision").as_int().unwrap_or(0), object.clone(), value)
         };
         let mut all: Vec<_> = owned.map(one).collect();
-        all.sort_by_key(|(number, ..)| *number);
+        all.shared_sort_by_key(|(number, ..)| *number);
         let selector = selector(sight.value);
         let is_ours = |object: &&Object| {
             let labels = &object.meta().labels;

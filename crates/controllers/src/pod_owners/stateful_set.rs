@@ -10,6 +10,7 @@ use crate::controller::Profile;
 use crate::ownership::metadata_update;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Timestamp, Value};
+use orrery_sim::SharedSort;
 
 /// The controller of StatefulSets.
 #[derive(Clone, Debug)]
@@ -115,7 +116,7 @@ impl<'a> Set<'a> {
                 condemned.push((number, pod));
             }
         }
-        condemned.sort_by_key(|(number, _)| -number);
+        condemned.shared_sort_by_key(|(number, _)| -number);
         let condemned = condemned.into_iter().map(|(_, pod)| pod).collect();
         let min_ready_seconds = sight.min_ready_seconds();
         let one_by_one = spec.at("podManagementPolicy").text() != "Parallel";
@@ -168,7 +169,7 @@ impl<'a> Set<'a> {
             }
         }
         // What a pod claims is there before it.
-        plan.actions.sort_by_key(Action::makes_pod);
+        plan.actions.shared_sort_by_key(Action::makes_pod);
         let is_well = |at| self.places.get(&at).is_some_and(|pod| self.is_healthy(sight, pod));
         !self.one_by_one || plan.actions.is_empty() && (0..self.wanted).all(is_well)
     }

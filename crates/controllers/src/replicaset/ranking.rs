@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use orrery_api::types::{ContainerStatus, Pod, Uid};
 use orrery_api::{Object, Timestamp};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// By this annotation a person says how much a pod would be missed.
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";
@@ -50,7 +50,7 @@ pub(crate) fn pods_to_delete<'a>(
         for pod in related.filter_map(|object| object.get::<Pod>().filter(|_| is_active(object))) {
             *on_node.entry(&pod.spec.node_name).or_default() += 1;
         }
-        pods.sort_by_cached_key(|object| rank(object, &on_node, now));
+        pods.shared_sort_by_cached_key(|object| rank(object, &on_node, now));
     }
     pods.truncate(count);
     pods

@@ -2,6 +2,7 @@
 
 use super::{Ask, Call, Printed};
 use crate::Found;
+use orrery_sim::SharedSort;
 
 /// Runs `getent`.
 pub fn getent(call: Call, ask: Ask) -> Printed {
@@ -12,7 +13,7 @@ pub fn getent(call: Call, ask: Ask) -> Printed {
     let Found::Addresses(full, mut addresses) = call.resolver.find(name, ask) else {
         return (String::new(), 2);
     };
-    addresses.sort_unstable();
+    addresses.shared_sort();
     let mut text = String::new();
     for (at, ip) in addresses.iter().map(ToString::to_string).enumerate() {
         let found = if at == 0 { full.as_str() } else { "" };

@@ -13,7 +13,7 @@ use crate::command::{Applied, Command};
 use crate::mvcc::StoredValue;
 use crate::rpc::{Error, LeaseStatus, Reply, Request, Response};
 use orrery_raft::Role;
-use orrery_sim::{Address, Duration, Time};
+use orrery_sim::{Address, Duration, SharedSort, Time};
 
 /// How long a leader waits before it proposes again to revoke a lease that has ended. Models
 /// expiredLeaseRetryInterval.
@@ -193,7 +193,7 @@ impl<V: StoredValue> Member<V> {
     pub(super) fn leases(&self) -> Vec<i64> {
         let leads = self.node.role() == Role::Leader;
         let mut ids: Vec<i64> = self.state.lessor.ids().collect();
-        ids.sort_by_key(|id| self.leading.expiries.get(id).filter(|_| leads));
+        ids.shared_sort_by_key(|id| self.leading.expiries.get(id).filter(|_| leads));
         ids
     }
 

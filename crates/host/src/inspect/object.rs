@@ -11,7 +11,7 @@ use orrery_cluster::Record;
 use orrery_etcd::mvcc::KeyValue;
 use orrery_manifest as manifest;
 use orrery_scheduler::{self as scheduler, explain};
-use orrery_sim::{Duration, RecordId, Time};
+use orrery_sim::{Duration, RecordId, SharedSort, Time};
 use orrery_view::inspector::{EventView, InspectorView};
 use orrery_view::node::Power;
 use orrery_view::story::{Actor, Answer, Deed};
@@ -171,6 +171,6 @@ pub fn events(source: Source<'_>, id: &ObjectId) -> Vec<EventView> {
         })
         .collect();
     // Their times are whole seconds mostly; the store knows better what came last.
-    events.sort_by_key(|(revision, _)| std::cmp::Reverse(*revision));
+    events.shared_sort_by_key(|(revision, _)| std::cmp::Reverse(*revision));
     events.into_iter().map(|(_, view)| view).collect()
 }

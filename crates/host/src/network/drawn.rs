@@ -8,7 +8,7 @@ use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 use orrery_api::Key;
 use orrery_cluster::{Hop, Session, Trouble};
 use orrery_cni as cni;
-use orrery_sim::RecordId;
+use orrery_sim::{RecordId, SharedSort};
 use orrery_view::network::{
     Cell, Column, Freshness, Goal, NetworkView, NodeRules, Outcome, RequestRow, ServiceRow, Spot,
     Station, Way, columns, sending,
@@ -61,7 +61,7 @@ impl<'a> Drawing<'a> {
             // What is drawn is to be seen without looking for it.
             let cluster = self.session.cluster();
             let chosen = self.chosen.and_then(|(_, call)| call.target(cluster).service);
-            served.sort_by_key(|served| Some(&served.id) != chosen.as_ref());
+            served.shared_sort_by_key(|served| Some(&served.id) != chosen.as_ref());
         }
         let services = served.into_iter().map(|served| self.row(served, &columns, &bursts));
         let mut view = NetworkView {
@@ -119,7 +119,7 @@ impl<'a> Drawing<'a> {
         }
         // The way leaves below the last one.
         let chosen = self.caller();
-        callers.sort_by_key(|(pod, _)| Some(&pod.name) == chosen.as_ref());
+        callers.shared_sort_by_key(|(pod, _)| Some(&pod.name) == chosen.as_ref());
         callers
     }
 
@@ -128,7 +128,7 @@ impl<'a> Drawing<'a> {
         let used = pods.filter_map(|(pod, _)| pod.node.clone());
         let nodes: BTreeSet<SmolStr> = used.chain(self.picture.workers.keys().cloned()).collect();
         let mut nodes: Vec<SmolStr> = nodes.into_iter().collect();
-        nodes.sort_by(|one, other| natural(one, other));
+        nodes.shared_sort_by(|one, other| natural(one, other));
         let on_way = self.chosen.map(|(_, call)| self.nodes_of(call)).unwrap_or_default();
         let own = columns(&nodes, &on_way);
         let column = |name: &SmolStr| super::column(self.session, self.picture, name);
@@ -198,7 +198,7 @@ impl<'a> Drawing<'a> {
         // The way comes in at the first one.
         let goal = self.chosen.and_then(|(_, call)| goal(call));
         let mut pods = served.pods.clone();
-        pods.sort_by_key(|(pod, _)| Some(&pod.name) != goal.as_ref());
+        pods.shared_sort_by_key(|(pod, _)| Some(&pod.name) != goal.as_ref());
         ServiceRow {
             id: served.id.clone(),
             address: match served.ip.as_str() {

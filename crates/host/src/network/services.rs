@@ -10,6 +10,7 @@ use orrery_api::{Codec, Collection, Key, Object, Resource, Value};
 use orrery_cluster::Cluster;
 use orrery_cni::{View, Way};
 use orrery_kubelet::workload;
+use orrery_sim::SharedSort;
 use orrery_view::network::{Deserted, Guard};
 use orrery_view::picture::Picture;
 use orrery_view::pod::{PodId, PodLook, PodView};
@@ -73,7 +74,7 @@ pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<Served> {
         let id = ObjectId::new("Service", object.namespace(), object.name());
         let slices = slices.get(&object.key()).map_or(&[][..], Vec::as_slice);
         let mut pods: Vec<Pod> = slices.iter().flat_map(|it| pods_of(it, picture)).collect();
-        pods.sort_by(|one, other| one.0.name.cmp(&other.0.name));
+        pods.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
         pods.dedup_by(|one, other| one.0.id == other.0.id);
         let first = pods.first().map(|(pod, _)| Key::new(&pod.namespace, &pod.name));
         let first = first.and_then(|key| of(Resource::PODS).get(&key));
@@ -107,7 +108,7 @@ pub fn idle(cluster: &Cluster, picture: &Picture, served: &[Served]) -> Vec<Pod>
         .filter(|pod| pod.look == PodLook::Ready && !pod.is_of_system() && !is_served(pod))
         .filter_map(|pod| with_wget(cluster, pod))
         .collect();
-    idle.sort_by(|one, other| one.0.name.cmp(&other.0.name));
+    idle.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
     idle
 }
 

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 
 use crate::names::{instant, place_of};
 use orrery_cluster::{Component, Record, Search, Session, Time};
-use orrery_sim::{Duration, RecordId};
+use orrery_sim::{Duration, RecordId, SharedSort};
 use orrery_view::format;
 use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::sheet::{Block, Cell, Choice, Filter, Head, Press, Sheet};
@@ -42,7 +42,7 @@ pub fn sheet(session: &Session, filter: &Filter, lang: Lang) -> Sheet {
         found.extend(of_components(session, &mut search));
     }
     found.retain(|line| cluster.now().since(line.0) <= period);
-    found.sort_by_key(|line| Reverse(line.0));
+    found.shared_sort_by_key(|line| Reverse(line.0));
     let head = match cluster.collected_lines() {
         0 => {
             let install = Intent::Apply { file: "logging.yaml".into(), text: COLLECTOR.into() };

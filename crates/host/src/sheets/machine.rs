@@ -5,7 +5,7 @@ use orrery_cluster::{Cluster, Engine};
 use orrery_kubelet::Kubelet;
 use orrery_machines::diagnosis::{Ailment, Finding};
 use orrery_machines::tools::{Look, Service, Unit, journal};
-use orrery_sim::HostId;
+use orrery_sim::{HostId, SharedSort};
 use orrery_view::intent::Intent;
 use orrery_view::manuscript::FileView;
 use orrery_view::pod::PodLook;
@@ -136,7 +136,7 @@ fn containers(kubelet: &Kubelet, look: &Look<'_>, lang: Lang) -> Vec<Block> {
     all.retain(|(seen, run)| {
         seen.containers().all(|it| it.name != run.name || it.attempt <= run.attempt)
     });
-    all.sort_by_key(|(_, run)| (run.is_running(), run.name.clone()));
+    all.shared_sort_by_key(|(_, run)| (run.is_running(), run.name.clone()));
     let rows = all.iter().take(CONTAINERS_MAX).map(|(seen, run)| {
         let state = match run.exited().map(|ending| ending.code) {
             _ if run.is_running() => Cell::State(PodLook::Ready, "Running".into()),

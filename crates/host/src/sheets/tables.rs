@@ -3,6 +3,7 @@
 use crate::names::object_id;
 use orrery_api::{Clock, Object, Resource};
 use orrery_cluster::{Cluster, Search};
+use orrery_sim::SharedSort;
 use orrery_view::sheet::{Block, Cell, Choice, Filter, Sheet, runs};
 use orrery_view::subject::ObjectId;
 use orrery_view::words::Lang;
@@ -15,7 +16,7 @@ pub fn sheet(cluster: &Cluster, filter: &Filter, lang: Lang) -> Sheet {
         return Sheet { blocks: vec![Block::Note(lang.sheet_no_api().into())], ..Sheet::default() };
     };
     let mut kinds: Vec<Resource> = server.resources().filter(|it| *it != Resource::PODS).collect();
-    kinds.sort_by_key(|it| it.info().kind);
+    kinds.shared_sort_by_key(|it| it.info().kind);
     kinds.insert(0, Resource::PODS);
     let resource = kinds
         .iter()

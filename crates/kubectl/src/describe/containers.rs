@@ -2,6 +2,7 @@
 
 use super::sheet::{Sheet, joined, moment, or_none, scalar, truth};
 use orrery_api::{Quantity, Value};
+use orrery_sim::SharedSort;
 
 /// Writes containers down; with their statuses and pod, if there is one. `space` moves those of a
 /// template in.
@@ -240,7 +241,7 @@ fn mounts(container: &Value, sheet: &mut Sheet) {
     let mut mounts: Vec<&Value> = container.at("volumeMounts").items().iter().collect();
     let none = if mounts.is_empty() { "\t<none>" } else { "" };
     sheet.line(2, format!("Mounts:{none}"));
-    mounts.sort_by_key(|mount| mount.at("mountPath").text().to_owned());
+    mounts.shared_sort_by_key(|mount| mount.at("mountPath").text().to_owned());
     for mount in mounts {
         let mut flags = vec![if truth(mount.at("readOnly")) { "ro" } else { "rw" }.to_owned()];
         let part = mount.at("subPath").text();

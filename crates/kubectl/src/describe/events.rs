@@ -7,7 +7,7 @@ use crate::script::{Ctx, Flow};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::Selection;
 use orrery_api::{Codec, MicroTime, Object, Resource, Timestamp, Value, age};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// Asks for the events about `object` and shows them.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
@@ -52,7 +52,7 @@ fn identity(object: &Object) -> String {
 
 /// Events by the moment at which they were seen last. Models SortableEvents.
 pub fn sorted(mut events: Vec<Value>) -> Vec<Value> {
-    events.sort_by_key(last_seen);
+    events.shared_sort_by_key(last_seen);
     events
 }
 

@@ -7,6 +7,7 @@ use orrery_api::resources::{pod_limits, pod_requests};
 use orrery_api::rpc::Selection;
 use orrery_api::types::{Pod, ResourceList};
 use orrery_api::{Key, Object, Quantity, Resource, Value, age};
+use orrery_sim::SharedSort;
 
 /// The labels that say what a node is for.
 const ROLE: &str = "node-role.kubernetes.io/";
@@ -56,7 +57,7 @@ fn taints(taints: &[Value], sheet: &mut Sheet) {
         })
         .collect();
     // By effect, then by key, as printTaintsMultiline sorts them.
-    lines.sort_by_key(|line| {
+    lines.shared_sort_by_key(|line| {
         let (rest, effect) = line.rsplit_once(':').unwrap_or((line, ""));
         (effect.to_owned(), rest.to_owned())
     });

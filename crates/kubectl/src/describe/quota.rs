@@ -3,6 +3,7 @@
 use super::sheet::{Sheet, scalar};
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, Value};
+use orrery_sim::SharedSort;
 
 /// Writes a quota down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
@@ -36,7 +37,7 @@ pub fn scopes(quota: &Value, level: usize, sheet: &mut Sheet) {
     if scopes.is_empty() {
         return;
     }
-    scopes.sort_unstable();
+    scopes.shared_sort();
     sheet.field(level, "Scopes", scopes.join(", "));
     for scope in scopes {
         let help = match scope {

@@ -5,6 +5,7 @@ use super::{containers, volumes};
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Value};
+use orrery_sim::SharedSort;
 
 /// Writes a template down.
 pub fn describe(template: &Value, sheet: &mut Sheet) {
@@ -30,7 +31,7 @@ pub fn describe(template: &Value, sheet: &mut Sheet) {
 /// Tolerations, a line each, by their keys. Models printTolerationsMultilineWithIndent.
 pub fn tolerations(tolerations: &[Value]) -> Vec<String> {
     let mut sorted: Vec<&Value> = tolerations.iter().collect();
-    sorted.sort_by_key(|toleration| toleration.at("key").text().to_owned());
+    sorted.shared_sort_by_key(|toleration| toleration.at("key").text().to_owned());
     let line = |toleration: &&Value| {
         let (key, value) = (toleration.at("key").text(), toleration.at("value").text());
         let effect = toleration.at("effect").text();
@@ -56,7 +57,7 @@ pub fn tolerations(tolerations: &[Value]) -> Vec<String> {
 pub fn spread_constraints(spec: &Value, space: &str, sheet: &mut Sheet) {
     let mut constraints: Vec<&Value> =
         spec.at("topologySpreadConstraints").items().iter().collect();
-    constraints.sort_by_key(|constraint| constraint.at("topologyKey").text().to_owned());
+    constraints.shared_sort_by_key(|constraint| constraint.at("topologyKey").text().to_owned());
     let line = |constraint: &&Value| {
         let (key, when) =
             (constraint.at("topologyKey").text(), constraint.at("whenUnsatisfiable").text());

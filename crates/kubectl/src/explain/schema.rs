@@ -7,6 +7,7 @@
 use crate::describe::sheet::scalar;
 use orrery_api::schema::{Field, Ty, Type, TypeId, descriptions};
 use orrery_api::{Fields, Resource, Str, Value};
+use orrery_sim::SharedSort;
 
 /// What is to be explained.
 #[derive(Clone, Debug)]
@@ -114,7 +115,7 @@ impl Schema {
                 fields
             }
         };
-        fields.sort_by(|a, b| a.name.cmp(&b.name));
+        fields.shared_sort_by(|a, b| a.name.cmp(&b.name));
         fields
     }
 }

@@ -8,6 +8,7 @@ use super::place::wrong_kind;
 use super::resource::scalar;
 use orrery_api::schema::{ListType, Merge, Ty, Type};
 use orrery_api::{Fields, Resource, Str, Value};
+use orrery_sim::SharedSort;
 
 const DIRECTIVE: &str = "$patch";
 /// Longer lists are not merged: each item is compared with all others.
@@ -156,7 +157,7 @@ fn maps(old: Option<&Value>, patch: Option<&Value>, shape: Shape) -> Result<Opti
         .filter_map(Value::as_map)
         .flat_map(|fields| fields.iter().map(|(name, _)| name.clone()))
         .collect();
-    names.sort_unstable();
+    names.shared_sort();
     names.dedup();
     let field =
         |value: &Value, name: &str| value.as_map().and_then(|fields| fields.get(name).cloned());

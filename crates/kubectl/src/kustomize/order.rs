@@ -5,6 +5,7 @@
 use super::id::{Gvk, Id};
 use super::resources::Resources;
 use orrery_api::{Str, Value};
+use orrery_sim::SharedSort;
 
 const FIRST: [&str; 22] = [
     "Namespace",
@@ -58,7 +59,7 @@ pub fn sort(resources: &mut Resources, options: &Value) -> Result<(), String> {
         Some(at) => at as i64 - first.len() as i64,
         None => 0,
     };
-    resources.0.sort_by_cached_key(|resource| {
+    resources.0.shared_sort_by_cached_key(|resource| {
         let Id { gvk, name, namespace, .. } = resource.id();
         let named =
             |text: &Str, other: &str| if text.is_empty() { other.into() } else { text.clone() };

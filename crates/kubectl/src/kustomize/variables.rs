@@ -9,6 +9,7 @@ use super::place::Made;
 use super::replacements;
 use super::resources::Resources;
 use orrery_api::{Str, Value};
+use orrery_sim::SharedSort;
 
 /// A variable.
 #[derive(Clone, PartialEq, Debug)]
@@ -92,7 +93,7 @@ pub fn resolve(
     variables: &[Variable],
 ) -> Result<Option<String>, String> {
     let mut sorted = variables.to_vec();
-    sorted.sort_by(|a, b| a.name.cmp(&b.name));
+    sorted.shared_sort_by(|a, b| a.name.cmp(&b.name));
     let mut values = Vec::new();
     for variable in &sorted {
         let has =

@@ -15,6 +15,7 @@ use crate::walk::Walk;
 use crate::{options, revisions};
 use orrery_api::{Key, Object, Resource, quote};
 use orrery_cli_runtime::text::Text;
+use orrery_sim::SharedSort;
 
 /// The annotation that says why a revision was made.
 pub const CAUSE: &str = "kubernetes.io/change-cause";
@@ -89,7 +90,7 @@ impl History {
             )),
             _ => error,
         })?;
-        sets.sort_by_key(revisions::number);
+        sets.shared_sort_by_key(revisions::number);
         if !self.format.is_human() {
             let shown = match self.revision {
                 0 => &sets[..],

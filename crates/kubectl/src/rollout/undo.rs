@@ -15,6 +15,7 @@ use crate::task::Task;
 use crate::walk::Walk;
 use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Key, Object, Resource, Value, quote};
+use orrery_sim::SharedSort;
 
 /// The command.
 pub const COMMAND: Command = Command {
@@ -133,7 +134,7 @@ impl Undo {
     /// The revision to go back to. Models deploymentRevision.
     fn wanted<'a>(&self, object: &Object, sets: &'a [Object]) -> Result<&'a Object, Error> {
         let mut by_number: Vec<&Object> = sets.iter().collect();
-        by_number.sort_by_key(|set| std::cmp::Reverse(revisions::number(set)));
+        by_number.shared_sort_by_key(|set| std::cmp::Reverse(revisions::number(set)));
         if self.revision != 0 {
             let found = by_number.iter().find(|set| revisions::number(set) == self.revision);
             let revision = self.revision;

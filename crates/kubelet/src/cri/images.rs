@@ -7,7 +7,7 @@ use super::Reference;
 use super::registry::{self, Image, PullError};
 use orrery_api::Str;
 use orrery_api::types::ContainerImage;
-use orrery_sim::{Duration, Map, Set};
+use orrery_sim::{Duration, Map, Set, SharedSort};
 
 /// How many images a node lists in its status. Models nodeStatusMaxImages.
 const LISTED_MAX: usize = 50;
@@ -103,7 +103,7 @@ impl ImageStore {
     /// Models pkg/kubelet/nodestatus/setters.go Images.
     pub fn list(&self) -> Vec<ContainerImage> {
         let mut images: Vec<_> = self.images.values().collect();
-        images.sort_by(|a, b| b.bytes.cmp(&a.bytes).then_with(|| a.name.cmp(&b.name)));
+        images.shared_sort_by(|a, b| b.bytes.cmp(&a.bytes).then_with(|| a.name.cmp(&b.name)));
         let listed = |image: &Arc<StoredImage>| ContainerImage {
             names: [image.id.clone(), image.name.clone()].into(),
             size_bytes: image.bytes as i64,

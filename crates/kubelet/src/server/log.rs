@@ -15,7 +15,7 @@ use orrery_api::rpc::NodeRequest;
 use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpResponse, Key, LogOptions, MicroTime, Str, quote};
 use orrery_programs::{Input, Stream as Channel};
-use orrery_sim::{Address, Duration, HostId, Time};
+use orrery_sim::{Address, Duration, HostId, SharedSort, Time};
 use orrery_workload::{self as workload, Inside};
 
 /// How far a log has been read.
@@ -223,7 +223,7 @@ impl Kubelet {
             // The runtime writes a line down when it is whole.
             lines.retain(|line| line.text.ends_with('\n'));
         }
-        lines.sort_by_key(|line| line.time);
+        lines.shared_sort_by_key(|line| line.time);
         (lines, inside.next_event())
     }
 }

@@ -10,7 +10,7 @@ use crate::container;
 use orrery_api::prometheus::Page;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Timestamp, Value};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, SharedSort, Time};
 use orrery_workload::usage;
 
 /// What a machine uses beside its pods: thousandths of a processor, and bytes.
@@ -89,7 +89,7 @@ impl Kubelet {
                 all.push(Used { pod, container, started, cpu, memory });
             }
         }
-        all.sort_by(|a, b| (&a.container, &a.pod).cmp(&(&b.container, &b.pod)));
+        all.shared_sort_by(|a, b| (&a.container, &a.pod).cmp(&(&b.container, &b.pod)));
         all
     }
 

@@ -13,7 +13,7 @@ use super::*;
 use orrery_api::rpc::{Call, DeleteOptions, Patch, Payload, ToClient, ToServer};
 use orrery_api::types::{ContainerStatus, Event, EventBody, Pod, PodStatus};
 use orrery_api::{Key, Object, Quantity, Resource, Str, StrMap, Value};
-use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
+use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, SharedSort, Time};
 use orrery_testkit::FakeServer;
 
 /// A node with 4 CPUs and 8 GiB.
@@ -224,7 +224,7 @@ impl Lab {
             .filter(|(_, event)| event.involved_object.name == name)
             .collect();
         // By creation: an event that came again was written again.
-        told.sort_by_key(|(revision, event)| (event.first_timestamp, *revision));
+        told.shared_sort_by_key(|(revision, event)| (event.first_timestamp, *revision));
         let line = |(_, event): &(u64, Arc<EventBody>)| {
             let field = match event.involved_object.field_path.as_str() {
                 "" => String::new(),

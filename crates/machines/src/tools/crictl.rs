@@ -9,7 +9,7 @@ use orrery_api::{Timestamp, Value, quote};
 use orrery_kubelet::cri::Container;
 use orrery_kubelet::{Kubelet, Seen};
 use orrery_programs::regex::Regex;
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// What stands in columns of identities.
 const SHORT: usize = 13;
@@ -190,7 +190,7 @@ fn ps(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
             is_state && fits(&run.name, name) && (pod.is_empty() || of_pod)
         })
         .collect();
-    found.sort_by_key(|(seen, run)| std::cmp::Reverse((since(seen, run), run.attempt)));
+    found.shared_sort_by_key(|(seen, run)| std::cmp::Reverse((since(seen, run), run.attempt)));
     let last = args.value(&["--last", "-n"]).and_then(|count| count.parse().ok());
     let last = if args.has(&["-l", "--latest"]) { Some(1) } else { last };
     found.truncate(last.unwrap_or(usize::MAX));
@@ -233,7 +233,7 @@ fn pods(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
                 && label.is_none_or(|(key, value)| labels.get(key).is_some_and(|it| it == value))
         })
         .collect();
-    found.sort_by_key(|seen| std::cmp::Reverse(seen.since()));
+    found.shared_sort_by_key(|seen| std::cmp::Reverse(seen.since()));
     let id = |seen: &Seen<'_>| seen.sandbox().map(|it| it.id.to_string()).unwrap_or_default();
     if args.has(&["-q", "--quiet"]) {
         return Outcome::said(found.iter().map(|seen| id(seen) + "\n").collect::<String>());
@@ -279,7 +279,7 @@ fn images(args: &Args<'_>, kubelet: &Kubelet) -> Outcome {
             vec![name.to_owned(), tag.to_owned(), short(id(&image.names)), size(bytes)]
         })
         .collect();
-    rows.sort();
+    rows.shared_sort();
     rows.insert(0, head.map(str::to_owned).to_vec());
     Outcome::said(table(&rows))
 }

@@ -6,7 +6,7 @@
 use super::foreign::{self, Listed};
 use super::{Deed, Look, Outcome, crictl};
 use orrery_kubelet::cri::{self, Engine};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, SharedSort};
 
 const RUNTIME: &str = "io.containerd.runc.v2";
 const MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";
@@ -67,7 +67,7 @@ pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
     }
     let is_ours = namespace == "k8s.io" && look.about.runtime == Engine::Containerd;
     let mut all = foreign::with_pods(namespace, look);
-    all.sort_by(|a, b| a.id.cmp(&b.id));
+    all.shared_sort_by(|a, b| a.id.cmp(&b.id));
     let quiet = words.iter().any(|word| matches!(*word, "-q" | "--quiet"));
     match words[..] {
         ["version" | "v", ..] => Outcome::said(
@@ -177,7 +177,7 @@ fn images(look: &Look<'_>, is_ours: bool, quiet: bool) -> Outcome {
             ]);
         }
     }
-    rows.sort();
+    rows.shared_sort();
     if quiet {
         return Outcome::said(rows.iter().map(|row| format!("{}\n", row[0])).collect::<String>());
     }

@@ -9,7 +9,7 @@ use super::text::{ago, columns, size};
 use super::{Deed, Look, Outcome, crictl};
 use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
-use orrery_sim::Duration;
+use orrery_sim::{Duration, SharedSort};
 
 /// Flags that have a value.
 const VALUED: [&str; 8] = ["--env", "--name", "--network", "--restart", "--tail", "-e", "-p", "-v"];
@@ -133,7 +133,7 @@ fn values<'a>(flags: &[&'a str], names: &[&str]) -> Vec<&'a str> {
 
 fn ps(mut all: Vec<Listed>, is_all: bool, is_quiet: bool, look: &Look<'_>) -> Outcome {
     all.retain(|it| is_all || it.ended.is_none());
-    all.sort_by_key(|it| std::cmp::Reverse(it.since));
+    all.shared_sort_by_key(|it| std::cmp::Reverse(it.since));
     if is_quiet {
         return Outcome::said(all.iter().map(|it| format!("{:.12}\n", it.id)).collect::<String>());
     }

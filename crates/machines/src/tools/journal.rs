@@ -10,7 +10,7 @@ use crate::manifest::{self, Unreadable};
 use orrery_api::{Str, klog, quote};
 use orrery_kubelet::Seen;
 use orrery_kubelet::cri;
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, SharedSort, Time};
 
 /// How long the kubelet takes before it follows its pods.
 const BEGIN: Duration = Duration::from_millis(900);
@@ -68,7 +68,7 @@ pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
         let mut said = kubelet(look, started);
         let end = stopped.unwrap_or(look.now);
         said.retain(|said| (started..=end).contains(&said.at));
-        said.sort_by_key(|said| said.at);
+        said.shared_sort_by_key(|said| said.at);
         lines.extend(said.iter().map(|said| line(said, (host, name, pid))));
     }
     if let Some(trouble @ Trouble { why, at, count }) = trouble {

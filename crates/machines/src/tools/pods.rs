@@ -5,7 +5,7 @@ use super::text::{size, table};
 use super::{Look, Outcome};
 use orrery_api::{Timestamp, Value, quote};
 use orrery_kubelet::Kubelet;
-use orrery_sim::{Fingerprint, Time};
+use orrery_sim::{Fingerprint, SharedSort, Time};
 
 /// `crictl inspectp ID...`: how a sandbox is, as far as it is simulated.
 pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, look: &Look<'_>) -> Outcome {
@@ -101,7 +101,7 @@ pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
             "0B".to_owned(),
         ]);
     }
-    rows.sort();
+    rows.shared_sort();
     let head = ["CONTAINER", "NAME", "CPU %", "MEM", "DISK", "INODES", "SWAP"];
     rows.insert(0, head.map(str::to_owned).to_vec());
     Outcome::said(table(&rows))

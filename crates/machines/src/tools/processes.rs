@@ -8,7 +8,7 @@ use orrery_kubelet::Seen;
 use orrery_kubelet::cri::Engine;
 use orrery_kubelet::cri::{self, Container};
 use orrery_kubelet::workload;
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, SharedSort, Time};
 
 /// A process.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -70,7 +70,7 @@ pub fn all(look: &Look<'_>) -> Vec<Process> {
             all.push(one(&run.id.to_string(), parent, since, command(&seen, run)));
         }
     }
-    all.sort_by_key(|process| process.pid);
+    all.shared_sort_by_key(|process| process.pid);
     all
 }
 

@@ -11,6 +11,7 @@ use crate::systemd::Units;
 use orrery_api::Str;
 use orrery_kubelet::cri;
 use orrery_programs::Stream;
+use orrery_sim::SharedSort;
 
 /// `systemctl COMMAND [UNIT]...`.
 pub fn systemctl(args: &[&str], look: &Look<'_>) -> Outcome {
@@ -132,7 +133,7 @@ fn group(own: Option<u32>, look: &Look<'_>) -> String {
         .map(|process| (process.pid, process.command))
         .collect();
     all.extend(own.map(|pid| (pid, Unit::CONTAINERD.command(look))));
-    all.sort();
+    all.shared_sort();
     let tasks = 11 * all.len();
     let limit = if own.is_some() { " (limit: 28907)" } else { "" };
     let mut out = format!(

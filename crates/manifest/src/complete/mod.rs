@@ -12,6 +12,7 @@ use super::diagnose::{all_kinds, type_at};
 use super::place::{Pos, Span};
 use orrery_api::schema::{Field, Ty, Type};
 use orrery_api::{Path, Resource, Step, Str};
+use orrery_sim::SharedSort;
 use outline::{Outline, Target};
 
 /// What may be written at a place.
@@ -73,7 +74,9 @@ fn keys(ty: Option<&'static Type>, path: &Path, present: &[Str]) -> Vec<Completi
     let is_root = path.0.is_empty();
     let absent = ty.fields.iter().filter(|field| !present.iter().any(|p| p == field.name));
     let mut items: Vec<_> = absent.map(|field| completion(field, is_root)).collect();
-    items.sort_by_key(|item| !matches!(item.kind, CompletionKind::Field { required: true, .. }));
+    items.shared_sort_by_key(|item| {
+        !matches!(item.kind, CompletionKind::Field { required: true, .. })
+    });
     items
 }
 
@@ -117,7 +120,7 @@ fn kinds(api_version: &str) -> Vec<Completion> {
             kind: CompletionKind::Kind(version),
         })
         .collect();
-    items.sort_by(|a, b| a.label.cmp(&b.label));
+    items.shared_sort_by(|a, b| a.label.cmp(&b.label));
     items
 }
 
@@ -126,7 +129,7 @@ fn api_versions(kind: &str) -> Vec<Completion> {
         .filter(|(_, known)| kind.is_empty() || *known == kind)
         .map(|(version, _)| version)
         .collect();
-    versions.sort();
+    versions.shared_sort();
     versions.dedup();
     let item = |v: String| Completion { label: v.into(), kind: CompletionKind::ApiVersion };
     versions.into_iter().map(item).collect()

@@ -18,6 +18,7 @@ use super::place::{Pos, Span};
 use super::read::{Document, Documents, Piece, SyntaxError};
 use super::yaml;
 use orrery_api::{Path, Str, quote};
+use orrery_sim::SharedSort;
 
 pub(super) use document::type_at;
 pub(super) use known::all as all_kinds;
@@ -142,7 +143,7 @@ impl Diagnoser {
                 }
             }
         }
-        found.sort_by_key(|diagnostic| (diagnostic.span.from, diagnostic.severity));
+        found.shared_sort_by_key(|diagnostic| (diagnostic.span.from, diagnostic.severity));
         found.truncate(DIAGNOSTICS_MAX);
         found
     }

@@ -6,6 +6,7 @@ use super::machine::name_in;
 use super::{Args, Call, Outcome};
 use crate::files::{Entry, Fault, Kind, folder_of, link_at, walk};
 use orrery_api::{Str, Timestamp};
+use orrery_sim::SharedSort;
 
 /// How a file is shown.
 #[derive(Clone, Copy)]
@@ -21,7 +22,7 @@ struct Shown {
 pub fn ls(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let mut names = if args.words.is_empty() { vec!["."] } else { args.words.clone() };
-    names.sort_unstable();
+    names.shared_sort();
     let shown = Shown {
         long: args.has('l') || args.has('n'),
         numbers: args.has('n'),
@@ -67,7 +68,7 @@ pub fn ls(call: &mut Call<'_>) -> Outcome {
             inside.splice(0..0, [(".".into(), entry(&path)), ("..".into(), above)]);
         }
         if args.has('t') {
-            inside.sort_by_key(|(_, entry)| std::cmp::Reverse(entry.changed));
+            inside.shared_sort_by_key(|(_, entry)| std::cmp::Reverse(entry.changed));
         }
         if args.has('r') {
             inside.reverse();

@@ -5,6 +5,7 @@
 use super::{Args, Call, Outcome};
 use crate::Place;
 use orrery_api::Str;
+use orrery_sim::SharedSort;
 
 /// What `uname -r` says.
 const KERNEL: &str = "6.1.0";
@@ -63,7 +64,7 @@ pub fn id(call: &mut Call<'_>) -> Outcome {
     if !all.contains(&group) {
         all.push(group);
     }
-    all.sort_unstable();
+    all.shared_sort();
     let named = |number: u32, name: Option<String>| match name {
         Some(name) => format!("{number}({name})"),
         None => number.to_string(),
@@ -124,7 +125,7 @@ pub fn env(call: &mut Call<'_>) -> Outcome {
         _ => 2,
     };
     let mut all: Vec<(&Str, &Str)> = call.shell.exported().collect();
-    all.sort_by_key(|(name, _)| rank(name));
+    all.shared_sort_by_key(|(name, _)| rank(name));
     let lines: String = all.into_iter().map(|(name, value)| format!("{name}={value}\n")).collect();
     call.say(lines);
     Ok(0)

@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 
 use super::{Args, Call, Outcome};
+use orrery_sim::SharedSort;
 
 /// `sort [-rnuhVf] [-k N[,N][nr]] [-t C] [FILE]...`.
 pub fn sort(call: &mut Call<'_>) -> Outcome {
@@ -26,7 +27,7 @@ pub fn sort(call: &mut Call<'_>) -> Outcome {
         });
         orders.fold(Ordering::Equal, Ordering::then)
     };
-    lines.sort_by(|a, b| {
+    lines.shared_sort_by(|a, b| {
         let order = by(a, b);
         let order = if args.has('r') { order.reverse() } else { order };
         match args.has('u') || args.has('s') {

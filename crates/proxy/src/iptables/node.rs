@@ -5,6 +5,7 @@
 
 use super::{LOCALNET, Table, Tables, Target};
 use orrery_api::Str;
+use orrery_sim::SharedSort;
 
 /// The chain that the kubelet looks for.
 const KUBELET: &str = "KUBE-KUBELET-CANARY";
@@ -18,7 +19,7 @@ impl Tables {
         // It puts its own rule before those that are there.
         for chain in ["INPUT", "OUTPUT"] {
             if let Some(rules) = self.filter.chains.get_mut(chain) {
-                rules.sort_by_key(|rule| rule.target != Target::Chain(LOCALNET.into()));
+                rules.shared_sort_by_key(|rule| rule.target != Target::Chain(LOCALNET.into()));
             }
         }
         for table in [&mut mangle, &mut self.filter, &mut self.nat] {

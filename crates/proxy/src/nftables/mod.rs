@@ -16,6 +16,7 @@ pub use rule::{Rule, Verdict};
 use super::{Endpoint, Node, Portal};
 use orrery_api::Str;
 use orrery_network::Protocol;
+use orrery_sim::SharedSort;
 
 /// What maps look for: an address, a protocol and a port.
 type Portals = BTreeMap<(Ipv4Addr, Protocol, u16), Entry>;
@@ -78,7 +79,7 @@ impl Table {
             chains: BTreeMap::new(),
         };
         portals.iter().for_each(|portal| service::write(&mut table, node, portal));
-        table.cluster_ips.sort_unstable();
+        table.cluster_ips.shared_sort();
         table.cluster_ips.dedup();
         table
     }

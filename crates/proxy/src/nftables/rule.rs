@@ -5,6 +5,7 @@ use std::fmt;
 use crate::Endpoint;
 use orrery_api::Str;
 use orrery_network::{Cidr, Protocol};
+use orrery_sim::SharedSort;
 
 /// Where a packet goes on.
 #[derive(Clone, PartialEq, Debug)]
@@ -177,7 +178,7 @@ fn sources(ranges: &[Cidr]) -> String {
         return if one.is_one() { one.address().to_string() } else { one.to_string() };
     }
     let mut ends: Vec<(u32, u32)> = ranges.iter().map(|range| range.ends()).collect();
-    ends.sort_unstable();
+    ends.shared_sort();
     let mut joined: Vec<(u32, u32)> = Vec::new();
     for (first, last) in ends {
         match joined.last_mut() {

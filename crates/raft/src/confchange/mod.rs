@@ -11,7 +11,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use super::entry::{EntryData, bytes_len, uint_len};
-use orrery_sim::Fingerprint;
+use orrery_sim::{Fingerprint, SharedSort};
 
 pub use changer::{ChangeError, Changer};
 pub(super) use restore::restore;
@@ -91,7 +91,7 @@ impl ConfState {
     /// The configuration of voters alone.
     pub fn of_voters(voters: impl IntoIterator<Item = u64>) -> Self {
         let mut voters: Vec<u64> = voters.into_iter().collect();
-        voters.sort_unstable();
+        voters.shared_sort();
         Self { voters, ..Self::default() }
     }
 

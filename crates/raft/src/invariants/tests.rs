@@ -7,7 +7,7 @@ use super::super::{
     RawNode, Snapshot, Storage,
 };
 use super::*;
-use orrery_sim::Rng;
+use orrery_sim::{Rng, SharedSort};
 
 const SCOPE: Scope = Scope { depth: 100, leaders_store_first: true };
 
@@ -56,7 +56,7 @@ fn broken(history: &mut History, nodes: &[&RawNode<Bytes>]) -> Vec<Rule> {
     let views: Vec<_> = nodes.iter().map(|node| View::running(node)).collect();
     let found = check(history, &views, SCOPE);
     let mut rules: Vec<Rule> = found.iter().map(|violation| violation.rule).collect();
-    rules.sort();
+    rules.shared_sort();
     rules.dedup();
     rules
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use super::VoteResult;
+use orrery_sim::SharedSort;
 
 /// Up to how many voters the committed index is found without allocating.
 const ON_STACK: usize = 7;
@@ -48,7 +49,7 @@ impl MajorityConfig {
         for (slot, &id) in indexes.iter_mut().zip(&self.0) {
             *slot = acked(id).unwrap_or(0);
         }
-        indexes.sort_unstable();
+        indexes.shared_sort();
         indexes[count - (count / 2 + 1)]
     }
 
@@ -83,7 +84,7 @@ impl MajorityConfig {
         }
         let count = self.0.len();
         let mut indexes: Vec<u64> = self.0.iter().map(|&id| acked(id).unwrap_or(0)).collect();
-        indexes.sort_unstable();
+        indexes.shared_sort();
         let mut text = format!("{:count$}    idx\n", "");
         for &id in &self.0 {
             let index = acked(id);

@@ -8,6 +8,7 @@ use orrery_api::types::Service;
 use orrery_api::{Collection, Object, Resource, Value};
 use orrery_controllers as controllers;
 use orrery_dns::{Answer, Corefile, KUBEADM, Kind, Question, Resolver, Server, View, tools};
+use orrery_sim::SharedSort;
 
 /// What the cluster of the recordings held beside the objects that were applied.
 const CLUSTER: &str = "
@@ -185,7 +186,7 @@ fn sections(text: &str) -> Vec<String> {
     };
     let mut lines: Vec<String> = text.lines().map(line).filter(|line| !line.is_empty()).collect();
     for records in lines.chunk_by_mut(|a, b| !a.starts_with(";;") && !b.starts_with(";;")) {
-        records.sort();
+        records.shared_sort();
     }
     lines
 }
@@ -205,6 +206,6 @@ fn sorted(text: &str) -> Vec<String> {
     let end = text.find("(exit ").map_or(text.len(), |at| at + text[at..].find(')').unwrap_or(0));
     let mut lines: Vec<String> =
         text[..end].lines().map(|line| line.trim_end().to_owned()).collect();
-    lines.sort();
+    lines.shared_sort();
     lines
 }

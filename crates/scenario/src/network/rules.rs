@@ -5,6 +5,7 @@ use orrery_api::{Object, Value};
 use orrery_manifest::parse_json;
 use orrery_network::Cidr;
 use orrery_proxy::{Node, Portal, iptables, nftables};
+use orrery_sim::SharedSort;
 
 /// The Service that every cluster has, whose endpoint is a master.
 const KUBERNETES: &str = "
@@ -117,7 +118,7 @@ fn sorted_chains(text: &str) -> Vec<String> {
         keyed.push((chain.clone(), is_free, line));
     }
     for run in keyed.chunk_by_mut(|a, b| a.1 && b.1 && a.0 == b.0) {
-        run.sort();
+        run.shared_sort();
     }
     keyed.into_iter().map(|(_, _, line)| line).collect()
 }
@@ -135,12 +136,12 @@ fn sorted_table(text: &str) -> Vec<String> {
         match elements.and_then(|elements| elements.strip_suffix(" }")) {
             Some(elements) => {
                 let mut elements: Vec<String> = elements.split(", ").map(str::to_owned).collect();
-                elements.sort();
+                elements.shared_sort();
                 block.extend(elements);
             }
             None => block.push(line.to_owned()),
         }
     }
-    blocks.sort();
+    blocks.shared_sort();
     blocks.concat()
 }

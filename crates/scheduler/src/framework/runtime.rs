@@ -12,7 +12,7 @@ use crate::node_info::NodeInfo;
 use crate::pod::PodInfo;
 use orrery_api::Str;
 use orrery_api::rpc::Call;
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
 
 /// The plugins of a scheduler in their order, with the weights of those that score.
 #[derive(Clone, Copy)]
@@ -95,7 +95,7 @@ impl Framework {
                 }
             }
         }
-        narrowing.sort_unstable();
+        narrowing.shared_sort();
         diagnosis.plugins.extend(&narrowing);
         if filters.only.as_ref().is_some_and(BTreeSet::is_empty) {
             let words = nothing_left(&narrowing);

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_api::Str;
+use orrery_sim::SharedSort;
 
 /// How a plugin refuses.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -145,7 +146,7 @@ impl Diagnosis {
             // Upstream sorts the finished texts, so that 10 comes before 2.
             let counts = self.histogram();
             let mut parts: Vec<_> = counts.iter().map(|(why, n)| format!("{n} {why}")).collect();
-            parts.sort();
+            parts.shared_sort();
             if !parts.is_empty() {
                 text.push_str(&format!(" {}.", parts.join(", ")));
             }

@@ -15,6 +15,7 @@ use crate::pod::Placed;
 use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, Pod};
 use orrery_api::{Codec, Fields, Object, Str, Timestamp};
+use orrery_sim::SharedSort;
 
 /// The least number of candidates that are looked for, and the least share of nodes in percent.
 /// Models apis/config/v1/defaults.go DefaultPreemptionArgs.
@@ -131,7 +132,7 @@ fn select_victims(search: &Search<'_>, ctx: &Ctx<'_>, node: &Str) -> Result<Cand
     let mut cache = ctx.cache.clone();
     lesser.iter().for_each(|victim| cache.take(victim.pod.uid, node));
     fits(search, ctx, &cache, node)?;
-    lesser.sort_by_key(Victim::importance);
+    lesser.shared_sort_by_key(Victim::importance);
     let (guarded, free) = by_budget(lesser, ctx.listers.budgets);
     let mut candidate = Candidate { node: node.clone(), victims: Vec::new(), violations: 0 };
     for (is_guarded, victim) in
@@ -144,7 +145,7 @@ fn select_victims(search: &Search<'_>, ctx: &Ctx<'_>, node: &Str) -> Result<Cand
             candidate.victims.push(victim);
         }
     }
-    candidate.victims.sort_by_key(Victim::importance);
+    candidate.victims.shared_sort_by_key(Victim::importance);
     Ok(candidate)
 }
 

@@ -11,6 +11,7 @@ use crate::pod::PodInfo;
 use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::volumes::{self, BIND_COMPLETED, SELECTED_NODE};
 use orrery_api::{Key, Object, Resource, Str, StrMap, Value};
+use orrery_sim::SharedSort;
 
 /// See the module.
 pub struct VolumeBinding;
@@ -141,7 +142,7 @@ impl<'a> Claims<'a> {
             return Err(Str::new_static("pod has unbound immediate PersistentVolumeClaims"));
         }
         // Whoever wants least chooses first.
-        claims.late.sort_by_cached_key(|claim| volumes::request(claim));
+        claims.late.shared_sort_by_cached_key(|claim| volumes::request(claim));
         Ok(claims)
     }
 

@@ -34,6 +34,7 @@ use std::collections::BTreeMap;
 use super::{Errors, Field, Rules, meta};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::SharedSort;
 
 pub(super) const RULES: Rules = Rules { create, update: update::update, status: status::update };
 
@@ -127,7 +128,7 @@ fn pod_spec(spec: &Field, pod_name: Option<&str>, is_pod: bool, errors: &mut Err
         restart_policy: spec.at("restartPolicy").text(),
     };
     context.claims.retain(|name| !name.is_empty());
-    context.claims.sort_unstable();
+    context.claims.shared_sort();
     spec::resource_claims(&claims, errors);
     containers::regular(spec, &context, errors);
     containers::init(spec, &context, errors);

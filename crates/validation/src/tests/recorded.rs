@@ -2,6 +2,7 @@
 
 use crate::testkit::verdict;
 use orrery_api::Value;
+use orrery_sim::SharedSort;
 use orrery_testkit::{documents, from_json, outside, recordings, resource_of, steps};
 
 /// The file of a `kubectl create -f` or `apply -f` that does nothing else of interest.
@@ -36,7 +37,7 @@ fn refuses_what_was_refused_in_the_same_words() {
     let folder = recordings("kubectl");
     let (mut same, mut refused, mut wrong) = (0, 0, Vec::new());
     let mut cases: Vec<_> = std::fs::read_dir(folder).unwrap().map(|e| e.unwrap().path()).collect();
-    cases.sort();
+    cases.shared_sort();
     for path in cases {
         for step in steps(&std::fs::read_to_string(&path).unwrap()) {
             let file = file_of(&step.command).and_then(|f| step.files.iter().find(|(n, _)| n == f));

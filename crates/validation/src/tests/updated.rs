@@ -5,6 +5,7 @@ use crate::testkit::{decode, receive, refusal};
 use crate::{validate_create, validate_update};
 use orrery_api::patch::{apply_json, apply_merge, apply_strategic};
 use orrery_api::{Resource, Value};
+use orrery_sim::SharedSort;
 use orrery_testkit::{documents, json, recordings, resource_of, steps};
 
 /// Just enough of a cluster to change objects in.
@@ -170,7 +171,7 @@ fn refuses_changes_in_the_same_words() {
     let folder = recordings("kubectl");
     let (mut same, mut all, mut wrong) = (0, 0, Vec::new());
     let mut cases: Vec<_> = std::fs::read_dir(folder).unwrap().map(|e| e.unwrap().path()).collect();
-    cases.sort();
+    cases.shared_sort();
     for path in cases {
         let mut store = Store::default();
         for step in steps(&std::fs::read_to_string(&path).unwrap()) {

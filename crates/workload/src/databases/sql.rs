@@ -7,6 +7,7 @@ mod tokens;
 
 use self::tokens::{Token, bracketed, parts, statements};
 use orrery_programs::files::{Files, Kind};
+use orrery_sim::SharedSort;
 
 /// Whose words are used.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -141,7 +142,7 @@ impl Session<'_> {
         let folders = inside.iter().filter(|(_, entry)| entry.is_folder());
         let mut all: Vec<String> = folders.map(|(name, _)| name.to_string()).collect();
         all.extend(self.own().iter().map(|name| (*name).to_owned()));
-        all.sort_unstable();
+        all.shared_sort();
         all.dedup();
         all
     }
@@ -331,7 +332,7 @@ impl Session<'_> {
             && let Some(column) = rest.get(at + 2).and_then(|it| table.column(it.text()))
         {
             let number = |row: &Vec<String>| row[column].parse::<i64>().ok();
-            table.rows.sort_by(|a, b| (number(a), &a[column]).cmp(&(number(b), &b[column])));
+            table.rows.shared_sort_by(|a, b| (number(a), &a[column]).cmp(&(number(b), &b[column])));
             if rest.get(at + 3).is_some_and(|token| token.is("desc")) {
                 table.rows.reverse();
             }

@@ -8,6 +8,7 @@ use super::{
     item_kind, same_kind,
 };
 use crate::{Fields, Value};
+use orrery_sim::SharedSort;
 
 /// What of the difference is wanted.
 #[derive(Clone, Copy)]
@@ -193,7 +194,7 @@ fn paired<'v>(old: &'v [Value], new: &'v [Value], key: &str) -> Result<Vec<Pair<
     let by_key = |list: &'v [Value]| -> Result<Vec<(String, &'v Value)>, PatchError> {
         let named = list.iter().map(|item| Ok((super::super::printed(identity(item, key)?), item)));
         let mut named = named.collect::<Result<Vec<_>, PatchError>>()?;
-        named.sort_by(|(a, _), (b, _)| a.cmp(b));
+        named.shared_sort_by(|(a, _), (b, _)| a.cmp(b));
         Ok(named)
     };
     let (old, new) = (by_key(old)?, by_key(new)?);

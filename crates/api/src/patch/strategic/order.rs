@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use super::{DELETE, PATCH, PatchError, identity};
 use crate::Value;
+use orrery_sim::SharedSort;
 
 /// Where items are in a list, by what tells them apart.
 pub struct Places(BTreeMap<String, usize>);
@@ -44,7 +45,7 @@ pub fn sorted(items: Vec<Value>, order: &[Value], key: &str) -> Result<Vec<Value
         if is_deletion { deleted.push(item) } else { kept.push(item) }
     }
     // Items that the order does not know come first, as far as upstream's comparison goes.
-    kept.sort_by_key(|item| places.get(item, key).map_or(0, |at| at + 1));
+    kept.shared_sort_by_key(|item| places.get(item, key).map_or(0, |at| at + 1));
     kept.append(&mut deleted);
     Ok(kept)
 }

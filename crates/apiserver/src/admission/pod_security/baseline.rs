@@ -4,6 +4,7 @@
 
 use super::{Level, Violation, bad_containers, containers, context, named, quoted, setters};
 use orrery_api::{Str, Value, quote};
+use orrery_sim::SharedSort;
 
 /// Capabilities that containers have anyway.
 const DEFAULT_CAPABILITIES: [&str; 13] = [
@@ -108,7 +109,7 @@ fn offences(
 ) -> Option<(String, &'static str, Vec<String>)> {
     let bad = bad_containers(spec, |container| !of(container).is_empty());
     let mut all: Vec<String> = containers(spec).flat_map(of).collect();
-    all.sort();
+    all.shared_sort();
     all.dedup();
     let verb = if bad.len() == 1 { "uses" } else { "use" };
     setters(false, &bad).map(|who| (who, verb, all))
@@ -195,7 +196,7 @@ fn selinux(spec: &Value) -> Option<String> {
     let all: Vec<Value> = all.collect();
     let types = all.iter().map(|options| options.at("type").text());
     let mut types: Vec<&str> = types.filter(|own| !SELINUX_TYPES.contains(own)).collect();
-    types.sort_unstable();
+    types.shared_sort();
     types.dedup();
     let mut what = Vec::new();
     if !types.is_empty() {
@@ -223,7 +224,7 @@ pub fn unconfined(spec: &Value) -> Option<String> {
     let all = std::iter::once(spec).chain(containers(spec)).filter(|of| is_bad(of));
     let mut kinds: Vec<String> =
         all.map(|of| context(of, &["seccompProfile", "type"]).text().to_owned()).collect();
-    kinds.sort();
+    kinds.shared_sort();
     kinds.dedup();
     Some(format!("{who} must not set securityContext.seccompProfile.type to {}", quoted(&kinds)))
 }

@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use crate::plan::{Ctx, Refusal};
 use orrery_api::types::Pod;
 use orrery_api::{Codec, Key, List, Object, Resource, Status, Str, StrMap, Value, quote};
+use orrery_sim::SharedSort;
 use orrery_validation::{Errors, Field};
 
 const LABEL: &str = "pod-security.kubernetes.io/";
@@ -149,7 +150,7 @@ fn warn_of_pods(namespace: &str, level: &Level, ctx: &mut Ctx<'_>) {
             _ => format!("{name} (and {} other pods): {reasons}", count - 1),
         })
         .collect();
-    lines.sort();
+    lines.shared_sort();
     ctx.warnings.extend(lines.into_iter().map(Str::from));
 }
 

@@ -6,6 +6,7 @@
 use super::baseline::{added_capabilities, unconfined};
 use super::{Level, Violation, bad_containers, context, named, quoted, setters};
 use orrery_api::Value;
+use orrery_sim::SharedSort;
 
 /// Volumes that hold nothing of the machine.
 const VOLUMES: [&str; 9] = [
@@ -78,7 +79,7 @@ fn volumes(spec: &Value) -> Option<String> {
     let bad: Vec<&Value> = bad.filter(|volume| !VOLUMES.contains(&kind(volume).as_str())).collect();
     let names: Vec<String> = bad.iter().map(|v| v.at("name").text().to_owned()).collect();
     let mut kinds: Vec<String> = bad.iter().map(|volume| kind(volume)).collect();
-    kinds.sort();
+    kinds.shared_sort();
     kinds.dedup();
     (!names.is_empty()).then(|| {
         let verb = if names.len() == 1 { "uses" } else { "use" };

@@ -14,6 +14,7 @@ use std::sync::LazyLock;
 use super::discovery;
 use orrery_api::discovery::Entry;
 use orrery_api::{Resource, Value, discovery as served};
+use orrery_sim::SharedSort;
 use schemas::Dialect;
 
 /// A custom resource with its schema.
@@ -55,7 +56,7 @@ pub fn index(custom: &[Custom]) -> String {
         own.entry(path(&version)).or_insert_with(|| third(&version, custom));
     }
     let mut all: Vec<(&String, &String)> = DOCUMENTS.iter().chain(&own).collect();
-    all.sort();
+    all.shared_sort();
     let line = |(path, document): (&String, &String)| {
         let hash = discovery::hash(document);
         format!("\"{path}\":{{\"serverRelativeURL\":\"/openapi/v3/{path}?hash={hash}\"}}")

@@ -9,6 +9,7 @@ use super::Custom;
 use orrery_api::schema::{Field, ListType, Ty, Type, TypeId};
 use orrery_api::{Resource, Value};
 use orrery_manifest::parse_json;
+use orrery_sim::SharedSort;
 
 /// A version of OpenAPI.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -101,7 +102,7 @@ pub fn of<'a>(
     lines.extend(PLAIN.iter().map(|(name, second, third)| {
         format!("\"{name}\":{}", if dialect == Dialect::Second { second } else { third })
     }));
-    lines.sort();
+    lines.shared_sort();
     lines.dedup();
     lines
 }

@@ -3,6 +3,7 @@
 use super::now;
 use crate::printers::{PRINTERS, columns, row, sheet};
 use orrery_api::{Object, Resource};
+use orrery_sim::SharedSort;
 use orrery_testkit::{Step, document, recordings, resource_of, steps};
 
 /// The words of a line of a table.
@@ -29,7 +30,7 @@ fn cases() -> Vec<(String, Vec<Step>)> {
         .map(|path| (path.display().to_string(), std::fs::read_to_string(&path).expect("a text")))
         .map(|(name, text)| (name, steps(&text)))
         .collect();
-    cases.sort_by(|a, b| a.0.cmp(&b.0));
+    cases.shared_sort_by(|a, b| a.0.cmp(&b.0));
     cases
 }
 

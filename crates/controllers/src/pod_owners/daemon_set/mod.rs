@@ -14,7 +14,7 @@ use crate::Caches;
 use crate::controller::Profile;
 use orrery_api::types::{Pod, PodTemplateSpec};
 use orrery_api::{Codec, Object, Resource, Str, Timestamp, Value};
-use orrery_sim::{Duration, Map, Time};
+use orrery_sim::{Duration, Map, SharedSort, Time};
 
 /// The controller of DaemonSets.
 #[derive(Clone, Debug)]
@@ -121,7 +121,9 @@ impl<'a> Daemons<'a> {
             }
         }
         for pods in pods.values_mut() {
-            pods.sort_by_key(|pod| (!body(pod).is_assigned(), pod.meta().creation_timestamp));
+            pods.shared_sort_by_key(|pod| {
+                (!body(pod).is_assigned(), pod.meta().creation_timestamp)
+            });
         }
         Self { sight, hash, nodes, pods }
     }

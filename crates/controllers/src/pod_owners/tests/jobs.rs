@@ -1,6 +1,7 @@
 //! Jobs against a small apiserver.
 
 use super::*;
+use orrery_sim::SharedSort;
 
 const JOBS: Resource = Resource::JOBS;
 
@@ -65,7 +66,7 @@ fn an_indexed_job_that_is_made_smaller_loses_its_last_indexes() {
     let indexes = |world: &World| {
         let mut all: Vec<String> =
             staying(world).iter().map(|name| name.split('-').nth(1).unwrap_or("").into()).collect();
-        all.sort();
+        all.shared_sort();
         all
     };
     assert_eq!(indexes(&world), ["0", "1", "2", "3"]);

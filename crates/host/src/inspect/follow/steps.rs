@@ -8,7 +8,7 @@ use crate::deeds::label;
 use crate::flights;
 use crate::names::{instant, place_at};
 use orrery_cluster::{Record, Session, Summary};
-use orrery_sim::RecordId;
+use orrery_sim::{RecordId, SharedSort};
 use orrery_timeline as timeline;
 use orrery_view::inspector::StoryView;
 use orrery_view::story::Actor;
@@ -128,7 +128,7 @@ impl Steps {
             !(changes && matches!(self.all[*number].told, Told::Beat(Beat::Answers(_))))
         };
         let mut order: Vec<usize> = (0..self.all.len()).filter(is_told).collect();
-        order.sort_by_key(|number| self.all[*number].position);
+        order.shared_sort_by_key(|number| self.all[*number].position);
         // Of what is refused, or needs nobody, nothing else comes.
         let is_end =
             |step: &Step| matches!(step.told, Told::Beat(Beat::Refuses(..) | Beat::NeedsNobody(_)));

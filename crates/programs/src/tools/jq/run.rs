@@ -8,6 +8,7 @@ use super::parse::Filter;
 use crate::BYTES_MAX;
 use crate::regex::Regex;
 use orrery_api::{Str, Value, base64};
+use orrery_sim::SharedSort;
 
 /// How much is done before a filter counts as one that never ends.
 const STEPS_MAX: usize = 1_000_000;
@@ -153,7 +154,7 @@ impl<'a> Run<'a> {
             let key = if by.is_some() { self.one(by, &item)? } else { item.clone() };
             all.push((key, item));
         }
-        all.sort_by(|(a, _), (b, _)| compare(a, b));
+        all.shared_sort_by(|(a, _), (b, _)| compare(a, b));
         Ok(all)
     }
 

@@ -16,6 +16,7 @@ use crate::pod::{AffinityTerm, LabelSetId, Needs, PodInfo};
 use orrery_api::codec::StrMap;
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Key, Typed};
+use orrery_sim::SharedSort;
 
 /// See the module.
 pub struct InterPodAffinity;
@@ -101,7 +102,7 @@ fn meant_by(ctx: &Ctx<'_>, terms: &[&AffinityTerm]) -> Vec<LabelSetId> {
         terms.iter().all(|term| term.matches(labels, namespace, &known.1))
     });
     let mut meant: Vec<_> = sets.map(|(_, id, _)| id).collect();
-    meant.sort_unstable();
+    meant.shared_sort();
     meant
 }
 

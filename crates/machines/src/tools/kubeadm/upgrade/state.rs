@@ -8,6 +8,7 @@ use crate::tools::kubeadm::preflight::{self, Failure};
 use crate::tools::kubeadm::{cluster_configuration, configured_version, object, own_version};
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Object, Resource, Typed, Value, quote};
+use orrery_sim::SharedSort;
 
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 const MANIFESTS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -32,7 +33,7 @@ pub fn components(name: &str, look: &Look<'_>) -> Vec<(String, String)> {
         (node, tag(&image.unwrap_or_default()).to_owned())
     };
     let mut all: Vec<(String, String)> = own.map(version).collect();
-    all.sort();
+    all.shared_sort();
     all
 }
 
@@ -44,7 +45,7 @@ pub fn kubelets(look: &Look<'_>) -> Vec<(String, String)> {
         (node.at_path(&["metadata", "name"]).text().to_owned(), version)
     };
     let mut all: Vec<(String, String)> = nodes.map(|node| version(node.to_value())).collect();
-    all.sort_by(|a, b| (&a.1, &a.0).cmp(&(&b.1, &b.0)));
+    all.shared_sort_by(|a, b| (&a.1, &a.0).cmp(&(&b.1, &b.0)));
     all
 }
 
