@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use orrery::scenario::{self, Script};
 
 use super::player::{played, run};
+use orrery::sim::SharedSort;
 use orrery_testkit::recordings;
 
 /// The commands that are known to differ: of each case, their numbers with the reasons.
@@ -110,7 +111,7 @@ fn files(kind: &str) -> Vec<PathBuf> {
     let files = fs::read_dir(&folder).expect("the recordings can be listed");
     let mut files: Vec<PathBuf> = files.map(|file| file.expect("so can each").path()).collect();
     files.retain(|file| file.extension().is_some_and(|end| end == "case"));
-    files.sort();
+    files.shared_sort();
     assert!(!files.is_empty(), "no recordings in {}", folder.display());
     files
 }

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use orrery::scenario::network::{Difference, lookups, rules};
 
+use orrery::sim::SharedSort;
 use orrery_testkit::recordings;
 
 fn shown(differences: &[Difference]) -> String {
@@ -15,7 +16,7 @@ fn shown(differences: &[Difference]) -> String {
 fn rules_are_those_of_the_real_proxy() {
     let cases = fs::read_dir(recordings("network").join("kube-proxy")).expect("recordings");
     let mut cases: Vec<PathBuf> = cases.map(|case| case.expect("it can be read").path()).collect();
-    cases.sort();
+    cases.shared_sort();
     assert!(!cases.is_empty(), "there are recordings");
     let mut wrong = String::new();
     for case in cases {

@@ -6,12 +6,13 @@ use std::path::{Path, PathBuf};
 
 use orrery::etcd::raft::conform::{self, FileResult, Suite};
 
+use orrery::sim::SharedSort;
 use orrery_testkit::outside;
 
 fn replay(folder: &Path, suite: Suite) -> Vec<FileResult> {
     let files = fs::read_dir(folder.join(suite.folder())).expect("each suite has a folder");
     let mut paths: Vec<PathBuf> = files.map(|file| file.expect("it can be read").path()).collect();
-    paths.sort();
+    paths.shared_sort();
     let replay = |path: &PathBuf| {
         let text = fs::read_to_string(path).expect("scripts are text");
         conform::run(suite, &path.display().to_string(), &text)

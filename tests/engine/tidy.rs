@@ -12,6 +12,8 @@ use std::fmt;
 use std::fs;
 use std::path::Path;
 
+use orrery::sim::SharedSort;
+
 /// A place where a rule is broken.
 pub struct Finding {
     /// Path from the checkout, with `/` between its parts.
@@ -43,14 +45,14 @@ fn check(path: &str, text: &str) -> Vec<Finding> {
     if path.ends_with(".rs") {
         findings.extend(tokens::check(path, text));
     }
-    findings.sort_by_key(|finding| finding.line);
+    findings.shared_sort_by_key(|finding| finding.line);
     findings
 }
 
 /// Calls `visit` with the path and text of every file of ours that is text.
 fn walk(folder: &Path, path: &str, visit: &mut impl FnMut(&str, &str)) {
     let mut entries: Vec<_> = fs::read_dir(folder).unwrap().map(Result::unwrap).collect();
-    entries.sort_by_key(fs::DirEntry::file_name);
+    entries.shared_sort_by_key(fs::DirEntry::file_name);
     for entry in entries {
         let name = entry.file_name().into_string().expect("our file names are UTF-8");
         let path = if path.is_empty() { name.clone() } else { format!("{path}/{name}") };

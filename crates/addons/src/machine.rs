@@ -3,7 +3,6 @@
 //! It is told which containers start and end, hands messages and requests to the program that they
 //! are for, and collects what programs want of the network.
 
-use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -17,7 +16,7 @@ use orrery_api::{Connect, HttpRequest, HttpResponse, Key, Str, volumes};
 use orrery_client::Client;
 use orrery_cloud::{Delivery, Order};
 use orrery_programs::net::Heard;
-use orrery_sim::{Address, Outbox, RecordId, Rng};
+use orrery_sim::{Address, Outbox, RecordId, Rng, VecMap};
 
 /// Where the component puts what it wants done.
 pub type Out = Outbox<Message, Timer, Record>;
@@ -89,13 +88,13 @@ pub struct Addons {
     server: Address,
     rng: Rng,
     /// By the number that tells their requests apart.
-    running: BTreeMap<u8, Runner>,
+    running: VecMap<u8, Runner>,
     next: u8,
     /// What waits for an answer from elsewhere, by number: who asked, and what has come.
-    handed_on: BTreeMap<u32, (Address, u32, Option<Heard>)>,
+    handed_on: VecMap<u32, (Address, u32, Option<Heard>)>,
     next_fetch: u32,
     /// What the cloud has done or will not do, by number: for which program and which object.
-    delivered: BTreeMap<u32, (u8, Subject, Result<Delivery, Str>)>,
+    delivered: VecMap<u32, (u8, Subject, Result<Delivery, Str>)>,
     next_delivery: u32,
     asks: Vec<Ask>,
 }
@@ -106,11 +105,11 @@ impl Addons {
         Self {
             server,
             rng,
-            running: BTreeMap::new(),
+            running: VecMap::new(),
             next: 0,
-            handed_on: BTreeMap::new(),
+            handed_on: VecMap::new(),
             next_fetch: 0,
-            delivered: BTreeMap::new(),
+            delivered: VecMap::new(),
             next_delivery: 0,
             asks: Vec::new(),
         }
@@ -214,7 +213,9 @@ impl Addons {
 
     fn end(&mut self, pod: Uid, container: &str, out: &mut Out) {
         let is_it = |runner: &Runner| runner.place.is(pod, container);
-        for (_, runner) in self.running.extract_if(.., |_, runner| is_it(runner)) {
+        while let Some((&number, _)) = self.running.iter().find(|(_, runner)| is_it(runner))
+            && let Some(runner) = self.running.remove(&number)
+        {
             self.asks.extend(runner.end(out));
         }
     }

@@ -3,7 +3,6 @@
 //! Models metrics-server 0.9: pkg/scraper, pkg/storage and pkg/api. Departure: its questions reach
 //! the kubelets by way of the apiserver.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::http::error_page;
@@ -15,7 +14,7 @@ use orrery_api::{
     Status, Str, Timestamp, Value,
 };
 use orrery_client::Delta;
-use orrery_sim::{Duration, Rng, Time};
+use orrery_sim::{Duration, Rng, Time, VecMap};
 
 /// How often kubelets are asked unless a flag says otherwise.
 const RESOLUTION: Duration = Duration::from_secs(60);
@@ -29,7 +28,7 @@ const GROUP: &str = "metrics.k8s.io/v1beta1";
 pub struct MetricsServer {
     resolution: Duration,
     /// By node: what was measured last, and before that.
-    nodes: BTreeMap<Str, Vec<Arc<Page>>>,
+    nodes: VecMap<Str, Vec<Arc<Page>>>,
 }
 
 /// What a kubelet has told.
@@ -39,7 +38,7 @@ struct Page {
     at: f64,
     node: Point,
     /// By namespace, pod and container: its numbers, and since when it runs.
-    containers: BTreeMap<(Str, Str, Str), (Point, f64)>,
+    containers: VecMap<(Str, Str, Str), (Point, f64)>,
 }
 
 /// Processor time in seconds, and bytes of memory.
@@ -120,7 +119,7 @@ impl MetricsServer {
         let seconds =
             place.flag("--metric-resolution=").and_then(|it| it.strip_suffix('s')?.parse().ok());
         let resolution = seconds.map_or(RESOLUTION, Duration::from_secs);
-        Self { resolution, nodes: BTreeMap::new() }
+        Self { resolution, nodes: VecMap::new() }
     }
 
     /// What a node uses.

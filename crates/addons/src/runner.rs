@@ -3,7 +3,6 @@
 //! Invariant: an object is looked after again only once everything that was asked for it has been
 //! answered.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -18,7 +17,7 @@ use orrery_api::rpc::{Response, ToClient};
 use orrery_api::{HttpRequest, Status, Str, volumes};
 use orrery_client::{Client, DELAYS, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
 use orrery_cloud::{Delivery, Order};
-use orrery_sim::{Address, Causes, Duration, RecordId, Rng};
+use orrery_sim::{Address, Causes, Duration, RecordId, Rng, VecMap, VecSet};
 
 /// How many objects are looked after at a time.
 const WORKERS: usize = 5;
@@ -61,10 +60,10 @@ pub struct Runner {
     client: Client<Token>,
     tasks: WorkQueue<Subject>,
     /// What has been asked for an object and not been answered.
-    asked: BTreeMap<Subject, Asked>,
+    asked: VecMap<Subject, Asked>,
     recorder: Recorder,
     /// The addresses on the network of the machines that it answers for.
-    claimed: BTreeSet<Ipv4Addr>,
+    claimed: VecSet<Ipv4Addr>,
     /// The storage driver that it has told its kubelet of.
     driver: Option<volumes::Driver>,
     /// What it wants of the network and of its machine.
@@ -90,9 +89,9 @@ impl Runner {
             space,
             client: Client::new(server, identity, RATE, space),
             tasks: WorkQueue::new(WORKERS, DELAYS),
-            asked: BTreeMap::new(),
+            asked: VecMap::new(),
             recorder: Recorder::new(Source { component, host, series: false }),
-            claimed: BTreeSet::new(),
+            claimed: VecSet::new(),
             driver: None,
             asks: Vec::new(),
             has_begun: false,

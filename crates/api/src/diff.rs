@@ -4,11 +4,10 @@
 //! of a pod. It is Python's difflib: longest matching blocks, with lines that occur all over left
 //! out of consideration in long texts.
 
-use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::ops::Range;
 
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 /// Unchanged lines shown around a change.
 const CONTEXT: usize = 3;
@@ -133,11 +132,11 @@ fn blocks(old: &[&str], new: &[&str]) -> Vec<Part> {
 }
 
 /// Where each line of the new text occurs.
-struct Index<'a>(BTreeMap<&'a str, Vec<usize>>);
+struct Index<'a>(VecMap<&'a str, Vec<usize>>);
 
 impl<'a> Index<'a> {
     fn new(lines: &[&'a str]) -> Self {
-        let mut places: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+        let mut places: VecMap<&str, Vec<usize>> = VecMap::new();
         for (at, line) in lines.iter().enumerate() {
             places.entry(line).or_default().push(at);
         }
@@ -158,9 +157,9 @@ impl<'a> Index<'a> {
         in_new: Range<usize>,
     ) -> (usize, usize, usize) {
         let mut best = (in_old.start, in_new.start, 0);
-        let mut lengths: BTreeMap<usize, usize> = BTreeMap::new();
+        let mut lengths: VecMap<usize, usize> = VecMap::new();
         for i in in_old.clone() {
-            let mut next = BTreeMap::new();
+            let mut next = VecMap::new();
             for &j in self.0.get(old[i]).into_iter().flatten() {
                 if j < in_new.start {
                     continue;

@@ -4,8 +4,6 @@
 //! store, created in the transaction that writes the Service: two apiservers cannot give one
 //! address twice.
 
-use std::collections::BTreeSet;
-
 use super::Range;
 use super::plan::{Ctx, Extra, Refusal};
 use super::storage::{PREFIX, Stored, key_of, put};
@@ -14,7 +12,7 @@ use orrery_api::{
     Body, Cause, Fields, Key, Object, Resource, Status, Str, StrMap, Timestamp, Value, quote,
 };
 use orrery_etcd::mvcc::{self, KeyRange, Op};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecSet};
 
 /// The first port that is shown when nothing is really taken.
 const DRY_RUN_PORT: i64 = 32_769;
@@ -267,7 +265,7 @@ fn allocate_health_check(
 fn node_ports(spec: &Value) -> Vec<i64> {
     let ports = spec.at("ports").items().iter().map(|port| port.at("nodePort"));
     let all = ports.chain([spec.at("healthCheckNodePort")]).filter_map(Value::as_int);
-    all.filter(|port| *port != 0).collect::<BTreeSet<_>>().into_iter().collect()
+    all.filter(|port| *port != 0).collect::<VecSet<_>>().into_iter().collect()
 }
 
 /// What must be done in the transaction that deletes `object`.

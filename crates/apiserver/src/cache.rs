@@ -3,7 +3,6 @@
 //! Models staging/src/k8s.io/apiserver/pkg/storage/cacher. Fed by one watch of the store; lists and
 //! watches are answered from here.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use super::rbac::Bindings;
@@ -11,7 +10,7 @@ use super::storage::{Stored, change_of, object_at};
 use orrery_api::types::Pod;
 use orrery_api::{Change, Collection, Key, Object, Resource, Str};
 use orrery_etcd::mvcc::{Event, KeyValue};
-use orrery_sim::{Log, Set};
+use orrery_sim::{Log, Set, VecMap};
 
 /// Changes remembered for watches that begin in the past, all resources together.
 /// Upstream keeps up to 100 Ki of each resource, and at least 75 s' worth.
@@ -25,7 +24,7 @@ const FOLLOWERS_LAG_MAX: u64 = 512;
 pub struct WatchCache {
     /// The server's flags: whoever judges a request by the objects here needs them too.
     pub options: Arc<super::Options>,
-    collections: BTreeMap<Resource, Collection>,
+    collections: VecMap<Resource, Collection>,
     changes: Log<Arc<Change>>,
     revision: u64,
     /// Changes up to and including this revision are not in the history.

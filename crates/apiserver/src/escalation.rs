@@ -2,16 +2,13 @@
 //!
 //! Models pkg/registry/rbac/*/policybased and escalation_check.go.
 
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
-
 use super::authorization::{full, is_allowed, is_almighty};
 use super::plan::{Ctx, Refusal};
 use super::rbac;
 use orrery_api::rights::uncovered;
 use orrery_api::rpc::{Access, Request, Subject};
 use orrery_api::{Key, Resource, Status, Str, Value, quote};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 /// Refuses a role or binding that gives more than who makes the request may give; `old` is what it
 /// replaces.
@@ -109,18 +106,19 @@ fn reason(who: &Subject, missing: &[Value]) -> String {
 /// Single rights, with all verbs of one resource together. Models CompactRules.
 fn compacted(rights: &[Value]) -> Vec<Value> {
     let mut all: Vec<Value> = Vec::new();
-    let mut places: BTreeMap<String, usize> = BTreeMap::new();
+    let mut places: VecMap<String, usize> = VecMap::new();
     for right in rights {
         let mut about = right.clone();
         let verbs = about.make_map().remove("verbs").unwrap_or_default();
         let is_of_resource = !right.at("resources").is_null();
-        match places.entry(about.to_json()) {
-            Entry::Occupied(place) if is_of_resource => {
-                let known = all[*place.get()].entry("verbs").make_list();
+        let about = about.to_json();
+        match places.get(&about) {
+            Some(place) if is_of_resource => {
+                let known = all[*place].entry("verbs").make_list();
                 known.extend(verbs.items().iter().cloned());
             }
-            place => {
-                place.insert_entry(all.len());
+            _ => {
+                places.insert(about, all.len());
                 all.push(right.clone());
             }
         }

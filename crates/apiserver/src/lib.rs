@@ -45,7 +45,6 @@ mod watch;
 mod watchers;
 mod write;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use admission::webhook_calls::Pending;
@@ -63,7 +62,7 @@ use orrery_api::rpc::{
 };
 use orrery_api::{Collection, List, Object, Reason, Resource, Status, Str, Value};
 use orrery_etcd::rpc as etcd;
-use orrery_sim::{Address, Duration, Outbox, Rng, Time};
+use orrery_sim::{Address, Duration, Outbox, Rng, Time, VecMap};
 use watchers::{WatchId, Watchers};
 
 pub use options::{Options, Range};
@@ -224,12 +223,12 @@ pub struct Apiserver {
     /// Who waits for a turn.
     fairness: Fairness,
     /// Requests that wait for the store, by the number under which it was asked.
-    jobs: BTreeMap<u32, Job>,
+    jobs: VecMap<u32, Job>,
     next: u32,
     /// Requests that have been handed to nodes, by number.
-    reaches: BTreeMap<u32, Reach>,
+    reaches: VecMap<u32, Reach>,
     /// Webhooks that have been called, by number.
-    asked: BTreeMap<u32, Pending>,
+    asked: VecMap<u32, Pending>,
     /// Requests that wait for what other components say of themselves.
     checkups: Vec<Checkup>,
     /// Requests that wait for the cache to reach a revision.
@@ -239,7 +238,7 @@ pub struct Apiserver {
     compactor: Compactor,
     /// What was written last of each resource, by the verb and whether it was new: the next is
     /// often much like it, and shares what is.
-    last_written: BTreeMap<(Resource, &'static str, bool), Object>,
+    last_written: VecMap<(Resource, &'static str, bool), Object>,
     /// What has been answered how often.
     counts: Counts,
     /// The latest lines of the audit log.
@@ -285,15 +284,15 @@ impl Apiserver {
             audited: orrery_sim::Log::default(),
             watchers: Watchers::default(),
             fairness: Fairness::default(),
-            jobs: BTreeMap::new(),
+            jobs: VecMap::new(),
             next: FIRST_JOB,
-            reaches: BTreeMap::new(),
-            asked: BTreeMap::new(),
+            reaches: VecMap::new(),
+            asked: VecMap::new(),
             checkups: Vec::new(),
             waiting: Vec::new(),
             event_lease: None,
             compactor: Compactor::default(),
-            last_written: BTreeMap::new(),
+            last_written: VecMap::new(),
             counts: Counts::default(),
             has_begun: false,
             rights: Known::default(),

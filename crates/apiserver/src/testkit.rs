@@ -1,6 +1,5 @@
-//! An apiserver with a store of its own, for the tests of this room: asked, it answers.
+//! An apiserver with a store of its own, for the tests of this crate: asked, it answers.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Apiserver, Input, Message, Out, Settings, Stored, Timer};
@@ -8,7 +7,7 @@ use orrery_api::rpc::*;
 use orrery_api::{HttpRequest, Key, Object, Resource, Status, Str};
 use orrery_etcd::mvcc::{EventList, Store};
 use orrery_etcd::rpc as etcd;
-use orrery_sim::{Address, Duration, Effect, HostId, RecordId, Rng, Time};
+use orrery_sim::{Address, Duration, Effect, HostId, RecordId, Rng, Time, VecMap};
 
 const ETCD: Address = Address::new(HostId(0), 2379);
 const CLIENT: Address = Address::new(HostId(1), 4000);
@@ -21,7 +20,7 @@ pub struct Server {
     now: Time,
     asked: u32,
     told: Vec<ToClient>,
-    timers: BTreeMap<(Time, usize), Timer>,
+    timers: VecMap<(Time, usize), Timer>,
     inputs: Vec<Input>,
     timers_set: usize,
 }
@@ -36,7 +35,7 @@ impl Server {
             now: Time::from_micros(0),
             asked: 0,
             told: Vec::new(),
-            timers: BTreeMap::new(),
+            timers: VecMap::new(),
             inputs: vec![Input::Start],
             timers_set: 0,
         };
@@ -59,7 +58,7 @@ impl Server {
     /// Lets seconds pass.
     pub fn pass(&mut self, secs: u64) {
         let end = self.now + Duration::from_secs(secs);
-        while let Some((&(at, number), _)) = self.timers.first_key_value()
+        while let Some((&(at, number), _)) = self.timers.iter().next()
             && at <= end
         {
             self.now = self.now.max(at);

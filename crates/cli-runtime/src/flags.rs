@@ -3,10 +3,8 @@
 //! Models github.com/spf13/pflag, with its errors: `--name value`, `--name=value`, `-n value`,
 //! `-nvalue`, `-n=value`, `-abc`, and `--` after which nothing is a flag.
 
-use std::collections::BTreeMap;
-
 use orrery_api::{parse_bool, parse_duration, quote};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, VecMap};
 
 /// A flag a command takes.
 #[derive(Clone, Copy, Debug)]
@@ -53,7 +51,7 @@ pub struct Flags {
     tables: Tables,
     /// Those that every command of the program takes.
     globals: &'static [Flag],
-    given: BTreeMap<&'static str, Vec<String>>,
+    given: VecMap<&'static str, Vec<String>>,
     /// The same as they came, each as ` --name=value`.
     typed: String,
     /// What is said of flags that should not be given any more.
@@ -152,7 +150,7 @@ pub fn parse_for(
         flags: Flags {
             tables,
             globals,
-            given: BTreeMap::new(),
+            given: VecMap::new(),
             typed: String::new(),
             deprecations: Vec::new(),
         },

@@ -1,13 +1,12 @@
 //! Requests on their way and watches that are open.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::Limiter;
 use orrery_api::rpc::WatchEvent;
 use orrery_api::rpc::{Answer, Call, Request, Response, ToClient, ToServer};
 use orrery_api::{List, Status, Str};
-use orrery_sim::{Address, Duration, Outbox, Time};
+use orrery_sim::{Address, Duration, Outbox, Time, VecMap};
 
 /// Who a client is.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -26,7 +25,7 @@ pub struct Client<T> {
     identity: Arc<Identity>,
     limiter: Limiter,
     next: u32,
-    open: BTreeMap<u32, Open<T>>,
+    open: VecMap<u32, Open<T>>,
     /// What connections took with them, if that is to be sent again.
     lost: Option<Vec<(T, Arc<Request>)>>,
 }
@@ -63,7 +62,7 @@ impl<T: Clone> Client<T> {
             identity: Arc::new(identity),
             limiter: Limiter::new(qps, burst),
             next: u32::from(space) << 24,
-            open: BTreeMap::new(),
+            open: VecMap::new(),
             lost: None,
         }
     }

@@ -3,10 +3,8 @@
 //! Without them a controller whose cache lags would create the same pods twice.
 //! Models pkg/controller/controller_utils.go ControllerExpectations.
 
-use std::collections::BTreeSet;
-
 use orrery_api::Key;
-use orrery_sim::{Duration, Map, Time};
+use orrery_sim::{Duration, Map, Time, VecSet};
 
 /// After this long a controller no longer waits: a change was missed.
 const TIMEOUT: Duration = Duration::from_secs(5 * 60);
@@ -19,7 +17,7 @@ pub struct Expectations(Map<Key, Expected>);
 struct Expected {
     creations: u32,
     /// By name: a pod that is deleted is seen to change more than once.
-    deletions: BTreeSet<Key>,
+    deletions: VecSet<Key>,
     since: Time,
 }
 

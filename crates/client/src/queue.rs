@@ -2,10 +2,10 @@
 //!
 //! Models client-go/util/workqueue.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use super::Limiter;
-use orrery_sim::{Causes, Duration, Outbox, RecordId, Time};
+use orrery_sim::{Causes, Duration, Outbox, RecordId, Time, VecMap, VecSet};
 
 /// The usual delays after failures: the first, which doubles with each, and the longest.
 /// Models default_rate_limiters.go.
@@ -19,12 +19,12 @@ pub struct WorkQueue<K> {
     workers: usize,
     ready: VecDeque<K>,
     /// Keys that have to be worked on, with what put them there.
-    dirty: BTreeMap<K, Reasons>,
-    processing: BTreeSet<K>,
-    later: BTreeMap<K, (Time, Reasons)>,
+    dirty: VecMap<K, Reasons>,
+    processing: VecSet<K>,
+    later: VecMap<K, (Time, Reasons)>,
     /// The keys of `later` in the order in which they are due.
-    due: BTreeSet<(Time, K)>,
-    failures: BTreeMap<K, u32>,
+    due: VecSet<(Time, K)>,
+    failures: VecMap<K, u32>,
     delays: (Duration, Duration),
     retries: Limiter,
     /// When the owner's timer for `later` will go off.
@@ -56,11 +56,11 @@ impl<K: Ord + Clone> WorkQueue<K> {
         Self {
             workers,
             ready: VecDeque::new(),
-            dirty: BTreeMap::new(),
-            processing: BTreeSet::new(),
-            later: BTreeMap::new(),
-            due: BTreeSet::new(),
-            failures: BTreeMap::new(),
+            dirty: VecMap::new(),
+            processing: VecSet::new(),
+            later: VecMap::new(),
+            due: VecSet::new(),
+            failures: VecMap::new(),
             delays,
             retries: Limiter::new(10, 100),
             armed: None,

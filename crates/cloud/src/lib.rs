@@ -15,11 +15,10 @@ mod instance;
 mod order;
 pub mod tool;
 
-use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 use orrery_api::{Str, Uid};
-use orrery_sim::{SharedSort, Time};
+use orrery_sim::{SharedSort, Time, VecMap};
 
 pub use balancer::{Balancer, Port, Wanted};
 pub use bill::Money;
@@ -31,24 +30,24 @@ pub use order::{Calls, Delivery, Order};
 #[derive(Clone, Debug, Default)]
 pub struct Cloud {
     /// By their names.
-    instances: BTreeMap<Str, Instance>,
+    instances: VecMap<Str, Instance>,
     /// The workers that the customer's quota allows, rented or not, in the order in which they are
     /// rented out.
     workers: Vec<(Str, Rented)>,
     /// How many of them the group keeps at least.
     least: usize,
     /// By the names of their volumes.
-    disks: BTreeMap<Str, Disk>,
+    disks: VecMap<Str, Disk>,
     /// How many machines have ever been rented.
     rented: u32,
     /// By the identity of the Service that each is for.
-    balancers: BTreeMap<Uid, Balancer>,
+    balancers: VecMap<Uid, Balancer>,
     /// Which pod network lies behind which machine, by the names of the machines.
-    routes: BTreeMap<Str, Str>,
+    routes: VecMap<Str, Str>,
     /// Whether routes have ever been made. Until then the pod network does without them.
     is_routed: bool,
     /// The calls that it answers with an error, and that error.
-    failing: BTreeMap<Calls, Str>,
+    failing: VecMap<Calls, Str>,
     /// What has been spent on things that are gone.
     spent: bill::Money,
 }

@@ -5,9 +5,7 @@
 //! where they began, new ones go round among the backends that passed their checks, and one that
 //! cannot be made is tried once more elsewhere (`retries 1`, `option redispatch`).
 
-use std::collections::BTreeMap;
-
-use orrery_sim::{Address, Duration, Fingerprint, Outbox};
+use orrery_sim::{Address, Duration, Fingerprint, Outbox, VecMap};
 
 /// How often a backend is checked.
 const INTERVAL: Duration = Duration::from_secs(2);
@@ -66,7 +64,7 @@ pub struct Record {
 pub struct LoadBalancer {
     backends: Vec<Backend>,
     /// Where each client's connection goes.
-    connections: BTreeMap<Address, usize>,
+    connections: VecMap<Address, usize>,
     next: usize,
 }
 
@@ -85,7 +83,7 @@ impl LoadBalancer {
     pub fn new(backends: impl IntoIterator<Item = Address>) -> Self {
         let backend = |address| Backend { address, up: false, against: 0, asked: false };
         let backends = backends.into_iter().map(backend).collect();
-        Self { backends, connections: BTreeMap::new(), next: 0 }
+        Self { backends, connections: VecMap::new(), next: 0 }
     }
 
     /// Takes an input in.

@@ -2,7 +2,6 @@
 //!
 //! Models what `kubeadm init` and `kubeadm join` leave behind.
 
-use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -29,7 +28,7 @@ use orrery_machines::{self as machines, About};
 use orrery_network::{Cidr, Network};
 use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
-use orrery_sim::{Address, Duration, Fingerprint, HostId, Map, Queue, RecordId, Rng};
+use orrery_sim::{Address, Duration, Fingerprint, HostId, Map, Queue, RecordId, Rng, VecMap};
 use orrery_terminal as terminal;
 use orrery_terminal::Terminal;
 
@@ -61,26 +60,26 @@ impl Cluster {
             throttled: Throttled::new(),
             told: etcd::Told::default(),
             breaking: Vec::new(),
-            held: BTreeMap::new(),
+            held: VecMap::new(),
             etcd: vec![Slot::empty(); masters],
             disks: vec![None; masters],
             stores: stores(&config),
-            left_data: BTreeMap::new(),
+            left_data: VecMap::new(),
             tuning: etcd::Tuning::default(),
             apiservers: vec![Slot::empty(); masters],
             schedulers: vec![Slot::empty(); masters],
             managers: vec![Slot::empty(); masters],
             kubelets: vec![Slot::empty(); hosts],
             proxies: vec![Slot::empty(); hosts],
-            proxy_pods: BTreeMap::new(),
+            proxy_pods: VecMap::new(),
             left_rules: vec![None; hosts],
             addons: vec![Slot::empty(); hosts],
-            claimed: BTreeMap::new(),
+            claimed: VecMap::new(),
             tenancy: Tenancy::begin(&config, &places),
-            waiting: BTreeMap::new(),
+            waiting: Default::default(),
             rested: vec![None; hosts],
             volumes: Map::new(),
-            heeded: BTreeMap::new(),
+            heeded: VecMap::new(),
             exercise: None,
             logs: super::LogStore::default(),
             stand_ins: Slot::empty(),

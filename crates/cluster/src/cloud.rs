@@ -3,7 +3,6 @@
 //!
 //! The cloud itself is [`orrery_cloud`]. Invariant: a cluster on machines of its own has none.
 
-use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -19,7 +18,7 @@ use orrery_cloud::{Balancer, Blank, Calls, Cloud, Delivery, Order, Rented};
 use orrery_kubelet::workload::disk_of_volume;
 use orrery_machines::tools::text::columns;
 use orrery_programs::Stream;
-use orrery_sim::{Causes, Duration, HostId, RecordId};
+use orrery_sim::{Causes, Duration, HostId, RecordId, VecSet};
 use orrery_terminal::Upshot;
 
 /// How long a new machine takes until its kubelet runs: it boots, and `kubeadm join` runs.
@@ -34,9 +33,9 @@ const ZONES: [&str; 2] = ["zone-a", "zone-b"];
 pub struct Tenancy {
     cloud: Cloud,
     /// Machines that nobody has rented yet, or that have been given back.
-    absent: BTreeSet<HostId>,
+    absent: VecSet<HostId>,
     /// The programs that the provider runs beside the control plane.
-    managed: BTreeSet<&'static str>,
+    managed: VecSet<&'static str>,
 }
 
 impl Tenancy {

@@ -19,9 +19,8 @@ use orrery_machines::tools::{Trouble, Unit};
 use orrery_machines::{self as machines, components, manifest};
 use orrery_programs::Files as _;
 use orrery_scheduler as scheduler;
-use orrery_sim::{Address, HostId, RecordId, Time};
+use orrery_sim::{Address, HostId, RecordId, Time, VecMap};
 use orrery_terminal::Files;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// What has been read of the files of a machine.
@@ -38,9 +37,9 @@ pub struct Heeded {
     /// What systemd has read of its unit files.
     pub units: Units,
     /// Why services do not run although they should.
-    pub troubles: BTreeMap<Unit, Trouble>,
+    pub troubles: VecMap<Unit, Trouble>,
     /// When services were started or stopped last.
-    pub switched: BTreeMap<Unit, Time>,
+    pub switched: VecMap<Unit, Time>,
     /// The file that its API server writes its audit log to.
     pub audit_log: Option<Str>,
     /// Since when its container runtime does not run, if it does not.

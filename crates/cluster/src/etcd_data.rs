@@ -4,7 +4,6 @@
 //! an empty one, or the old one again. Invariant: a machine that nobody has logged in to has one
 //! database, and it is the one that its member knows.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::place::Component;
@@ -14,10 +13,10 @@ use orrery_etcd::{self as etcd, Disk};
 use orrery_kubelet::cri::Failure;
 use orrery_machines::components;
 use orrery_machines::etcd::{Held, folder, held, write};
-use orrery_sim::RecordId;
+use orrery_sim::{RecordId, VecMap};
 
 /// Databases that members have run with and that lie on their machines still.
-pub type Left = BTreeMap<(u8, u16), Arc<Disk<Stored>>>;
+pub type Left = VecMap<(u8, u16), Arc<Disk<Stored>>>;
 
 impl Cluster {
     /// The member on a master is about to start: gives it the data that its manifest names. Says

@@ -3,7 +3,6 @@
 //! Models nothing of Kubernetes; see the deeds. Invariant: a fault changes what happens next and
 //! never what has happened.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::deed::{MemberDeed, MessageDeed};
@@ -14,7 +13,7 @@ use super::summary::{Said, Summary};
 use super::{Cluster, Sink};
 use orrery_etcd::{self as etcd, Disk, Tuning};
 use orrery_network::{Action, Ends, Packet, Rule};
-use orrery_sim::{Causes, Duration, HostId, RecordId, Time};
+use orrery_sim::{Causes, Duration, HostId, RecordId, Time, VecSet};
 
 /// How long a machine that crashed is gone.
 const CRASH: Duration = Duration::from_secs(1);
@@ -157,10 +156,10 @@ impl Cluster {
 
     /// Cuts every cable between hosts of different groups, and mends what is cut within them.
     pub(super) fn partition(&mut self, groups: &[Vec<String>], sink: &mut impl Sink) {
-        let hosts = |group: &Vec<String>| -> BTreeSet<HostId> {
+        let hosts = |group: &Vec<String>| -> VecSet<HostId> {
             group.iter().filter_map(|name| self.places.host(name)).collect()
         };
-        let groups: Vec<BTreeSet<HostId>> = groups.iter().map(hosts).collect();
+        let groups: Vec<VecSet<HostId>> = groups.iter().map(hosts).collect();
         let within = |rule: &Rule| {
             let mut pairs = groups.iter().flat_map(|group| {
                 group.iter().flat_map(move |a| group.iter().map(move |b| (*a, *b)))

@@ -42,7 +42,6 @@ mod summary;
 mod throttled;
 mod traffic;
 
-use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -63,7 +62,7 @@ use orrery_kubelet::{self as kubelet, Kubelet, StandIns};
 use orrery_network::{Broken, Network, Packet};
 use orrery_proxy as proxy;
 use orrery_scheduler::Scheduler;
-use orrery_sim::{Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng};
+use orrery_sim::{Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng, VecMap};
 use orrery_terminal::Terminal;
 use orrery_timeline::{self as timeline, Timeline};
 use process::Slot;
@@ -132,7 +131,7 @@ pub struct Cluster {
     /// Streams whose ends have yet to learn that they broke.
     breaking: Vec<Broken>,
     /// Messages that a person holds, by their numbers in the queue.
-    held: BTreeMap<u64, Box<Packet<Payload>>>,
+    held: VecMap<u64, Box<Packet<Payload>>>,
     etcd: Vec<Slot<Member<Stored>>>,
     /// What members left behind that do not run.
     disks: Vec<Option<Box<Disk<Stored>>>>,
@@ -150,14 +149,14 @@ pub struct Cluster {
     /// By host.
     proxies: Vec<Slot<proxy::Agent>>,
     /// The pods in which kube-proxies run.
-    proxy_pods: BTreeMap<HostId, Uid>,
+    proxy_pods: VecMap<HostId, Uid>,
     /// By host: rules that a kube-proxy has left there when it stopped.
     left_rules: Vec<Option<Box<proxy::Agent>>>,
     /// By host: the programs of its pods that are clients of the API.
     addons: Vec<Slot<Addons>>,
     /// Addresses on the network of the machines that such programs answer for, and where. For a
     /// moment several may do so: the last to begin is heard.
-    claimed: BTreeMap<Ipv4Addr, Vec<HostId>>,
+    claimed: VecMap<Ipv4Addr, Vec<HostId>>,
     /// The cloud in which its machines stand, if they do.
     tenancy: Option<Arc<Tenancy>>,
     /// Requests of pods that wait for an answer.
@@ -168,7 +167,7 @@ pub struct Cluster {
     /// What is on the disks of volumes that outlive their pods.
     volumes: Map<Str, kubelet::Disk>,
     /// What has been read of the files of machines that somebody has logged in to.
-    heeded: BTreeMap<HostId, Heeded>,
+    heeded: VecMap<HostId, Heeded>,
     /// The fault that a person is to find, if there is one.
     exercise: Option<Arc<Exercise>>,
     logs: LogStore,

@@ -3,8 +3,6 @@
 //! Models pkg/controller/volume/attachdetach. Departure: a node's status does not list what is
 //! attached to it; VolumeAttachments do.
 
-use std::collections::BTreeMap;
-
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::persistentvolume::uses;
 use super::record::Subject;
@@ -13,7 +11,7 @@ use orrery_api::rpc::{Call, DeleteOptions, Payload};
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Key, Object, Resource, Str, Value, volumes};
 use orrery_client::Delta;
-use orrery_sim::{Duration, Map, Rng, Set, Time};
+use orrery_sim::{Duration, Map, Rng, Set, Time, VecMap};
 
 const ATTACHMENTS: Resource = Resource::VOLUMEATTACHMENTS;
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
@@ -161,10 +159,10 @@ impl Controller for AttachDetach {
 }
 
 /// The pods that need a volume, by their nodes.
-fn users(caches: &Caches, volume: &Value) -> BTreeMap<Str, Vec<Object>> {
+fn users(caches: &Caches, volume: &Value) -> VecMap<Str, Vec<Object>> {
     let claim = volume.at_path(&["spec", "claimRef"]);
     let (namespace, name) = (claim.at("namespace").text(), claim.at("name").text());
-    let mut all: BTreeMap<Str, Vec<Object>> = BTreeMap::new();
+    let mut all: VecMap<Str, Vec<Object>> = VecMap::new();
     if name.is_empty() {
         return all;
     }
@@ -184,7 +182,7 @@ impl AttachDetach {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         there: &[Attachment],
-        wanted: &BTreeMap<Str, Vec<Object>>,
+        wanted: &VecMap<Str, Vec<Object>>,
         csi: &Value,
     ) -> Result<Option<Duration>, Key> {
         let mut held = None;
@@ -213,7 +211,7 @@ impl AttachDetach {
         ctx: &mut Ctx<'_, Key>,
         volume: &Key,
         there: &[Attachment],
-        wanted: &BTreeMap<Str, Vec<Object>>,
+        wanted: &VecMap<Str, Vec<Object>>,
     ) {
         for attachment in there.iter().filter(|it| it.is_attached) {
             if !self.begun.contains_key(&attachment.key) {
@@ -233,7 +231,7 @@ impl AttachDetach {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         volume: &Key,
-        (there, wanted): (&[Attachment], &BTreeMap<Str, Vec<Object>>),
+        (there, wanted): (&[Attachment], &VecMap<Str, Vec<Object>>),
         value: &Value,
     ) -> Next<Asked> {
         let csi = value.at_path(&["spec", "csi"]);
@@ -306,7 +304,7 @@ impl AttachDetach {
         ctx: &mut Ctx<'_, Key>,
         volume: &Key,
         pods: &[Object],
-        wanted: &BTreeMap<Str, Vec<Object>>,
+        wanted: &VecMap<Str, Vec<Object>>,
     ) {
         let Some(first) = pods.first() else { return };
         let uid = Str::from(first.uid().to_string());

@@ -1,4 +1,4 @@
-//! What a controller is: the contract that every file of this room is written against.
+//! What a controller is: the contract that every file of this crate is written against.
 //!
 //! A controller keeps a memory (itself), maps changes of the shared caches to keys, and
 //! reconciles one key at a time. Reconciling is pure: it reads caches and memory, and says which

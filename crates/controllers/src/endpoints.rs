@@ -6,8 +6,6 @@
 //!
 //! Models pkg/controller/endpoint/endpoints_controller.go.
 
-use std::collections::BTreeMap;
-
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::endpointslice::{is_headless, on_pod, ports, sort_by_hash};
 use super::record::Subject;
@@ -18,7 +16,7 @@ use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::types::{EndpointPort, ObjectMeta, ObjectReference, Pod, Service};
 use orrery_api::{Body, Fields, Key, Object, Resource, Status, Str, StrMap, Typed, Value};
 use orrery_client::Delta;
-use orrery_sim::{Rng, SharedSort};
+use orrery_sim::{Rng, SharedSort, VecMap};
 
 /// How many addresses an object may hold. Models maxCapacity.
 const ADDRESSES_MAX: usize = 1000;
@@ -195,7 +193,7 @@ fn labels(service: &Typed<Service>) -> StrMap {
 /// many. Models syncService, RepackSubsets and truncateEndpoints.
 fn subsets(service: &Typed<Service>, pods: &[&Object]) -> (Value, bool) {
     let all = service.spec.publish_not_ready_addresses;
-    let mut groups: BTreeMap<String, Group> = BTreeMap::new();
+    let mut groups: VecMap<String, Group> = VecMap::new();
     let mut left = ADDRESSES_MAX;
     let mut is_over = false;
     for object in pods {

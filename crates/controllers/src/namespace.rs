@@ -4,8 +4,6 @@
 //!
 //! Models pkg/controller/namespace and its deletion/namespaced_resources_deleter.go.
 
-use std::collections::BTreeMap;
-
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
@@ -13,7 +11,7 @@ use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload, Propagation, S
 use orrery_api::types::{Condition, Namespace, Pod};
 use orrery_api::{Collection, Key, Kind, Object, Resource, Str, Timestamp, Typed};
 use orrery_client::Delta;
-use orrery_sim::{Duration, Rng, SharedSort, Time};
+use orrery_sim::{Duration, Rng, SharedSort, Time, VecMap};
 
 /// How long after its deletion a namespace is looked at, so that caches everywhere know of it by
 /// then. Models namespaceDeletionGracePeriod.
@@ -82,9 +80,9 @@ pub struct Sweep {
     /// How many seconds its pods may take to end, as of before their deletion.
     grace_secs: u64,
     /// How many objects are left of each resource.
-    left: BTreeMap<Resource, usize>,
+    left: VecMap<Resource, usize>,
     /// How many objects have which finalizer.
-    finalizers: BTreeMap<Str, usize>,
+    finalizers: VecMap<Str, usize>,
     /// How long what is left will take.
     estimate_secs: u64,
     /// Why discovery failed.
@@ -168,8 +166,8 @@ impl Sweep {
             namespace,
             content: Vec::new(),
             grace_secs: 0,
-            left: BTreeMap::new(),
-            finalizers: BTreeMap::new(),
+            left: VecMap::new(),
+            finalizers: VecMap::new(),
             estimate_secs: 0,
             undiscovered: None,
             errors: Vec::new(),
@@ -401,7 +399,7 @@ fn conclude(ctx: &Ctx<'_, Key>, mut sweep: Sweep) -> Next<Progress> {
             return delete_all(sweep, content);
         }
         // What is left is only told when everything has been looked at.
-        (sweep.left, sweep.finalizers) = (BTreeMap::new(), BTreeMap::new());
+        (sweep.left, sweep.finalizers) = (VecMap::new(), VecMap::new());
     }
     let conditions = sweep.conditions(ctx.now);
     if *conditions == *sweep.namespace.status.conditions {

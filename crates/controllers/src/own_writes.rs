@@ -5,16 +5,15 @@
 //!
 //! Models pkg/controller/util/consistency.
 
-use std::collections::BTreeMap;
-
 use super::Caches;
 use orrery_api::Resource;
 use orrery_api::rpc::{Answer, Call, Response};
+use orrery_sim::VecMap;
 
 /// The latest revision of each resource that was written while working on a key. A key is here
 /// until it is worked on again.
 #[derive(Clone, Debug)]
-pub(super) struct OwnWrites<K>(BTreeMap<K, Vec<(Resource, u64)>>);
+pub(super) struct OwnWrites<K>(VecMap<K, Vec<(Resource, u64)>>);
 
 /// Whether the answer to `call` tells what it wrote.
 pub(super) const fn writes(call: &Call) -> bool {
@@ -23,7 +22,7 @@ pub(super) const fn writes(call: &Call) -> bool {
 
 impl<K: Ord + Clone> OwnWrites<K> {
     pub(super) const fn new() -> Self {
-        Self(BTreeMap::new())
+        Self(VecMap::new())
     }
 
     /// Remembers what was written for `key`, if it is of a resource that is `awaited`.

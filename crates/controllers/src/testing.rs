@@ -1,6 +1,6 @@
 //! A small apiserver, scheduler and kubelet in one, and a manager that talks to them.
 //!
-//! Only as much of each as the tests of this room need; everything happens in simulated time,
+//! Only as much of each as the tests of this crate need; everything happens in simulated time,
 //! with a latency for requests and another for what watches tell.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,12 +3,11 @@
 //! Models staging/src/k8s.io/endpointslice/trigger_time_tracker.go, which both controllers of
 //! endpoints use, each with a memory of its own.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use orrery_api::types::{Pod, Service};
 use orrery_api::{Key, Object, Str, Timestamp, Typed};
-use orrery_sim::Map;
+use orrery_sim::{Map, VecMap};
 
 /// The annotation that tells it.
 pub(super) const TRIGGER_TIME: &str = "endpoints.kubernetes.io/last-change-trigger-time";
@@ -20,7 +19,7 @@ pub(super) struct TriggerTimes(Map<Key, Arc<Told>>);
 #[derive(Debug)]
 struct Told {
     service: Option<Timestamp>,
-    pods: BTreeMap<Str, Timestamp>,
+    pods: VecMap<Str, Timestamp>,
 }
 
 impl TriggerTimes {
@@ -31,7 +30,7 @@ impl TriggerTimes {
             let since = pod.get::<Pod>()?.condition("Ready")?.last_transition_time?;
             Some((pod.meta().name.clone(), since))
         };
-        let pods: BTreeMap<Str, Timestamp> = pods.iter().filter_map(ready_since).collect();
+        let pods: VecMap<Str, Timestamp> = pods.iter().filter_map(ready_since).collect();
         let created = service.meta().creation_timestamp;
         let key = service.key();
         let known = self.0.get(&key);

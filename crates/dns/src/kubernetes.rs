@@ -3,14 +3,13 @@
 //! Models plugin/kubernetes of CoreDNS (kubernetes.go, parse.go, reverse.go, ns.go) and what
 //! plugin/backend_lookup.go makes of it.
 
-use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
 use super::corefile::Plugin;
 use super::message::{Code, Data, Kind, Question, Record, absolute, is_within, reversed};
 use orrery_api::types::{Endpoint, EndpointSlice, Service};
 use orrery_api::{Collection, Key, Object, Str};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecSet};
 
 const SERVICE_NAME: &str = "kubernetes.io/service-name";
 /// How many names may lead to one another.
@@ -139,7 +138,7 @@ impl<'a> Kubernetes<'a> {
         other: &dyn Fn(&Question) -> Vec<Record>,
         depth: usize,
     ) -> Result<Vec<Record>, NoName> {
-        let (name, mut seen, mut records) = (&question.name, BTreeSet::new(), Vec::new());
+        let (name, mut seen, mut records) = (&question.name, VecSet::new(), Vec::new());
         for target in self.targets(name, zone)? {
             let host = match target.host {
                 Host::Ip(ip) if question.kind == Kind::A && seen.insert(ip) => {

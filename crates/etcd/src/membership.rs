@@ -4,12 +4,11 @@
 //! replicated state; it changes only when a change of the configuration is applied, and the ids of
 //! removed members are never given again.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::rpc::{Error, Text};
 use orrery_raft::{ConfChangeSingle, ConfChangeType};
-use orrery_sim::{Address, Fingerprint};
+use orrery_sim::{Address, Fingerprint, VecMap};
 
 /// Learners there may be. Models etcd's --max-learners.
 const LEARNERS_MAX: usize = 1;
@@ -34,9 +33,9 @@ pub struct MemberInfo {
 /// All members, and those that were.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Membership {
-    members: BTreeMap<u64, Arc<MemberInfo>>,
+    members: VecMap<u64, Arc<MemberInfo>>,
     /// Those that were, with where they were reached.
-    removed: BTreeMap<u64, Option<Address>>,
+    removed: VecMap<u64, Option<Address>>,
 }
 
 /// A change of the members. It travels with the change of the configuration that puts it in force.
@@ -91,7 +90,7 @@ impl Membership {
     /// Those who found a cluster.
     pub fn of(founders: &[Arc<MemberInfo>]) -> Self {
         let members = founders.iter().map(|member| (member.id, member.clone())).collect();
-        Self { members, removed: BTreeMap::new() }
+        Self { members, removed: VecMap::new() }
     }
 
     /// A member.

@@ -1,7 +1,5 @@
 //! The session as a document: what is written of it, and the texts that are in it.
 
-use std::collections::BTreeSet;
-
 use smol_str::SmolStr;
 
 use orrery_api::Resource;
@@ -12,6 +10,7 @@ use orrery_view::manuscript::FileView;
 use orrery_view::subject::Subject;
 
 use super::tale::Tale;
+use orrery_sim::VecSet;
 
 /// A session with what is on the person's desk, and the document of one that was put aside.
 /// `tale` is what its script tells of it.
@@ -47,7 +46,7 @@ pub fn keep(
     Kept {
         hash: link::write(&script),
         commands,
-        files: names.collect::<BTreeSet<_>>().len(),
+        files: names.collect::<VecSet<_>>().len(),
         secrets: script.lines().any(tells_secret),
         script,
     }

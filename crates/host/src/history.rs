@@ -3,7 +3,6 @@
 //! Invariant: what is known of a branch is what its records tell, up to the last one read; a
 //! branch that is shown for the first time is read from its start.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use smol_str::SmolStr;
@@ -16,7 +15,7 @@ use orrery_etcd::raft::Role;
 use orrery_etcd::raft::log_line::{Sentence, Store};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::Decided;
-use orrery_sim::{Duration, RecordId};
+use orrery_sim::{Duration, RecordId, VecMap};
 use orrery_timeline as timeline;
 use orrery_view::clock::{self, BranchView};
 use orrery_view::lanes::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
@@ -30,7 +29,7 @@ use super::names::instant;
 /// The lanes of every branch that has been shown.
 #[derive(Default)]
 pub struct History {
-    branches: BTreeMap<BranchId, Lanes>,
+    branches: VecMap<BranchId, Lanes>,
 }
 
 /// What is known of one branch.
@@ -40,12 +39,12 @@ struct Lanes {
     next: RecordId,
     view: LanesView,
     /// The scheduler's decisions about each pod, oldest first.
-    decisions: BTreeMap<Uid, Vec<RecordId>>,
+    decisions: VecMap<Uid, Vec<RecordId>>,
     /// What the scheduler decided, and what controllers say they do, oldest first.
     decided: Vec<RecordId>,
     acted: Vec<RecordId>,
     /// What each component went through: starts, ends, roles, terms of office.
-    turns: BTreeMap<Component, Vec<RecordId>>,
+    turns: VecMap<Component, Vec<RecordId>>,
 }
 
 /// Turns of a component that are told.

@@ -3,8 +3,6 @@
 //! All of it goes in slices, so that the page stays alive whatever is in a document. Invariant:
 //! what was there before stays as it is until the document has been played up to where it stands.
 
-use std::collections::BTreeSet;
-
 use smol_str::SmolStr;
 
 use orrery_cluster::portable::Import;
@@ -12,7 +10,7 @@ use orrery_cluster::{Cluster, Command, Config, Session, Style};
 use orrery_scenario::{
     self as scenario, Action, Problem, Reader, Runner, Script, Verdict, link, plain,
 };
-use orrery_sim::Duration;
+use orrery_sim::{Duration, VecSet};
 use orrery_view::document::{Mistake, Opened, Trouble};
 use orrery_view::host::{Change, Imported, Notice, Slice};
 use orrery_view::library::{Library, SCRIPT};
@@ -383,7 +381,7 @@ fn texts(script: &Script) -> Vec<FileView> {
 
 /// The first text of each name.
 fn once_each(texts: impl Iterator<Item = (SmolStr, String)>) -> Vec<FileView> {
-    let mut known = BTreeSet::new();
+    let mut known = VecSet::new();
     let first = texts.filter(|(name, _)| known.insert(name.clone()));
     first.map(|(name, text)| FileView { name, text }).collect()
 }

@@ -7,7 +7,6 @@
 //! Invariant: the picture depends on the cluster alone, not on the way it was reached (but for the
 //! colours of workloads, which stay as they were first given).
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use smol_str::SmolStr;
@@ -16,7 +15,7 @@ use orrery_api::{Body, Object, Resource};
 use orrery_apiserver::Stored;
 use orrery_cluster::Cluster;
 use orrery_etcd::mvcc::{self, KeyValue};
-use orrery_sim::Map;
+use orrery_sim::{Map, VecMap, VecSet};
 use orrery_view::node::{Bar, Share, WorkerView};
 use orrery_view::owners::Owners;
 use orrery_view::picture::{Picture, PictureChange};
@@ -36,9 +35,9 @@ pub struct Pictures {
     keys: Keys,
     owners: Owners,
     /// The pods of each node.
-    pods_of: BTreeMap<SmolStr, BTreeSet<PodId>>,
+    pods_of: VecMap<SmolStr, VecSet<PodId>>,
     /// The events about each object, by their place in the store.
-    events: BTreeMap<ObjectId, BTreeMap<mvcc::Key, Object>>,
+    events: VecMap<ObjectId, VecMap<mvcc::Key, Object>>,
 }
 
 impl Pictures {
@@ -63,12 +62,12 @@ impl Pictures {
 
     /// The events about an object.
     pub fn events_of(&self, id: &ObjectId) -> impl Iterator<Item = &Object> {
-        self.events.get(id).into_iter().flat_map(BTreeMap::values)
+        self.events.get(id).into_iter().flat_map(VecMap::values)
     }
 
     /// The pods of a node.
     pub fn pods_on(&self, node: &str) -> usize {
-        self.pods_of.get(node).map_or(0, BTreeSet::len)
+        self.pods_of.get(node).map_or(0, VecSet::len)
     }
 
     /// Looks at the cluster, and says what is different.
@@ -76,7 +75,7 @@ impl Pictures {
         let keys = cluster.store().map(|store| store.keys().clone()).unwrap_or_default();
         let before = std::mem::replace(&mut self.keys, keys.clone());
         let mut out = Vec::new();
-        let mut touched = BTreeSet::new();
+        let mut touched = VecSet::new();
         for (_, was, is) in keys.changes_since(&before) {
             let (was, is) = (object_of(was), object_of(is));
             self.follow(was.as_ref(), is.as_ref(), &mut touched, &mut out);
@@ -97,7 +96,7 @@ impl Pictures {
         &mut self,
         was: Option<&Object>,
         is: Option<&Object>,
-        touched: &mut BTreeSet<SmolStr>,
+        touched: &mut VecSet<SmolStr>,
         out: &mut Vec<PictureChange>,
     ) {
         let Some(resource) = is.or(was).map(Object::resource) else { return };
@@ -116,7 +115,7 @@ impl Pictures {
         &mut self,
         was: Option<&Object>,
         is: Option<&Object>,
-        touched: &mut BTreeSet<SmolStr>,
+        touched: &mut VecSet<SmolStr>,
         out: &mut Vec<PictureChange>,
     ) {
         let id = is.map(pods::pod_id);
@@ -185,7 +184,7 @@ impl Pictures {
     }
 
     /// What is different about the machines, the load balancer and the cables.
-    fn look_at_hosts(&self, cluster: &Cluster, touched: &BTreeSet<SmolStr>) -> Vec<PictureChange> {
+    fn look_at_hosts(&self, cluster: &Cluster, touched: &VecSet<SmolStr>) -> Vec<PictureChange> {
         let mut out = Vec::new();
         let gone = |name: &&SmolStr| {
             cluster.places().host(name).is_none_or(|host| !cluster.is_shown(host))
@@ -226,7 +225,7 @@ impl Pictures {
 
     /// Fills the bars of a worker with what its pods ask for, by workload.
     fn load(&self, view: &mut WorkerView) {
-        let mut shares: BTreeMap<OwnerSlot, (u64, u64)> = BTreeMap::new();
+        let mut shares: VecMap<OwnerSlot, (u64, u64)> = VecMap::new();
         let ids = self.pods_of.get(&view.name).into_iter().flatten();
         let pods = ids.filter_map(|id| self.shown.pods.get(id));
         for pod in pods.filter(|pod| pod.look != PodLook::Succeeded) {

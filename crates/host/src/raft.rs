@@ -3,7 +3,6 @@
 //! It costs something, so it is worked out only while it is looked at. The rules that must hold are
 //! checked at every look, on members that run and on what stopped ones have stored.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
@@ -15,7 +14,7 @@ use orrery_etcd::raft::invariants::{self, History, Rule, Scope, View};
 use orrery_etcd::raft::{Entry, EntryId, Payload as EntryPayload, Role};
 use orrery_etcd::{self as etcd, Disk, Member, Proposal};
 use orrery_network::Action;
-use orrery_sim::HostId;
+use orrery_sim::{HostId, VecMap, VecSet};
 use orrery_timeline::Moment;
 use orrery_view::clock::Speed;
 use orrery_view::raft::{
@@ -54,8 +53,8 @@ pub struct Bench {
     sayings: Sayings,
     crossings: Crossings,
     /// By member: the entries in the window, and of which log and window.
-    cells: BTreeMap<u8, (CellsKey, Arc<[LogCell]>)>,
-    broken: BTreeSet<Lamp>,
+    cells: VecMap<u8, (CellsKey, Arc<[LogCell]>)>,
+    broken: VecSet<Lamp>,
 }
 
 impl Bench {

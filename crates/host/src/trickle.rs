@@ -3,10 +3,9 @@
 //! Thirty pods that come at once would make one long frame; one after the other they are also
 //! easier to follow. What changes again while it waits is told once, as it is then.
 
-use std::collections::BTreeMap;
-
 use smol_str::SmolStr;
 
+use orrery_sim::VecMap;
 use orrery_view::picture::PictureChange;
 use orrery_view::pod::PodId;
 use orrery_view::subject::ObjectId;
@@ -31,8 +30,8 @@ enum About {
 #[derive(Default)]
 pub struct Trickle {
     /// By their turn.
-    changes: BTreeMap<u64, (About, PictureChange)>,
-    turns: BTreeMap<About, u64>,
+    changes: VecMap<u64, (About, PictureChange)>,
+    turns: VecMap<About, u64>,
     next: u64,
 }
 

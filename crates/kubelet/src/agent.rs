@@ -2,7 +2,6 @@
 //!
 //! Models pkg/kubelet/kubelet.go (syncLoop, HandlePodAdditions, HandlePodReconcile …).
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::admission;
@@ -22,7 +21,7 @@ use orrery_api::rpc::{Response, Selection, ToClient};
 use orrery_api::types::{Node, Pod, PodSpec, Uid};
 use orrery_api::{Key, Resource, Typed};
 use orrery_client::{Client, Delta, Inbound, Informer, Progress};
-use orrery_sim::{Address, Duration, Map, Rng, SharedSort, Time};
+use orrery_sim::{Address, Duration, Map, Rng, SharedSort, Time, VecSet};
 
 /// The agent of one node.
 #[derive(Clone, Debug)]
@@ -33,7 +32,7 @@ pub struct Kubelet {
     pub(super) pods: Informer,
     nodes: Informer,
     /// Pods that wait for resources.
-    pub(super) resizing: BTreeSet<Uid>,
+    pub(super) resizing: VecSet<Uid>,
     /// Static pods, and whether the object of each is being made.
     pub(super) statics: Vec<(Uid, bool)>,
     /// Static pods that wait for others of their name to end.
@@ -58,7 +57,7 @@ impl Kubelet {
             workers: Map::new(),
             pods: Informer::new(pods, &[]),
             nodes: Informer::new(nodes, &[]),
-            resizing: BTreeSet::new(),
+            resizing: VecSet::new(),
             statics: Vec::new(),
             awaited: Vec::new(),
             server: Server::default(),

@@ -4,7 +4,6 @@
 //! Models no part of the kubelet: packets of a pod go past it. It stands between them because it
 //! runs what containers run. Who is reached, and how, is decided by the cluster's network.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::Kubelet;
@@ -15,6 +14,7 @@ use orrery_api::types::{Pod, Uid};
 use orrery_api::{Key, Object, Str};
 use orrery_dns::Resolver;
 use orrery_programs::net::Heard;
+use orrery_sim::VecMap;
 use orrery_workload as workload;
 
 /// A program that wants something of somebody.
@@ -36,7 +36,7 @@ pub struct Calls {
     next: u32,
     /// Those that nobody has taken yet.
     made: Vec<u32>,
-    open: BTreeMap<u32, Open>,
+    open: VecMap<u32, Open>,
 }
 
 #[derive(Clone, Debug)]

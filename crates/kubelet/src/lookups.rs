@@ -3,13 +3,11 @@
 //!
 //! Models pkg/kubelet/volumemanager/populator, which asks for them each time.
 
-use std::collections::BTreeMap;
-
 use super::given::Reference;
 use super::host::{Host, Out, Token};
 use orrery_api::rpc::{Answer, Call, Part, Response};
 use orrery_api::{Object, Status};
-use orrery_sim::Time;
+use orrery_sim::{Time, VecMap};
 
 /// How many answers are remembered.
 const ANSWERS_MAX: usize = 256;
@@ -17,7 +15,7 @@ const ANSWERS_MAX: usize = 256;
 /// What has been asked, and what came of it.
 #[derive(Clone, Default, Debug)]
 pub struct Lookups {
-    all: BTreeMap<u32, Lookup>,
+    all: VecMap<u32, Lookup>,
     last: u32,
 }
 

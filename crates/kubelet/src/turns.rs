@@ -1,4 +1,4 @@
-//! Containers that start and end, for whoever plays more of a program than this room knows.
+//! Containers that start and end, for whoever plays more of a program than this crate knows.
 //!
 //! Models no part of the kubelet. What is in a container is known here as far as it prints,
 //! listens and ends; that it also is a client of the API, and what it does as one, is known

@@ -3,8 +3,6 @@
 //! Invariant: it knows nothing of who broke what. It starts each program in thought, with the code
 //! that really starts it, and looks for the line that the program complains of.
 
-use std::collections::BTreeMap;
-
 use super::components::{self, values};
 use super::launch::{Launch, PROGRAMS};
 use super::tools::{Look, Service, Unit};
@@ -12,7 +10,7 @@ use super::{Certificate, kubelet, manifest, network, text_of};
 use orrery_api::Str;
 use orrery_kubelet::cri::Plugins;
 use orrery_programs::files::{Entry, Kind};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 /// The certificate that the API server shows.
 pub const CERTIFICATE: &str = "/etc/kubernetes/pki/apiserver.crt";
@@ -65,7 +63,7 @@ pub struct Finding {
 struct Doctor<'a, 'b> {
     look: &'a Look<'b>,
     /// Its files as they were installed.
-    installed: BTreeMap<Str, Entry>,
+    installed: VecMap<Str, Entry>,
     found: Vec<Finding>,
 }
 

@@ -4,13 +4,13 @@
 //! `EnvironmentFile`. systemd reads units when the machine boots and on `daemon-reload`, files of
 //! variables at every start.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{About, Disk, manifest, text_of};
 use orrery_api::Str;
 use orrery_programs::files::{Files, account};
 use orrery_programs::words_of;
+use orrery_sim::VecMap;
 
 /// Where units are; the first that has one counts.
 const FOLDERS: [&str; 2] = ["/etc/systemd/system", "/usr/lib/systemd/system"];
@@ -19,7 +19,7 @@ const WORDS_MAX: usize = 1000;
 
 /// The services that systemd knows: for each its file and its drop-ins, with their texts.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Units(Arc<BTreeMap<Str, Vec<(Str, Str)>>>);
+pub struct Units(Arc<VecMap<Str, Vec<(Str, Str)>>>);
 
 impl Units {
     /// Reads all of them.
@@ -30,7 +30,7 @@ impl Units {
                 (name.clone(), (Str::from(format!("{folder}/{name}")), text))
             })
         };
-        let both = |below: &str| -> BTreeMap<Str, (Str, Str)> {
+        let both = |below: &str| -> VecMap<Str, (Str, Str)> {
             FOLDERS.iter().rev().flat_map(|folder| within(format!("{folder}{below}"))).collect()
         };
         let unit = |(file, own): (Str, (Str, Str))| {
@@ -57,7 +57,7 @@ impl Units {
 
     /// The file that says how a service is started, and the words of its command.
     pub fn command(&self, name: &str, files: &dyn Files) -> Option<(Str, Vec<Str>)> {
-        let (mut variables, mut start) = (BTreeMap::new(), None);
+        let (mut variables, mut start) = (VecMap::new(), None);
         let mut assign = |line: &str| {
             if let Some((name, value)) = line.trim().trim_matches('"').split_once('=') {
                 variables.insert(name.to_owned(), value.trim_matches(['"', '\'']).to_owned());

@@ -3,10 +3,9 @@
 //! Models pipe(7). Texts and files that are read from are pipes as well, which nobody writes to.
 //! Invariant: a pipe is gone when no process holds it.
 
-use std::collections::BTreeMap;
-
 use super::BYTES_MAX;
 use super::machine::Io;
+use orrery_sim::VecMap;
 
 /// How much a pipe holds before whoever writes to it has to wait.
 const FULL: usize = 1 << 16;
@@ -16,7 +15,7 @@ pub const OUTSIDE: u32 = 0;
 /// All pipes of a machine.
 #[derive(Clone, Default, Debug)]
 pub struct Pipes {
-    all: BTreeMap<u32, Pipe>,
+    all: VecMap<u32, Pipe>,
     last: u32,
 }
 

@@ -2,7 +2,6 @@
 //!
 //! Models pkg/proxy/endpointslicecache.go and topology.go.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::net::Ipv4Addr;
 
@@ -10,6 +9,7 @@ use super::{Node, ServicePort};
 use orrery_api::types::{self, EndpointSlice};
 use orrery_api::{Object, Str, Value};
 use orrery_network::Protocol;
+use orrery_sim::VecMap;
 
 /// One address and port behind the port of a Service.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -71,7 +71,7 @@ pub fn endpoints<'a>(
     port: &ServicePort,
     node: &Node,
 ) -> Vec<Endpoint> {
-    let mut found: BTreeMap<String, Endpoint> = BTreeMap::new();
+    let mut found: VecMap<String, Endpoint> = VecMap::new();
     let bodies = slices.filter_map(|slice| slice.get::<EndpointSlice>()).map(|slice| &slice.body);
     for body in bodies.filter(|body| body.address_type == "IPv4") {
         let is_its_own = |own: &&types::EndpointPort| {
@@ -127,7 +127,7 @@ impl Reachable {
         }
         reachable.exists = endpoints.iter().any(|e| e.is_ready || e.is_last_resort());
         let both = reachable.cluster.iter().chain(&reachable.local);
-        let both: BTreeMap<String, &Endpoint> = both.map(|e| (e.to_string(), e)).collect();
+        let both: VecMap<String, &Endpoint> = both.map(|e| (e.to_string(), e)).collect();
         reachable.all = both.into_values().cloned().collect();
         reachable
     }

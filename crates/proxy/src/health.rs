@@ -2,10 +2,9 @@
 //!
 //! Models pkg/proxy/healthcheck.
 
-use std::collections::BTreeSet;
-
 use super::Portal;
 use orrery_api::HttpResponse;
+use orrery_sim::VecSet;
 
 const JSON: &str = "application/json";
 
@@ -15,7 +14,7 @@ pub fn answer(port: u16, portals: &[Portal]) -> Option<HttpResponse> {
     let service = &portals.iter().find(own)?.port.service;
     let endpoints = portals.iter().filter(own).flat_map(|portal| &portal.endpoints);
     let here = endpoints.filter(|endpoint| endpoint.is_ready && endpoint.is_local);
-    let count = here.map(|endpoint| endpoint.ip).collect::<BTreeSet<_>>().len();
+    let count = here.map(|endpoint| endpoint.ip).collect::<VecSet<_>>().len();
     let (namespace, name) = (service.namespace(), service.name());
     let body = format!(
         "{{\n\t\"service\": {{\n\t\t\"namespace\": \"{namespace}\",\n\t\t\"name\": \"{name}\"\n\t}},\n\

@@ -3,7 +3,6 @@
 //! They come first, since a cluster is made once. Invariant: what is written is read as the same
 //! cluster.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::words::{Word, Words};
@@ -11,6 +10,7 @@ use super::{Action, Problem, Step};
 use orrery_api::{Quantity, Str};
 use orrery_bundle::escape;
 use orrery_cluster::{Config, Engine, Ground, Installer, Machine, Style, Time, is_release};
+use orrery_sim::VecSet;
 
 /// What a cluster is to be made of, as far as it has been read.
 #[derive(Clone, Debug)]
@@ -362,7 +362,7 @@ pub fn written(config: &Config) -> String {
 fn workers_written(workers: &[Machine]) -> String {
     let Some(first) = workers.first() else { return String::new() };
     let zones = workers.iter().flat_map(|worker| &worker.labels).filter(|(key, _)| *key == ZONE);
-    let zones = zones.map(|(_, zone)| zone).collect::<BTreeSet<_>>().len();
+    let zones = zones.map(|(_, zone)| zone).collect::<VecSet<_>>().len();
     let alike = Machine { labels: Vec::new(), ..first.clone() };
     let zones = u8::try_from(zones).unwrap_or(u8::MAX);
     if zones <= ZONES_MAX && group(workers.len(), &alike, zones) == workers {

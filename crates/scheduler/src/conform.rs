@@ -4,7 +4,6 @@
 //! node it went to with every plugin's score on every node, or the words of its refusal, or who
 //! had to make room for it. Where several answers are equally good upstream, any of them counts.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::cache::Cache;
@@ -15,7 +14,7 @@ use super::plugins::DEFAULT;
 use super::pod::PodInfo;
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Collection, Object, Resource, Str, Typed, Uid, Value};
-use orrery_sim::Rng;
+use orrery_sim::{Rng, VecMap, VecSet};
 
 /// How many differences are described.
 const DIFFERENCES_MAX: usize = 20;
@@ -67,7 +66,7 @@ struct Cluster {
     services: Collection,
     nothing: Collection,
     budgets: Vec<Budget>,
-    priorities: BTreeMap<Str, i32>,
+    priorities: VecMap<Str, i32>,
     nominations: Nominations,
     algorithm: Algorithm,
     named: u64,
@@ -245,7 +244,7 @@ impl Recorded<'_> {
             tally.matched += 1;
             return Vec::new();
         }
-        let nodes: BTreeSet<_> = theirs.keys().chain(ours.keys()).collect();
+        let nodes: VecSet<_> = theirs.keys().chain(ours.keys()).collect();
         let differing = nodes.into_iter().filter(|node| theirs.get(*node) != ours.get(*node));
         let describe = |node: &String| {
             let (name, theirs, ours) = (self.name, theirs.get(node), ours.get(node));
@@ -257,11 +256,10 @@ impl Recorded<'_> {
     fn check_room(&self, outcome: &Outcome<'_>) -> Vec<String> {
         let (theirs, ours) = (self.step.at("message").text(), outcome.diagnosis.message());
         let node = self.step.at("nominatedNodeName").text();
-        let victims: BTreeSet<_> =
-            self.step.at("victims").items().iter().map(Value::text).collect();
+        let victims: VecSet<_> = self.step.at("victims").items().iter().map(Value::text).collect();
         let problem = match &outcome.verdict {
             Verdict::Unfit(Some(Preemption { node: our_node, victims: our_victims })) => {
-                let our_victims: BTreeSet<_> = our_victims.iter().map(|key| key.name()).collect();
+                let our_victims: VecSet<_> = our_victims.iter().map(|key| key.name()).collect();
                 if theirs != ours {
                     format!("refused with\n  {theirs}\nours with\n  {ours}")
                 } else if (node, &victims) == (our_node, &our_victims) {
@@ -277,7 +275,7 @@ impl Recorded<'_> {
 }
 
 /// By node: the weighted scores by plugin, and their sum.
-type Table = BTreeMap<String, (BTreeMap<String, i64>, i64)>;
+type Table = VecMap<String, (VecMap<String, i64>, i64)>;
 
 fn table(outcome: &Outcome<'_>) -> Table {
     let Some(scores) = &outcome.scores else { return Table::new() };

@@ -1,4 +1,4 @@
-//! A small cluster for the tests of this room: an apiserver that stores, watches and refuses as
+//! A small cluster for the tests of this crate: an apiserver that stores, watches and refuses as
 //! the real one does, and schedulers that talk to it, a millisecond away.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,13 +5,11 @@
 //! The invariant is that a pod is in one place, and that place agrees with the indexes. Nothing
 //! here asks to be woken when nothing is due.
 
-use std::collections::BTreeSet;
-
 use super::framework::{Event, Framework, PluginSet};
 use super::pod::PodInfo;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Typed};
-use orrery_sim::{Duration, Map, RecordId, Set, Time};
+use orrery_sim::{Duration, Map, RecordId, Set, Time, VecSet};
 
 /// How long a pod waits after its first failure; it doubles with each.
 /// Models scheduling_queue.go DefaultPodInitialBackoffDuration.
@@ -234,7 +232,7 @@ impl Queue {
         reason: RecordId,
     ) -> Vec<(Key, Place)> {
         self.note_in_flight(event);
-        let mut concerned = BTreeSet::new();
+        let mut concerned = VecSet::new();
         for plugin in self.framework.listeners(event).iter() {
             let (least, most) = ((plugin, Key::default()), (plugin + 1, Key::default()));
             concerned.extend(self.refused.range(least..most).map(|((_, key), ())| key.clone()));
@@ -267,7 +265,7 @@ impl Queue {
     pub fn sweep(&mut self, now: Time, reason: RecordId) -> Vec<(Key, Place)> {
         let before = now - PATIENCE;
         let stale = self.unschedulable.keys().take_while(|(since, _)| *since < before);
-        let stale: BTreeSet<_> = stale.map(|(_, key)| key.clone()).collect();
+        let stale: VecSet<_> = stale.map(|(_, key)| key.clone()).collect();
         self.wake(stale, now, reason)
     }
 
@@ -303,7 +301,7 @@ impl Queue {
         self.pods.is_empty()
     }
 
-    fn wake(&mut self, keys: BTreeSet<Key>, now: Time, reason: RecordId) -> Vec<(Key, Place)> {
+    fn wake(&mut self, keys: VecSet<Key>, now: Time, reason: RecordId) -> Vec<(Key, Place)> {
         let mut moved = Vec::new();
         for key in keys {
             let mut queued = self.remove(&key).expect("only those that wait are woken");

@@ -2,7 +2,7 @@
 //!
 //! Models nothing of Kubernetes and knows nothing of it. A component of the simulation is plain,
 //! cloneable data with one entry point, `handle(now, input, outbox)`; what it wants done it puts
-//! into its [`Outbox`]. This room holds what such components are made of.
+//! into its [`Outbox`]. This crate holds what such components are made of.
 //!
 //! Invariant: nothing here reads a clock, a global or an unordered map.
 
@@ -16,6 +16,7 @@ mod rng;
 mod sort;
 mod stored_value;
 mod time;
+mod vec_map;
 
 pub use hash::Fingerprint;
 pub use log::Log;
@@ -27,3 +28,4 @@ pub use rng::Rng;
 pub use sort::SharedSort;
 pub use stored_value::StoredValue;
 pub use time::{Duration, Time};
+pub use vec_map::{VecMap, VecSet};

@@ -2,12 +2,11 @@
 //!
 //! Models crypto/tls as curl uses it. A machine that nobody has logged in to has a valid one.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use orrery_api::Str;
 use orrery_api::certificate::Certificate;
-use orrery_sim::{HostId, Time};
+use orrery_sim::{HostId, Time, VecMap};
 
 use crate::host::Host;
 
@@ -15,13 +14,13 @@ use crate::host::Host;
 const SERVER: &str = "/etc/kubernetes/pki/apiserver.crt";
 
 /// The certificates that API servers show, where they may be other than kubeadm has made them.
-pub fn certificates(hosts: &BTreeMap<u16, Host>) -> Arc<[(HostId, Str)]> {
+pub fn certificates(hosts: &VecMap<u16, Host>) -> Arc<[(HostId, Str)]> {
     let certificate = |host: &Host| Some((host.id, host.files.get(SERVER)?.clone()));
     hosts.values().filter_map(certificate).collect()
 }
 
 /// Why `curl` does not believe the API server of a machine, if it looks.
-pub fn curl(args: &[Str], hosts: &BTreeMap<u16, Host>, now: Time) -> Option<String> {
+pub fn curl(args: &[Str], hosts: &VecMap<u16, Host>, now: Time) -> Option<String> {
     let url = args.iter().find_map(|arg| arg.strip_prefix("https://"))?;
     let (name, port) = url.split('/').next()?.split_once(':')?;
     let letters = |arg: &&Str| arg.starts_with('-') && !arg.starts_with("--") && arg.contains('k');

@@ -4,7 +4,6 @@
 //! [`Clients`](super::clients::Clients) starts them. Whoever logs in to a machine of the cluster
 //! finds that [`Host`] around them instead, with the same screen.
 
-use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 use super::curl;
@@ -19,7 +18,7 @@ use orrery_programs::files::{Entry, Fault, Kind};
 use orrery_programs::net::{Heard, Want};
 use orrery_programs::shell::{Dialect, Shell};
 use orrery_programs::{self as programs, Flavour, Place, Seat, Start};
-use orrery_sim::{HostId, Time};
+use orrery_sim::{HostId, Time, VecMap};
 
 /// What only this machine has.
 const OWN: [&str; 15] = [
@@ -82,7 +81,7 @@ pub struct World {
     /// What runs.
     pub running: Vec<(u32, Str)>,
     /// The machines that somebody has logged in to, by their places.
-    pub hosts: BTreeMap<u16, Host>,
+    pub hosts: VecMap<u16, Host>,
     /// What programs want of them.
     pub errands: Errands,
     place: Place,
@@ -113,7 +112,7 @@ impl Default for World {
             said: None,
             served: Vec::new(),
             running: Vec::new(),
-            hosts: BTreeMap::new(),
+            hosts: VecMap::new(),
             errands: Errands::default(),
             place,
             at: 0,

@@ -1,12 +1,11 @@
 //! Rules of admission policies and their bindings, as far as they need no expressions to be read.
 //! Models pkg/apis/admissionregistration/validation/validation.go.
 
-use std::collections::BTreeSet;
-
 use super::admissionregistration::{conditions, rule};
 use super::common::{distinct, one_of, one_of_if_set};
 use super::{Errors, Field, Rules, meta, selector};
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 /// Rules of policies.
 pub(super) const RULES: Rules =
@@ -118,7 +117,7 @@ fn resources(resources: &Field, mutates: bool, errors: &mut Errors) {
 }
 
 fn names(names: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for name in names.items() {
         errors.each(&name, text::name_is_path_segment(name.text(), false));
         distinct(&name, &mut seen, errors);
@@ -157,7 +156,7 @@ fn validations(spec: &Field, policy: &str, errors: &mut Errors) {
         let detail = format!("must not have more than {ANNOTATIONS_MAX} auditAnnotations");
         errors.invalid(&annotations, &annotations, detail);
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for annotation in annotations.items() {
         let (key, value) = (annotation.at("key"), annotation.at("valueExpression"));
         let whole = format!("{policy}/{}", key.text());
@@ -281,7 +280,7 @@ fn reference(reference: &Field, errors: &mut Errors) {
 
 /// Models validateValidationActions.
 fn actions(actions: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for action in actions.items() {
         one_of(&action, &["Audit", "Deny", "Warn"], errors);
         distinct(&action, &mut seen, errors);

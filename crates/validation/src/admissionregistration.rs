@@ -1,12 +1,11 @@
 //! Rules of configurations of webhooks, and of what they have in common with admission policies.
 //! Models pkg/apis/admissionregistration/validation/validation.go.
 
-use std::collections::BTreeSet;
-
 use super::common::{all_or_some, distinct, one_of, one_of_if_set};
 use super::{Errors, Field, Rules, meta, selector, webhook};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 /// Rules of configurations of webhooks.
 pub(super) const WEBHOOK_RULES: Rules =
@@ -19,7 +18,7 @@ const TIMEOUT_MAX: i64 = 30;
 
 fn webhooks(configuration: &Field, errors: &mut Errors) {
     meta::create(&configuration.at("metadata"), false, text::name_is_subdomain, errors);
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for webhook in configuration.at("webhooks").items() {
         let (name, versions) = (webhook.at("name"), webhook.at("admissionReviewVersions"));
         self::webhook(&webhook, errors);
@@ -106,7 +105,7 @@ fn resources(resources: &Field, errors: &mut Errors) {
         errors.required(resources, "");
     }
     // What was named with an asterisk on one side of the slash.
-    let mut open = BTreeSet::new();
+    let mut open = VecSet::new();
     for resource in resources.items() {
         let text = resource.text();
         if text.is_empty() {
@@ -141,7 +140,7 @@ pub(super) fn conditions(conditions: &Field, errors: &mut Errors) {
     if conditions.len() > CONDITIONS_MAX {
         errors.too_many(conditions, conditions.len(), CONDITIONS_MAX);
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for condition in conditions.items() {
         let (name, expression) = (condition.at("name"), condition.at("expression"));
         if expression.text().trim().is_empty() {

@@ -3,12 +3,11 @@
 //! That a request is signed with the key it is for is not looked at: it takes more than a clock and
 //! a cluster to find out.
 
-use std::collections::BTreeSet;
-
 use super::common::{distinct, one_of, path_segment};
 use super::{Errors, Field, Rules, meta};
 use orrery_api::formats::{self as text, Messages};
 use orrery_api::{base64, quote};
+use orrery_sim::VecSet;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
@@ -98,7 +97,7 @@ fn usages(usages: &Field, errors: &mut Errors) {
         errors.required(usages, "");
     }
     usages.items().for_each(|usage| one_of(&usage, &USAGES, errors));
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for usage in usages.items() {
         distinct(&usage, &mut seen, errors);
     }
@@ -145,7 +144,7 @@ fn labels(signer: &Field, part: &str, check: fn(&str) -> Messages, errors: &mut 
 
 /// Models validateConditions and validateCertificate.
 fn status(status: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for condition in status.at("conditions").items() {
         let (kind, truth) = (condition.at("type"), condition.at("status"));
         if kind.is_empty() {

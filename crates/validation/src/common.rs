@@ -1,12 +1,11 @@
 //! Rules that many kinds share: values of which there are only a few, names in paths, shares.
 
-use std::collections::BTreeSet;
-
 use super::errors::Json;
 use super::meta::not_negative;
 use super::{Errors, Field, go};
 use orrery_api::formats as text;
 use orrery_api::{Quantity, Value};
+use orrery_sim::VecSet;
 
 /// Requires one of a few values.
 pub fn one_of(field: &Field, values: &[&str], errors: &mut Errors) {
@@ -128,7 +127,7 @@ pub fn domain_prefixed_path(field: &Field, errors: &mut Errors) {
 }
 
 /// Complains of a text that was `seen` before, in the same list.
-pub fn distinct(field: &Field, seen: &mut BTreeSet<String>, errors: &mut Errors) {
+pub fn distinct(field: &Field, seen: &mut VecSet<String>, errors: &mut Errors) {
     if !seen.insert(field.text().to_owned()) {
         errors.duplicate(field, field.text(), "");
     }

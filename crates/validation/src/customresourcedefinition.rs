@@ -1,14 +1,13 @@
 //! Rules of CustomResourceDefinitions, beside those of the schemas in them.
 //! Models apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go.
 
-use std::collections::BTreeSet;
-
 use super::admissionpolicy::kind_name;
 use super::common::{distinct, fixed, needs, one_of};
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, schema, semantically_equal, webhook};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 
@@ -154,7 +153,7 @@ fn said(holder: &Field, schema: &str, has_status: bool, errors: &mut Errors) {
 /// What objects can be selected by, beside their names. Models
 /// ValidateCustomResourceSelectableFields.
 fn selectable(fields: &Field, schema: &Value, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for field in fields.items() {
         let path = field.at("jsonPath");
         let text = path.text();
@@ -249,7 +248,7 @@ fn storage(versions: &Field, errors: &mut Errors) {
         true => Json(go::list(&go::RESOURCE_VERSION, versions.value)),
         false => Json("null".into()),
     };
-    let names: BTreeSet<&str> = all.iter().map(|version| version.at("name").text()).collect();
+    let names: VecSet<&str> = all.iter().map(|version| version.at("name").text()).collect();
     if names.len() < all.len() {
         errors.invalid(versions, shown(), "must contain unique version names");
     }

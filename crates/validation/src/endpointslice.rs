@@ -1,11 +1,10 @@
 //! Rules of EndpointSlices. Models pkg/apis/discovery/validation/validation.go.
 
-use std::collections::BTreeSet;
-
 use super::common::distinct;
 use super::{Errors, Field, Rules, ip, meta};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
@@ -120,7 +119,7 @@ fn hints(hints: &Field, check: fn(&str) -> text::Messages, errors: &mut Errors) 
     if hints.len() > HINTS_MAX {
         return errors.too_many(hints, hints.len(), HINTS_MAX);
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for hint in hints.items() {
         let name = hint.at("name");
         distinct(&name, &mut seen, errors);
@@ -133,7 +132,7 @@ fn ports(ports: &Field, errors: &mut Errors) {
     if ports.len() > PORTS_MAX {
         return errors.too_many(ports, ports.len(), PORTS_MAX);
     }
-    let mut names = BTreeSet::new();
+    let mut names = VecSet::new();
     for (index, port) in ports.value.items().iter().enumerate() {
         let item = ports.index(index);
         let name = port.at("name").text();

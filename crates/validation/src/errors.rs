@@ -3,12 +3,11 @@
 //! Models apimachinery/pkg/util/validation/field/errors.go.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 use std::fmt;
 
 use super::Field;
 use orrery_api::{Cause, Quantity, Str, Value, quote};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecSet};
 
 /// Complaints that are longer together are kept no more: nobody reads them, and some name every
 /// item of one list for every item of another.
@@ -137,7 +136,7 @@ impl Errors {
 
     /// The complaints, each once.
     pub fn into_causes(self) -> Vec<Cause> {
-        let mut seen = BTreeSet::new();
+        let mut seen = VecSet::new();
         self.causes.into_iter().filter(|cause| seen.insert(cause.clone())).collect()
     }
 

@@ -1,13 +1,12 @@
 //! Rules of FlowSchemas and PriorityLevelConfigurations.
 //! Models pkg/apis/flowcontrol/validation/validation.go.
 
-use std::collections::BTreeSet;
-
 use super::common::{all_or_some, distinct, needs, one_of};
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, semantically_equal};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 /// Rules of schemas.
 pub(super) const SCHEMA_RULES: Rules =
@@ -320,7 +319,7 @@ fn hands(all: i64, some: i64) -> Option<i64> {
 
 /// What is said of the state of a schema or level.
 fn conditions(object: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     let status = object.at("status");
     for condition in status.at("conditions").items() {
         let kind = condition.at("type");

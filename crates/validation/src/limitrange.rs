@@ -1,12 +1,10 @@
 //! Rules of LimitRanges. Models pkg/apis/core/validation/validation.go ValidateLimitRange.
 
-use std::collections::BTreeSet;
-
 use super::common::distinct;
 use super::{Errors, Field, Rules, meta, quantity};
 use orrery_api::formats as text;
 use orrery_api::{Quantity, Str};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecSet};
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
@@ -14,7 +12,7 @@ fn create(range: &Field, errors: &mut Errors) {
     meta::create(&range.at("metadata"), true, text::name_is_subdomain, errors);
     let spec = range.at("spec");
     let limits = spec.at("limits");
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for item in limits.items() {
         let kind = item.at("type");
         type_name(&kind, errors);

@@ -3,12 +3,11 @@
 //! Models apimachinery/pkg/api/validation/objectmeta.go, and the stricter wrapper in
 //! pkg/apis/core/validation/validation.go.
 
-use std::collections::BTreeSet;
-
 use super::errors::Json;
 use super::{Errors, Field, go};
 use orrery_api::Value;
 use orrery_api::formats::{self as text, NameCheck};
+use orrery_sim::VecSet;
 
 /// How many bytes all annotations together may take.
 const ANNOTATIONS_BYTES_MAX: usize = 256 * 1024;
@@ -150,11 +149,11 @@ fn standard_finalizer(field: &Field, name: &str, errors: &mut Errors) {
 }
 
 fn no_new_finalizers(new: &Field, old: &Field, errors: &mut Errors) {
-    let names = |field: &Field| -> BTreeSet<_> {
+    let names = |field: &Field| -> VecSet<_> {
         field.value.items().iter().map(|name| name.text().to_owned()).collect()
     };
     let (new_names, old_names) = (names(new), names(old));
-    let mut added = new_names.difference(&old_names).peekable();
+    let mut added = new_names.iter().filter(|name| !old_names.contains(*name)).peekable();
     if added.peek().is_some() {
         let names: Vec<_> = added.map(|name| orrery_api::quote(name)).collect();
         let detail = format!(

@@ -1,10 +1,9 @@
 //! Rules of Nodes. Models pkg/apis/core/validation/validation.go ValidateNode.
 
-use std::collections::BTreeSet;
-
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, ip, meta, pod, quantity};
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
@@ -23,7 +22,7 @@ fn update(node: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&metadata, &old.at("metadata"), errors);
     let (spec, status) = (node.at("spec"), node.at("status"));
     resources(&status, errors);
-    let (addresses, mut seen) = (status.at("addresses"), BTreeSet::new());
+    let (addresses, mut seen) = (status.at("addresses"), VecSet::new());
     for (index, address) in addresses.value.items().iter().enumerate() {
         if !seen.insert((address.at("type").text(), address.at("address").text())) {
             let shown = Json(go::compact(&go::NODE_ADDRESS, address));
@@ -49,7 +48,7 @@ fn update(node: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models validateNodeTaints; the path is upstream's.
 fn taints(taints: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for (index, value) in taints.value.items().iter().enumerate() {
         let taint = taints.index(index);
         let (key, own, effect) = (taint.at("key"), taint.at("value"), taint.at("effect"));
@@ -96,7 +95,7 @@ fn pod_ranges(ranges: &Field, errors: &mut Errors) {
         let detail = "may specify no more than one CIDR for each IP family";
         errors.invalid(ranges, ranges, detail);
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for range in ranges.items() {
         if !seen.insert(range.value.text()) {
             errors.duplicate(&range, range.text(), "");

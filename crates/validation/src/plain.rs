@@ -1,13 +1,12 @@
 //! Kinds with few rules of their own, or none but those of metadata.
 
-use std::collections::BTreeSet;
-
 use super::common::needs;
 use super::errors::Json;
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, go, meta, pod};
 use orrery_api::formats as text;
 use orrery_api::{base64, quote};
+use orrery_sim::VecSet;
 
 /// Rules of metadata alone. Models rest.BeforeCreate and BeforeUpdate.
 pub(super) const RULES: Rules = Rules { create, update, status: update };
@@ -74,7 +73,7 @@ fn runtime_class(class: &Field, errors: &mut Errors) {
     let tolerations = scheduling.at("tolerations");
     // Upstream's path has one step too many.
     pod::tolerations(&tolerations.called("tolerations", tolerations.value), errors);
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for toleration in tolerations.items() {
         let parts = ["key", "operator", "value", "effect"];
         if !seen.insert(parts.map(|name| toleration.value.at(name).text())) {

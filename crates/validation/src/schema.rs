@@ -4,13 +4,12 @@
 //! ValidateCustomResourceDefinitionOpenAPISchema, and pkg/apiserver/schema/validation.go
 //! ValidateStructural: every field has a type, and what `allOf` and its like say only narrows.
 
-use std::collections::BTreeSet;
-
 use super::common::{one_of, one_of_if_set};
 use super::customresourcedefinition::property;
 use super::errors::Json;
 use super::{Errors, Field, go, structural};
 use orrery_api::Value;
+use orrery_sim::VecSet;
 
 /// Schemas within schemas that are looked at.
 pub const DEPTH_MAX: usize = 100;
@@ -251,7 +250,7 @@ fn list_map(schema: &Field, keys: &Field, errors: &mut Errors) {
         return errors.invalid(&kind, kind.text(), detail);
     }
     let properties = items.at("properties");
-    let (mut seen, mut unknown, mut twice) = (BTreeSet::new(), false, false);
+    let (mut seen, mut unknown, mut twice) = (VecSet::new(), false, false);
     for key in keys.value.items().iter().map(Value::text) {
         let property = properties.key(key);
         unknown |= !property.is_set();
@@ -271,8 +270,7 @@ fn list_map(schema: &Field, keys: &Field, errors: &mut Errors) {
 
 /// Every item has a value for every key. Models validateMapListKeysMapSet.
 fn key_values(items: &Field, keys: &Field, errors: &mut Errors) {
-    let needed: BTreeSet<&str> =
-        items.value.at("required").items().iter().map(Value::text).collect();
+    let needed: VecSet<&str> = items.value.at("required").items().iter().map(Value::text).collect();
     let properties = items.at("properties");
     for key in keys.value.items().iter().map(Value::text) {
         let property = properties.key(key);

@@ -1,8 +1,6 @@
 //! Rules of storage drivers, of what they tell about nodes and room, and of attached volumes.
 //! Models pkg/apis/storage/validation/validation.go.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::common::{csi_driver_name, distinct, fixed, one_of};
 use super::errors::Json;
 use super::meta::{IMMUTABLE, not_negative};
@@ -11,6 +9,7 @@ use super::{
 };
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::{VecMap, VecSet};
 
 /// Rules of drivers.
 pub(super) const DRIVER_RULES: Rules =
@@ -79,7 +78,7 @@ fn driver_spec(spec: &Field, errors: &mut Errors) {
 
 /// Models validateTokenRequests.
 fn token_requests(requests: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for request in requests.items() {
         let (audience, seconds) = (request.at("audience"), request.at("expirationSeconds"));
         if !seen.insert(audience.text().to_owned()) {
@@ -100,7 +99,7 @@ fn token_requests(requests: &Field, errors: &mut Errors) {
 /// Models ValidateCSINode.
 fn node(node: &Field, errors: &mut Errors) {
     meta::create(&node.at("metadata"), false, text::name_is_subdomain, errors);
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for driver in node.at("spec").at("drivers").items() {
         let (name, id) = (driver.at("name"), driver.at("nodeID"));
         csi_driver_name(&name, errors);
@@ -119,7 +118,7 @@ fn node(node: &Field, errors: &mut Errors) {
 
 /// The labels by which a driver tells places apart; complaints name the driver.
 fn topology_keys(driver: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for key in driver.value.at("topologyKeys").items().iter().map(Value::text) {
         if key.is_empty() {
             errors.required(driver, "");
@@ -137,7 +136,7 @@ fn update_node(node: &Field, old: &Field, errors: &mut Errors) {
     self::node(node, errors);
     let (spec, old_spec) = (node.at("spec"), old.value.at("spec"));
     let before = old_spec.at("drivers").items().iter();
-    let before: BTreeMap<_, _> =
+    let before: VecMap<_, _> =
         before.map(|driver| (driver.at("name").text(), without_room(driver))).collect();
     let drivers = spec.at("drivers");
     for driver in drivers.value.items() {

@@ -1,11 +1,10 @@
 //! Rules of StorageClasses and VolumeAttributesClasses.
 //! Models pkg/apis/storage/validation/validation.go.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::common::{distinct, fixed, one_of};
 use super::{Errors, Field, Rules, meta, semantically_equal};
 use orrery_api::formats as text;
+use orrery_sim::{VecMap, VecSet};
 
 /// Rules of classes of volumes.
 pub(super) const RULES: Rules = Rules { create, update, status: update };
@@ -95,7 +94,7 @@ fn parameters(parameters: &Field, errors: &mut Errors) {
 
 /// Where volumes may be made: terms that differ. Models validateAllowedTopologies.
 fn topologies(terms: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for term in terms.items() {
         let labels = topology(&term, errors);
         // One that says nothing is like the empty ones upstream begins with.
@@ -106,14 +105,14 @@ fn topologies(terms: &Field, errors: &mut Errors) {
 }
 
 /// The labels a term asks for, each with its values. Models ValidateTopologySelectorTerm.
-fn topology(term: &Field, errors: &mut Errors) -> BTreeMap<String, BTreeSet<String>> {
-    let mut labels = BTreeMap::new();
+fn topology(term: &Field, errors: &mut Errors) -> VecMap<String, VecSet<String>> {
+    let mut labels = VecMap::new();
     for requirement in term.at("matchLabelExpressions").items() {
         let (key, values) = (requirement.at("key"), requirement.at("values"));
         if values.is_empty() {
             errors.required(&values, "");
         }
-        let mut wanted = BTreeSet::new();
+        let mut wanted = VecSet::new();
         for value in values.items() {
             distinct(&value, &mut wanted, errors);
         }

@@ -1,11 +1,10 @@
 //! Rules of the addresses of webhooks. Models apiserver/pkg/util/webhook/validation.go, and as much
 //! of Go's net/url Parse as tells whether something is a URL.
 
-use std::collections::BTreeSet;
-
 use super::{Errors, Field};
 use orrery_api::formats as text;
 use orrery_api::{Value, quote};
+use orrery_sim::VecSet;
 
 const VERSIONS: [&str; 2] = ["v1", "v1beta1"];
 const FORM: &str = "; desired format: https://host[/path]";
@@ -26,7 +25,7 @@ pub fn versions(versions: &Field, detail: &str, errors: &mut Errors) {
     if versions.is_empty() {
         return errors.required(versions, detail);
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for version in versions.items() {
         match seen.insert(version.text().to_owned()) {
             true => errors.each(&version, text::dns1035_label(version.text())),

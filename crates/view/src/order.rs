@@ -30,21 +30,29 @@ fn head(name: &str) -> (&str, &str) {
     name.split_at(end)
 }
 
-/// Puts things in the order of their keys, equal ones as they were.
-///
-/// `slice::sort_by_key` is compiled anew for every type, which would be much of the page for the
-/// few short lists it sorts. Here only places are sorted.
-pub fn sort_by_key<T, K: Ord>(things: &mut Vec<T>, key: impl Fn(&T) -> K) {
-    let keys: Vec<K> = things.iter().map(key).collect();
-    let places = places_by(keys.len(), &|a, b| keys[a].cmp(&keys[b]));
-    let mut taken: Vec<Option<T>> = std::mem::take(things).into_iter().map(Some).collect();
-    things.extend(places.into_iter().filter_map(|place| taken[place].take()));
+/// Sorts stably by a key.
+pub fn sort_by_key<T, K: Ord>(items: &mut Vec<T>, key: impl Fn(&T) -> K) {
+    let keys: Vec<K> = items.iter().map(key).collect();
+    reorder(items, sorted_indices(keys.len(), &|a, b| keys[a].cmp(&keys[b])));
 }
 
-fn places_by(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
-    let mut places: Vec<usize> = (0..count).collect();
-    places.sort_by(|a, b| compare(*a, *b));
-    places
+/// Sorts stably. Only indices are sorted, so the page holds one copy of the standard sort. The
+/// engine has `orrery_sim::SharedSort` for this, which the page does not depend on.
+pub fn sort_by<T>(items: &mut Vec<T>, compare: impl Fn(&T, &T) -> Ordering) {
+    let indices = sorted_indices(items.len(), &|a, b| compare(&items[a], &items[b]));
+    reorder(items, indices);
+}
+
+fn reorder<T>(items: &mut Vec<T>, indices: Vec<usize>) {
+    let mut taken: Vec<Option<T>> = std::mem::take(items).into_iter().map(Some).collect();
+    items.extend(indices.into_iter().filter_map(|index| taken[index].take()));
+}
+
+#[allow(clippy::disallowed_methods)]
+fn sorted_indices(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
+    let mut indices: Vec<usize> = (0..count).collect();
+    indices.sort_by(|a, b| compare(*a, *b));
+    indices
 }
 
 #[cfg(test)]
@@ -53,8 +61,8 @@ mod tests {
 
     #[test]
     fn numbers_count_by_their_value() {
-        let mut names = ["node-10", "node-2", "a", "node", "node-02", "node-1", "node-1b", ""];
-        names.sort_by(|a, b| natural(a, b));
+        let mut names = vec!["node-10", "node-2", "a", "node", "node-02", "node-1", "node-1b", ""];
+        sort_by(&mut names, |a, b| natural(a, b));
         let expected = ["", "a", "node", "node-1", "node-1b", "node-02", "node-2", "node-10"];
         assert_eq!(names, expected);
     }

@@ -6,7 +6,7 @@
 use smol_str::SmolStr;
 
 use super::embed::Pane;
-use super::order::natural;
+use super::order::{natural, sort_by};
 use super::picture::Picture;
 use super::words::Lang;
 
@@ -30,10 +30,10 @@ pub struct Look {
 /// which of them leads, how many pods wait for a node, and how many each worker has.
 pub fn sketch(picture: &Picture) -> String {
     let mut masters: Vec<_> = picture.masters.values().collect();
-    masters.sort_by(|a, b| natural(&a.name, &b.name));
+    sort_by(&mut masters, |a, b| natural(&a.name, &b.name));
     let leader = masters.iter().position(|master| master.leads()).map_or(0, |index| index + 1);
     let mut workers: Vec<_> = picture.workers.keys().collect();
-    workers.sort_by(|a, b| natural(a, b));
+    sort_by(&mut workers, |a, b| natural(a, b));
     let on = |node: Option<&SmolStr>| {
         picture.pods.values().filter(|pod| pod.node.as_ref() == node).count()
     };

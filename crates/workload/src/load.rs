@@ -4,7 +4,6 @@
 //! Facts of ApacheBench 2.3. It knows nothing of the network: it says what to ask next, and hears
 //! what came of it.
 
-use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -12,7 +11,7 @@ use std::sync::Arc;
 use super::known::failed;
 use orrery_programs::net::{Fetch, Heard, Said, phrase};
 use orrery_programs::{Start, Stream};
-use orrery_sim::{Duration, Log, SharedSort, Time};
+use orrery_sim::{Duration, Log, SharedSort, Time, VecMap};
 
 /// How many requests there may be, and how many at a time.
 const REQUESTS_MAX: u32 = 1_000_000;
@@ -40,7 +39,7 @@ pub struct Load {
     is_quiet: bool,
     begun: Time,
     /// When the requests were sent that have no answer yet.
-    sent: BTreeMap<u64, Time>,
+    sent: VecMap<u64, Time>,
     made: u32,
     /// How many microseconds each answer took.
     took: Log<u32>,
@@ -122,7 +121,7 @@ impl Load {
             lasts,
             is_quiet,
             begun: now,
-            sent: BTreeMap::new(),
+            sent: VecMap::new(),
             made: 0,
             took: Log::default(),
             length: None,

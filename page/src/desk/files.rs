@@ -114,7 +114,7 @@ async fn unfold(mut entries: Vec<JsValue>) -> Vec<Found> {
             }
         }
     }
-    found.sort_by(|(a, _), (b, _)| a.cmp(b));
+    orrery_view::order::sort_by(&mut found, |(a, _), (b, _)| a.cmp(b));
     found
 }
 

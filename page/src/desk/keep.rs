@@ -137,7 +137,7 @@ impl Desk {
         // The one that is shown comes first.
         let mut drafts = page.files.all();
         let shown = page.manuscript();
-        drafts.sort_by_key(|draft| shown.as_ref() != Some(draft));
+        orrery_view::order::sort_by_key(&mut drafts, |draft| shown.as_ref() != Some(draft));
         let drafts = drafts.into_iter().map(|(name, text)| FileView { name, text }).collect();
         let extras = document::Desk {
             drafts,

@@ -22,6 +22,7 @@ use orrery::etcd::raft::conform::{self, Suite};
 use orrery::manifest;
 use orrery::scenario::link::Unreadable;
 use orrery::scenario::{self, ManifestVerdict, Manifests, Runner, Script, Transcript};
+use orrery::sim::SharedSort;
 
 /// A cluster is millions of small things that come and go; this allocator is quick with those.
 #[global_allocator]
@@ -329,6 +330,6 @@ fn files_below(path: &Path, extension: &str) -> Result<Vec<PathBuf>, String> {
             files.extend(files_below(&entry, extension)?);
         }
     }
-    files.sort();
+    files.shared_sort();
     Ok(files)
 }

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use orrery::scenario::network::{self, Difference};
+use orrery::sim::SharedSort;
 
 use super::Outcome;
 
@@ -55,6 +56,6 @@ fn cases(folder: &Path) -> Result<Vec<PathBuf>, String> {
     let entries = fs::read_dir(folder).map_err(told)?;
     let mut cases: Vec<PathBuf> =
         entries.filter_map(|entry| Some(entry.ok()?.path())).filter(|path| path.is_dir()).collect();
-    cases.sort();
+    cases.shared_sort();
     Ok(cases)
 }

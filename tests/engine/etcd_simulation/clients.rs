@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use orrery::etcd::mvcc::{Compare, CompareOp, CompareTarget, KeyRange, Op, OpResult, Txn};
 use orrery::etcd::rpc::{Reply, Request, Response};
-use orrery::sim::{Rng, Time};
+use orrery::sim::{Rng, SharedSort, Time};
 
 use super::linear::{Deed, OPERATIONS_MAX, Operation, is_linearizable};
 use super::world::Text;
@@ -124,7 +124,7 @@ impl Deeds {
         }
         // Whoever asks after an answer hears of no earlier revision.
         let mut by_end = self.heard.clone();
-        by_end.sort_by_key(|(_, end, _)| *end);
+        by_end.shared_sort_by_key(|(_, end, _)| *end);
         for (start, _, revision) in &self.heard {
             let before = by_end.iter().take_while(|(_, end, _)| end < start);
             if let Some((.., newer)) =

@@ -7,6 +7,7 @@ use orrery::api::decode::{cannot_be_handled, decode};
 use orrery::api::{Resource, Value};
 use orrery::manifest::{parse_json, read, to_yaml};
 
+use orrery::sim::SharedSort;
 use orrery_testkit::{outside, recordings};
 
 fn file(folder: &Path, name: &str) -> String {
@@ -49,7 +50,7 @@ fn prints_recorded_yaml_byte_for_byte() {
         .unwrap()
         .map(|entry| entry.unwrap().path())
         .collect();
-    cases.sort();
+    cases.shared_sort();
     let mut count = 0;
     for case in cases {
         let text = std::fs::read_to_string(&case).unwrap();

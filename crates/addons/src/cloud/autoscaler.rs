@@ -3,8 +3,6 @@
 //!
 //! Models kubernetes/autoscaler with one group of machines.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::snapshot::{Snapshot, WATCHED, is_movable, stays_with_its_node};
 use super::{LEAVING, UNINITIALIZED, everything, has_taint, taints_without, update, with_taints};
 use crate::{Caches, Place, Program, Subject, Tasks, Work};
@@ -13,7 +11,7 @@ use orrery_api::types::{Node, Pod, Taint};
 use orrery_api::{Key, Resource, Str, Typed};
 use orrery_client::Delta;
 use orrery_cloud::{Delivery, Group, Order};
-use orrery_sim::{Duration, Rng, Time};
+use orrery_sim::{Duration, Rng, Time, VecMap, VecSet};
 
 /// `--scan-interval`.
 const SCAN: Duration = Duration::from_secs(10);
@@ -32,16 +30,16 @@ const TOLD_MAX: usize = 20;
 #[derive(Clone, Debug, Default)]
 pub struct Autoscaler {
     /// Machines that have been rented and take no pods yet, and since when.
-    coming: BTreeMap<Str, Time>,
+    coming: VecMap<Str, Time>,
     /// The pods for which machines are being rented, and how the group changes by that.
     asked: Option<(Vec<Typed<Pod>>, String)>,
     /// When the group grew last, and when it could not.
     grown: Option<Time>,
     failed: Option<Time>,
     /// Since when nodes have not been needed.
-    unneeded: BTreeMap<Str, Time>,
+    unneeded: VecMap<Str, Time>,
     /// Nodes that are being emptied, and since when.
-    leaving: BTreeMap<Key, Time>,
+    leaving: VecMap<Key, Time>,
 }
 
 impl Autoscaler {
@@ -142,7 +140,7 @@ impl Autoscaler {
 
     /// Notes which nodes the cluster could do without, and lets one go that has waited long enough.
     fn shrink(&mut self, group: &Group, mut left: Snapshot<'_>, work: &mut Work<'_>) {
-        let (now, mut spare) = (work.now, BTreeSet::new());
+        let (now, mut spare) = (work.now, VecSet::new());
         for (name, _) in group.members.iter().rev() {
             let mut others = left.clone();
             let Some(pods) = others.remove_if_half_empty(name) else { continue };

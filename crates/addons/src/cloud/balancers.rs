@@ -2,8 +2,6 @@
 //!
 //! Models service/controller.go.
 
-use std::collections::BTreeMap;
-
 use super::{LEAVING, has_taint};
 use crate::csi::without_finalizer;
 use crate::{Caches, Place, Program, Subject, Tasks, Work};
@@ -12,7 +10,7 @@ use orrery_api::types::{Node, Service, ServicePort};
 use orrery_api::{Key, Object, Resource, Str, StrMap, Typed, Uid, Value};
 use orrery_client::Delta;
 use orrery_cloud::{Delivery, Order, Port, Wanted};
-use orrery_sim::{Duration, Rng};
+use orrery_sim::{Duration, Rng, VecMap};
 
 /// By which a Service waits for its balancer before it goes.
 const FINALIZER: &str = "service.kubernetes.io/load-balancer-cleanup";
@@ -29,7 +27,7 @@ const NAMES_MAX: usize = 1024;
 pub struct Balancers {
     /// The nodes that balancers lead to: their names and their numbers in the cloud.
     nodes: Vec<(Str, Str)>,
-    known: BTreeMap<Key, Known>,
+    known: VecMap<Key, Known>,
 }
 
 /// What it knows of a Service that has a balancer, or is to have one.
@@ -69,7 +67,7 @@ struct Wishes {
 impl Balancers {
     /// The controller in a container that has just started.
     pub fn begin(_: &Place, _: Rng) -> Self {
-        Self { nodes: Vec::new(), known: BTreeMap::new() }
+        Self { nodes: Vec::new(), known: VecMap::new() }
     }
 
     /// Looks whether other nodes are to be behind balancers than before.

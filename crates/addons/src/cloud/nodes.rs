@@ -2,8 +2,6 @@
 //!
 //! Models node_controller.go.
 
-use std::collections::BTreeSet;
-
 use super::{UNINITIALIZED, find, has_taint, taints_without, update};
 use crate::{Caches, Place, Program, Subject, Tasks, Work};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
@@ -11,7 +9,7 @@ use orrery_api::types::Node;
 use orrery_api::{Key, Object, Resource, Str, StrMap, Typed, Value};
 use orrery_client::Delta;
 use orrery_cloud::{Delivery, Instance, REGION};
-use orrery_sim::{Duration, Rng};
+use orrery_sim::{Duration, Rng, VecSet};
 
 /// How often the addresses of a node are compared with those that the cloud has.
 const ADDRESSES: Duration = Duration::from_secs(300);
@@ -26,13 +24,13 @@ const LABELS: [(&str, &str); 3] = [
 #[derive(Clone, Debug)]
 pub struct Nodes {
     /// Nodes that have been told what they are, and may not have taken it in yet.
-    told: BTreeSet<Key>,
+    told: VecSet<Key>,
 }
 
 impl Nodes {
     /// The controller in a container that has just started.
     pub fn begin(_: &Place, _: Rng) -> Self {
-        Self { told: BTreeSet::new() }
+        Self { told: VecSet::new() }
     }
 
     /// The cloud has said which machine a node is.

@@ -2,8 +2,6 @@
 //!
 //! Models route/route_controller.go.
 
-use std::collections::BTreeMap;
-
 use super::everything;
 use crate::{Caches, Place, Program, Subject, Tasks, Work};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
@@ -11,7 +9,7 @@ use orrery_api::types::Node;
 use orrery_api::{Key, Resource, Str, Timestamp, Typed, Value};
 use orrery_client::Delta;
 use orrery_cloud::{Delivery, Order};
-use orrery_sim::{Duration, Rng, Time};
+use orrery_sim::{Duration, Rng, Time, VecMap};
 
 /// How often routes are compared with nodes.
 const PERIOD: Duration = Duration::from_secs(10);
@@ -22,9 +20,9 @@ pub struct Routes {
     /// Whether it has been told to make routes.
     is_on: bool,
     /// The routes that there are, by the names of the machines that they lead to.
-    known: BTreeMap<Str, Str>,
+    known: VecMap<Str, Str>,
     /// Since when a route is being made.
-    begun: BTreeMap<Key, Time>,
+    begun: VecMap<Key, Time>,
 }
 
 impl Routes {
@@ -34,8 +32,8 @@ impl Routes {
         Self {
             is_on: says("--allocate-node-cidrs=") == "true"
                 && says("--configure-cloud-routes=") != "false",
-            known: BTreeMap::new(),
-            begun: BTreeMap::new(),
+            known: VecMap::new(),
+            begun: VecMap::new(),
         }
     }
 

@@ -2,8 +2,6 @@
 //!
 //! Models sig-storage-lib-external-provisioner and the provisioner of external-provisioner.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::snapshots::snapshots;
 use super::{Driver, identity};
 use crate::{Caches, Place, Program, Subject, Tasks, Work};
@@ -12,7 +10,7 @@ use orrery_api::volumes::{self, SELECTED_NODE};
 use orrery_api::{Key, Object, Quantity, Resource, Str, Value};
 use orrery_client::Delta;
 use orrery_cloud::{Blank, Order};
-use orrery_sim::{Duration, Rng};
+use orrery_sim::{Duration, Rng, VecMap, VecSet};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
@@ -31,11 +29,11 @@ pub struct Provisioner {
     driver: Driver,
     source: Str,
     /// Claims whose volume is being made.
-    making: BTreeSet<Key>,
+    making: VecSet<Key>,
     /// How often it has failed for a claim.
-    failures: BTreeMap<Key, u32>,
+    failures: VecMap<Key, u32>,
     /// The status of the snapshot that a claim begins with, or why the API does not tell it.
-    snapshots: BTreeMap<Key, Result<Value, Str>>,
+    snapshots: VecMap<Key, Result<Value, Str>>,
 }
 
 impl Provisioner {
@@ -46,9 +44,9 @@ impl Provisioner {
         Self {
             driver,
             source: source.into(),
-            making: BTreeSet::new(),
-            failures: BTreeMap::new(),
-            snapshots: BTreeMap::new(),
+            making: VecSet::new(),
+            failures: VecMap::new(),
+            snapshots: VecMap::new(),
         }
     }
 

@@ -2,7 +2,6 @@
 //!
 //! Models speaker/layer2_controller.go.
 
-use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
 use sha2::{Digest, Sha256};
@@ -12,6 +11,7 @@ use crate::Caches;
 use orrery_api::labels::Selector;
 use orrery_api::types::{EndpointSlice, Node, Pod, Service};
 use orrery_api::{Key, Object, Resource, Str, Typed, Uid};
+use orrery_sim::VecSet;
 
 /// An L2Advertisement: which pools are announced, from which nodes, for which Services.
 #[derive(Clone, Debug)]
@@ -58,7 +58,7 @@ impl Advertisement {
 ///
 /// Departure: upstream's speakers gossip and miss one of them within seconds. Here they learn from
 /// the API that it is not ready.
-fn speakers(caches: &Caches, speakers: Uid) -> BTreeSet<Str> {
+fn speakers(caches: &Caches, speakers: Uid) -> VecSet<Str> {
     let pods = caches.all(Resource::PODS).iter();
     let own = pods.filter(|pod| pod.meta().controller().is_some_and(|it| it.uid == speakers));
     let ready = own.filter_map(|pod| pod.get::<Pod>()).filter(|pod| pod.is_ready());

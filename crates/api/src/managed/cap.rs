@@ -1,10 +1,8 @@
 //! Keeps the managers of an object few. Models apimachinery/pkg/util/managedfields capmanagers.go.
 
-use std::collections::BTreeMap;
-
 use super::{Entry, Managers};
 use crate::Str;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 /// How many managers may have updated an object, those who apply to it not counted.
 const UPDATERS_MAX: usize = 10;
@@ -23,7 +21,7 @@ impl Managers {
             return;
         }
         updaters.shared_sort();
-        let mut first: BTreeMap<Str, String> = BTreeMap::new();
+        let mut first: VecMap<Str, String> = VecMap::new();
         for (time, identity) in updaters {
             let Some(at) = self.position(&identity).filter(|_| count > UPDATERS_MAX) else {
                 continue;

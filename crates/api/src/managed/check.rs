@@ -3,12 +3,11 @@
 //! Models structured-merge-diff/typed validate.go. Unlike decoding, it knows only a few sorts of
 //! values, and minds items of a list that nothing tells apart.
 
-use std::collections::BTreeSet;
-
 use super::element::Element;
 use super::shape::{Form, Shape, Sort};
 use crate::patch::printed;
 use crate::{Value, quote};
+use orrery_sim::VecSet;
 
 /// What is wrong with `value`; `None` if it is as its type allows.
 pub(super) fn mistakes(value: &Value, shape: Shape<'_>) -> Option<String> {
@@ -37,7 +36,7 @@ fn examine(value: &Value, shape: Shape<'_>, path: &str, found: &mut Vec<String>)
             }
         }
         (Form::Items, Value::List(items)) => {
-            let mut seen = BTreeSet::new();
+            let mut seen = VecSet::new();
             for (at, item) in items.iter().enumerate() {
                 let step = if shape.is_whole(Form::Items) {
                     Ok(Element::Index(at as i64))

@@ -1,12 +1,10 @@
 //! What is said when something is applied that others manage.
 //! Models apimachinery/pkg/util/managedfields conflict.go.
 
-use std::collections::BTreeSet;
-
 use super::Entry;
 use super::set::FieldSet;
 use crate::{Cause, Reason, Status, Value, quote};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecSet};
 
 /// Fields of one manager that would change.
 #[derive(Clone, Debug)]
@@ -25,7 +23,7 @@ impl Conflict {
     }
 
     /// The conflict without what is allowed to change; `None` when that is all of it.
-    pub fn without(mut self, allowed: &BTreeSet<String>) -> Option<Self> {
+    pub fn without(mut self, allowed: &VecSet<String>) -> Option<Self> {
         self.fields.retain(|field| !allowed.contains(field));
         (!self.fields.is_empty()).then_some(self)
     }

@@ -1,13 +1,12 @@
 //! One object merged into another by its type. Models structured-merge-diff/typed merge.go.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::check;
 use super::element::Element;
 use super::shape::{Form, Shape};
 use super::versions::Versions;
 use super::walk::{field, forms, is_nothing, names};
 use crate::{Fields, Value};
+use orrery_sim::{VecMap, VecSet};
 
 /// `live` with everything that `config` says, whoever manages it.
 ///
@@ -75,8 +74,8 @@ fn merge(old: Option<&Value>, new: Option<&Value>, shape: Shape<'_>) -> Option<V
 }
 
 /// The items of a list by what tells them apart. Of several that nothing does, none can be merged.
-fn observed<'v>(steps: &[Element], list: &'v [Value]) -> BTreeMap<Element, Option<&'v Value>> {
-    let mut observed = BTreeMap::new();
+fn observed<'v>(steps: &[Element], list: &'v [Value]) -> VecMap<Element, Option<&'v Value>> {
+    let mut observed = VecMap::new();
     for (step, item) in steps.iter().zip(list) {
         let known = observed.entry(step.clone()).or_insert(Some(item));
         if known.is_some_and(|known| !std::ptr::eq(known, item)) {
@@ -96,7 +95,7 @@ fn items(old: &[Value], new: &[Value], shape: Shape<'_>) -> Value {
     let (had, has) = (observed(&old_steps, old), observed(&new_steps, new));
     let mut shared = new_steps.iter().filter(|step| had.contains_key(step));
     let mut next_shared = shared.next();
-    let mut taken = BTreeSet::new();
+    let mut taken = VecSet::new();
     let (mut list, mut at_old, mut at_new) = (Vec::new(), 0, 0);
     loop {
         let (before, after) = (old_steps.get(at_old), new_steps.get(at_new));

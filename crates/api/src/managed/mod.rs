@@ -16,15 +16,13 @@ mod shape;
 mod versions;
 mod walk;
 
-use std::collections::{BTreeMap, BTreeSet};
-
 pub use merge::overlaid;
 pub use set::FieldSet;
 pub use versions::Versions;
 
 use super::{Status, Str, Timestamp, Value};
 use conflict::Conflict;
-use orrery_sim::{SharedSort, Time};
+use orrery_sim::{SharedSort, Time, VecMap, VecSet};
 use walk::Comparison;
 
 /// Who makes a change, and by which door.
@@ -129,7 +127,7 @@ impl Managers {
         now: Time,
     ) {
         self.reconcile(versions);
-        let mut changes = Changes { versions, by, old, new, known: BTreeMap::new() };
+        let mut changes = Changes { versions, by, old, new, known: VecMap::new() };
         self.take(&mut changes, None);
         let asked = versions.asked();
         let own = changes.seen_in(&asked).map(|found| found.modified.union(&found.added));
@@ -192,7 +190,7 @@ impl Managers {
         let last_version = std::mem::replace(&mut entry.api_version, asked.clone());
         let merged = merge::merged(live, config, shape);
         let object = managers.pruned(versions, merged, (&last, &last_version));
-        let mut changes = Changes { versions, by, old: live, new: &object, known: BTreeMap::new() };
+        let mut changes = Changes { versions, by, old: live, new: &object, known: VecMap::new() };
         let conflicts = managers.take(&mut changes, Some(by));
         if !force && !conflicts.is_empty() {
             return Err(conflicts);
@@ -253,7 +251,7 @@ impl Managers {
         let last = last.with_parents(shape);
         let mut left = walk::removed(&whole, &last, shape);
         let others = self.0.iter().map(|entry| &*entry.api_version);
-        let mut seen = BTreeSet::new();
+        let mut seen = VecSet::new();
         for version in std::iter::once(last_version).chain(others) {
             let Some(shape) = versions.shape(version).filter(|_| seen.insert(version)) else {
                 continue;
@@ -304,7 +302,7 @@ struct Changes<'a> {
     by: &'a Manager,
     old: &'a Value,
     new: &'a Value,
-    known: BTreeMap<Str, Option<Comparison>>,
+    known: VecMap<Str, Option<Comparison>>,
 }
 
 impl Changes<'_> {
@@ -403,7 +401,7 @@ fn stripped(mut set: FieldSet) -> FieldSet {
 
 /// The fields of what `kubectl apply` applied last that `live` still has as it says; `None` if that
 /// was nothing of this kind. Models allowedConflictsFromLastApplied.
-fn unchanged(versions: Versions<'_>, applied: &Value, live: &Value) -> Option<BTreeSet<String>> {
+fn unchanged(versions: Versions<'_>, applied: &Value, live: &Value) -> Option<VecSet<String>> {
     let asked = versions.asked();
     let shape = versions.shape(&asked).filter(|_| applied.at("apiVersion").text() == asked)?;
     if check::mistakes(applied, shape).is_some() {

@@ -3,11 +3,10 @@
 //! Models structured-merge-diff/fieldpath Set. Invariant: no place below the top is there that
 //! neither is in the set nor has something in the set below it.
 
-use std::collections::BTreeMap;
-
 use super::element::{Element, Malformed};
 use super::shape::{Form, Shape};
 use crate::{Fields, Value};
+use orrery_sim::VecMap;
 
 /// A set of fields of an object.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -15,7 +14,7 @@ pub struct FieldSet {
     /// Whether the place itself is in the set.
     pub(super) member: bool,
     /// What lies below it.
-    below: BTreeMap<Element, FieldSet>,
+    below: VecMap<Element, FieldSet>,
 }
 
 /// The member that stands for the place itself.
@@ -185,7 +184,7 @@ impl FieldSet {
     pub fn reconciled(&self, shape: Shape<'_>) -> Self {
         let form = shape.form(Value::null());
         if self.is_parent() && form != Form::Plain && shape.is_whole(form) {
-            return Self { member: true, below: BTreeMap::new() };
+            return Self { member: true, below: VecMap::new() };
         }
         let below = self.below.iter();
         let below = below.map(|(step, set)| (step.clone(), set.reconciled(shape.below(step))));

@@ -305,6 +305,6 @@ fn atomic_types_are_those_of_the_document() {
         let ty = named(key).unwrap();
         format!("{}.{}", ty.package, ty.name)
     });
-    let known: BTreeSet<String> = known.collect();
+    let known: VecSet<String> = known.collect();
     assert_eq!(known, atomic.map(str::to_owned).collect());
 }

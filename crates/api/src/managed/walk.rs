@@ -2,12 +2,11 @@
 //!
 //! Models structured-merge-diff/typed: tofieldset.go, compare.go and remove.go.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::element::Element;
 use super::set::FieldSet;
 use super::shape::{Form, Shape};
 use crate::{Fields, Str, Value};
+use orrery_sim::{VecMap, VecSet};
 
 /// What differs between two objects.
 #[derive(Clone, Debug, Default)]
@@ -47,8 +46,8 @@ pub(super) fn set_of(value: &Value, shape: Shape<'_>) -> FieldSet {
 }
 
 /// The items of a list by what tells them apart.
-fn grouped<'v>(list: Option<&'v Value>, shape: Shape<'_>) -> BTreeMap<Element, Vec<&'v Value>> {
-    let mut groups: BTreeMap<Element, Vec<&Value>> = BTreeMap::new();
+fn grouped<'v>(list: Option<&'v Value>, shape: Shape<'_>) -> VecMap<Element, Vec<&'v Value>> {
+    let mut groups: VecMap<Element, Vec<&Value>> = VecMap::new();
     for item in list.map_or(&[][..], Value::items) {
         if let Ok(step) = shape.step(item) {
             groups.entry(step).or_default().push(item);
@@ -112,7 +111,7 @@ pub(super) fn is_nothing(value: Option<&Value>, form: Form) -> bool {
 }
 
 /// The names of all fields that one of both has.
-pub(super) fn names<'v>(old: Option<&'v Value>, new: Option<&'v Value>) -> BTreeSet<&'v Str> {
+pub(super) fn names<'v>(old: Option<&'v Value>, new: Option<&'v Value>) -> VecSet<&'v Str> {
     let maps = [old, new].into_iter().flatten().filter_map(Value::as_map);
     maps.flat_map(|map| map.iter().map(|(name, _)| name)).collect()
 }
@@ -148,12 +147,11 @@ fn differ_items(
     found: &mut Comparison,
 ) {
     let (before, after) = (grouped(old, shape), grouped(new, shape));
-    let steps: BTreeSet<&Element> = before.keys().chain(after.keys()).collect();
+    let steps: VecSet<&Element> = before.keys().chain(after.keys()).collect();
     for step in steps {
-        let items =
-            |groups: &BTreeMap<Element, Vec<&'_ Value>>| groups.get(step).map_or(0, Vec::len);
+        let items = |groups: &VecMap<Element, Vec<&'_ Value>>| groups.get(step).map_or(0, Vec::len);
         let (had, has) = (items(&before), items(&after));
-        let first = |groups: &BTreeMap<Element, Vec<&'_ Value>>| {
+        let first = |groups: &VecMap<Element, Vec<&'_ Value>>| {
             groups.get(step).and_then(|items| items.first().map(|item| (*item).clone()))
         };
         path.push(step.clone());

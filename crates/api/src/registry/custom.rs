@@ -4,13 +4,12 @@
 //! for as long as its group, version, kind, plural and scope are, none of which can change once it
 //! is established; what can (short names, columns, schema) is asked of its definition.
 
-use std::collections::BTreeMap;
 use std::sync::RwLock;
 
 use super::{Resource, ResourceInfo};
 use crate::schema::TypeId;
 use crate::{List, Str, Value};
-use orrery_sim::Fingerprint;
+use orrery_sim::{Fingerprint, VecMap};
 
 /// A custom resource, as discovery tells of it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -49,7 +48,7 @@ impl Served {
 /// What custom resources there have been, by a number that is made of what they are: it is the same
 /// whoever was here first, so nothing can be seen of this table but that a resource takes four
 /// bytes. They live as long as the program, as those of the other table do.
-static KNOWN: RwLock<BTreeMap<u32, &'static ResourceInfo>> = RwLock::new(BTreeMap::new());
+static KNOWN: RwLock<VecMap<u32, &'static ResourceInfo>> = RwLock::new(VecMap::new());
 
 /// What can be done with them, in the order in which discovery tells it.
 const VERBS: &[&str] =

@@ -6,13 +6,13 @@
 //! page loads them after its first paint and [`provide`]s them. Invariant: the simulation reads
 //! none of them, only what `explain` prints does, and what real clients are told.
 
-use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 use super::{TYPES, Ty, Type};
+use orrery_sim::VecMap;
 
 /// The texts by place: `PodSpec`, `PodSpec.containers`.
-type Texts = BTreeMap<String, &'static str>;
+type Texts = VecMap<String, &'static str>;
 
 static TEXTS: OnceLock<Texts> = OnceLock::new();
 

@@ -9,11 +9,10 @@
 //! value of type `T`, `[x]` a list and `{x}` a map of such. Invariant: the table is generated, so a
 //! line that does not read is a bug of ours.
 
-use std::collections::BTreeMap;
-
 use super::{Field, ListType, Merge, Ty, Type, TypeId};
+use orrery_sim::VecMap;
 
-type Places = BTreeMap<&'static str, TypeId>;
+type Places = VecMap<&'static str, TypeId>;
 
 /// The types of a table, in its order; the lines of `packages` say of how many types after one
 /// another each is the package.

@@ -4,13 +4,12 @@
 //! nearly all others are: a UUID is kept as the number it writes, so that it takes 16 bytes and can
 //! be copied. Invariant: an identity is written as it was read.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::RwLock;
 
 use crate::Value;
 use crate::codec::{Codec, Measure};
-use orrery_sim::Fingerprint;
+use orrery_sim::{Fingerprint, VecMap};
 
 /// The identity of one object over its whole life. Zero is none.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
@@ -21,10 +20,10 @@ pub struct Uid(pub u128);
 /// The texts that are no UUIDs, by the numbers that stand for them. A number is made of its text,
 /// so it is the same whoever was here first, and nothing can be seen of this table. Such texts come
 /// from people and are few; they live as long as the program.
-static TEXTS: RwLock<Texts> = RwLock::new(Texts { known: BTreeMap::new(), bytes: 0 });
+static TEXTS: RwLock<Texts> = RwLock::new(Texts { known: VecMap::new(), bytes: 0 });
 
 struct Texts {
-    known: BTreeMap<u128, &'static str>,
+    known: VecMap<u128, &'static str>,
     /// How long all of them are, each with what its place in the table takes.
     bytes: usize,
 }

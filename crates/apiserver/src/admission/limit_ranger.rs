@@ -2,12 +2,11 @@
 //! claims get more or less than it allows.
 //! Models plugin/pkg/admission/limitranger/admission.go.
 
-use std::collections::BTreeSet;
-
 use crate::plan::{Ctx, Refusal};
 use orrery_api::resources::{pod_limits, pod_requests};
 use orrery_api::types::{Pod, ResourceList};
 use orrery_api::{Codec, Fields, Object, Quantity, Resource, Status, Value};
+use orrery_sim::VecSet;
 
 /// Where it is noted what was set.
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";
@@ -56,7 +55,7 @@ pub fn validate(object: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
             }
         }
         // Go tells the same thing of several containers once.
-        let mut told = BTreeSet::new();
+        let mut told = VecSet::new();
         complaints.retain(|complaint| told.insert(complaint.clone()));
         let why = match complaints.as_slice() {
             [] => continue,

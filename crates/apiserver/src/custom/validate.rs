@@ -458,7 +458,7 @@ fn unique(schema: &Value, field: &Field, items: &[Value], errors: &mut Errors) {
         }
         _ => return,
     }
-    let mut seen = std::collections::BTreeMap::new();
+    let mut seen = orrery_sim::VecMap::new();
     for (at, item) in items.iter().enumerate() {
         let mark = mark(item);
         let times = seen.entry(mark.to_json()).or_insert(0);

@@ -7,10 +7,11 @@
 //! Departures: every request takes one seat, however much it reads. What a level needs is the most
 //! it had at once since its limit was last set, not a smoothed average.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use crate::cache::WatchCache;
 use orrery_api::{Object, Resource, Str, Value};
+use orrery_sim::VecMap;
 
 /// A level, and who waits on it.
 #[derive(Clone, Debug)]
@@ -24,7 +25,7 @@ pub struct Level<T> {
     shares: Shares,
     queuing: Option<Queuing>,
     /// Only queues in which somebody waits.
-    queues: BTreeMap<u32, Queue<T>>,
+    queues: VecMap<u32, Queue<T>>,
     /// How far the queues have come that were last served.
     served: u64,
     dealt: usize,
@@ -89,7 +90,7 @@ pub fn of<T>(cache: &WatchCache, total: u32) -> Vec<Level<T>> {
             peak: 0,
             shares,
             queuing,
-            queues: BTreeMap::new(),
+            queues: VecMap::new(),
             served: 0,
             dealt: 0,
         });
@@ -223,7 +224,7 @@ mod tests {
             peak: 0,
             shares: Shares { nominal, least, most },
             queuing: Some(Queuing { queues: 128, hand: 6, length_max: 2 }),
-            queues: BTreeMap::new(),
+            queues: VecMap::new(),
             served: 0,
             dealt: 0,
         }

@@ -11,7 +11,6 @@ mod dropped;
 mod levels;
 mod schemas;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::jobs::Job;
@@ -20,7 +19,7 @@ use dropped::Dropped;
 use levels::Level;
 use orrery_api::rpc::{Answer, Call};
 use orrery_api::{Change, HttpResponse, Reason, Resource, Status, Str};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Time, VecMap};
 use schemas::{CATCH_ALL, Flow, Schemas};
 
 /// How long a request waits: a quarter of the time that it may take in all.
@@ -49,7 +48,7 @@ struct Known {
     schemas: Schemas,
     levels: Vec<Level<Job>>,
     adjusted: Time,
-    dropped: BTreeMap<Str, Dropped>,
+    dropped: VecMap<Str, Dropped>,
 }
 
 impl Fairness {
@@ -74,7 +73,7 @@ impl Known {
     fn new(cache: &WatchCache, total: usize, now: Time) -> Self {
         let levels: Vec<Level<Job>> = levels::of(cache, u32::try_from(total).unwrap_or(u32::MAX));
         let schemas = Schemas::of(cache, |name| levels.iter().any(|level| level.name == name));
-        let dropped = BTreeMap::new();
+        let dropped = VecMap::new();
         let mut known = Self { light: 0, schemas, levels, adjusted: now, dropped };
         known.weigh();
         known

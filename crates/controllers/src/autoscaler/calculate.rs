@@ -3,11 +3,9 @@
 //! Models pkg/controller/podautoscaler/replica_calculator.go. What is missing is taken to speak
 //! against a change, so that nothing is scaled by half of the truth.
 
-use std::collections::BTreeMap;
-
 use orrery_api::types::Pod;
 use orrery_api::{Codec, Object, Quantity, Str, Timestamp, Value};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Time, VecMap};
 
 /// Up to this far from its target a workload is left alone, unless its autoscaler says so.
 pub const TOLERANCE: f64 = 0.1;
@@ -59,9 +57,9 @@ pub struct Wanted {
 
 /// What the pods of an answer of metrics.k8s.io use of a resource, by name. Models
 /// resourceMetricsClient.
-pub fn measured(list: &Value, aim: &Aim<'_>) -> BTreeMap<Str, Measured> {
+pub fn measured(list: &Value, aim: &Aim<'_>) -> VecMap<Str, Measured> {
     let Aim { resource, container, .. } = *aim;
-    let mut all = BTreeMap::new();
+    let mut all = VecMap::new();
     for item in list.at("items").items() {
         let containers = item.at("containers").items().iter();
         let meant =
@@ -98,13 +96,13 @@ struct Groups {
     /// How many count.
     ready: i64,
     /// What those use.
-    used: BTreeMap<Str, i64>,
+    used: VecMap<Str, i64>,
     /// Those that are too young to count.
     unready: Vec<Str>,
     /// Those that tell nothing.
     missing: Vec<Str>,
     /// What each asks for.
-    asked: BTreeMap<Str, i64>,
+    asked: VecMap<Str, i64>,
 }
 
 impl Groups {
@@ -112,7 +110,7 @@ impl Groups {
     fn of(
         pods: &[Object],
         aim: &Aim<'_>,
-        used: &BTreeMap<Str, Measured>,
+        used: &VecMap<Str, Measured>,
         now: Time,
     ) -> Result<Self, String> {
         let mut groups = Self::default();
@@ -143,7 +141,7 @@ impl Groups {
 
     /// How far pods that use so much are from the target, and how many percent that is of what they
     /// ask for.
-    fn ratio(&self, target: Target, used: &BTreeMap<Str, i64>) -> (f64, Option<i64>) {
+    fn ratio(&self, target: Target, used: &VecMap<Str, i64>) -> (f64, Option<i64>) {
         let total = used.values().sum::<i64>();
         match target {
             Target::Utilization(percent) => {
@@ -158,7 +156,7 @@ impl Groups {
     }
 
     /// What the pods use if those of which nothing is known speak against a change.
-    fn completed(&self, target: Target, is_above: bool) -> BTreeMap<Str, i64> {
+    fn completed(&self, target: Target, is_above: bool) -> VecMap<Str, i64> {
         let value = |name: &Str| match target {
             _ if is_above => 0,
             Target::Average(value) => value,
@@ -176,7 +174,7 @@ impl Groups {
 pub fn replicas(
     pods: &[Object],
     aim: &Aim<'_>,
-    used: &BTreeMap<Str, Measured>,
+    used: &VecMap<Str, Measured>,
     (current, now): (i64, Time),
 ) -> Result<Wanted, String> {
     if used.is_empty() {

@@ -4,21 +4,19 @@
 //! topologycache for the annotation, which spreads endpoints over zones by their share of CPU.
 //! Where Go takes zones in no order, they are taken in that of their names.
 
-use std::collections::BTreeMap;
-
 use super::endpoints::Family;
 use super::packing::{Plan, with_endpoints};
 use crate::Caches;
 use orrery_api::types::{Endpoint, EndpointSlice, Node, Service};
 use orrery_api::{Key, Object, Str, Typed, Value};
-use orrery_sim::Map;
+use orrery_sim::{Map, VecMap};
 
 /// How much more than its share the endpoints of a zone may have to bear.
 const OVERLOAD: f64 = 0.2;
 const ZONE: &str = "topology.kubernetes.io/zone";
 
 /// How many endpoints each zone has.
-type Counts = BTreeMap<Str, usize>;
+type Counts = VecMap<Str, usize>;
 
 /// What is told of a Service whose slices get hints by the annotation: whether it is a warning, and
 /// the text.
@@ -26,7 +24,7 @@ pub(super) type Told = (bool, String);
 
 /// The Services with hints by the annotation: how many endpoints each zone was given.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Topology(Map<Key, BTreeMap<Family, Counts>>);
+pub(super) struct Topology(Map<Key, VecMap<Family, Counts>>);
 
 impl Topology {
     /// Gives the slices of one family the hints that the Service asks for. Models the end of
@@ -49,7 +47,7 @@ impl Topology {
                     if !self.0.contains_key(&key) {
                         tell(false, "Topology Aware Hints has been enabled");
                     }
-                    self.0.entry_or(key, BTreeMap::new).insert(family, counts);
+                    self.0.entry_or(key, VecMap::new).insert(family, counts);
                 }
                 Err(why) => {
                     tell(true, &why);
@@ -119,8 +117,8 @@ fn is_asked_for(service: &Typed<Service>) -> bool {
 
 /// The share that each zone has of the CPU of all nodes that are ready; none where a node does not
 /// say its zone or CPU, or all are in one zone. Models SetNodes.
-fn ratios(caches: &Caches) -> BTreeMap<Str, f64> {
-    let mut zones: BTreeMap<Str, i64> = BTreeMap::new();
+fn ratios(caches: &Caches) -> VecMap<Str, f64> {
+    let mut zones: VecMap<Str, i64> = VecMap::new();
     let roles = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
     for object in caches.objects::<Node>().iter() {
         let labels = &object.meta().labels;
@@ -130,11 +128,11 @@ fn ratios(caches: &Caches) -> BTreeMap<Str, f64> {
         }
         let cpu = node.status.allocatable.get("cpu").unwrap_or_default().milli_value();
         let zone = labels.get(ZONE).filter(|zone| !zone.is_empty() && cpu > 0);
-        let Some(zone) = zone else { return BTreeMap::new() };
+        let Some(zone) = zone else { return VecMap::new() };
         *zones.entry(zone.clone()).or_default() += cpu;
     }
     if zones.len() < 2 {
-        return BTreeMap::new();
+        return VecMap::new();
     }
     let total = zones.values().sum::<i64>() as f64;
     zones.into_iter().map(|(zone, cpu)| (zone, cpu as f64 / total)).collect()
@@ -207,7 +205,7 @@ struct Share {
 }
 
 /// Models getAllocations.
-fn shares(ratios: &BTreeMap<Str, f64>, count: usize) -> Result<BTreeMap<Str, Share>, String> {
+fn shares(ratios: &VecMap<Str, f64>, count: usize) -> Result<VecMap<Str, Share>, String> {
     let zones = ratios.len();
     if zones == 0 {
         const WHY: &str = "Insufficient Node information: allocatable CPU or zone not specified on \
@@ -236,7 +234,7 @@ fn shares(ratios: &BTreeMap<Str, f64>, count: usize) -> Result<BTreeMap<Str, Sha
 /// Spreads the endpoints over the zones by their shares, and says how many each has got; or why
 /// that cannot be done. Models AddHints.
 fn spread(
-    ratios: &BTreeMap<Str, f64>,
+    ratios: &VecMap<Str, f64>,
     existing: &[Typed<EndpointSlice>],
     plan: &mut Plan,
 ) -> Result<Counts, String> {
@@ -268,7 +266,7 @@ fn spread(
             let Some(own) = endpoint.zone.clone() else { continue };
             let mut zone = own.clone();
             if givers.contains_key(&own)
-                && let Some(taker) = takers.keys().next().cloned()
+                && let Some(taker) = takers.iter().next().map(|(zone, _)| zone.clone())
             {
                 take_one(&mut givers, &own);
                 take_one(&mut takers, &taker);
@@ -297,7 +295,7 @@ fn take_one(counts: &mut Counts, zone: &Str) {
 fn hinted(
     slice: &Typed<EndpointSlice>,
     counts: &Counts,
-    shares: &BTreeMap<Str, Share>,
+    shares: &VecMap<Str, Share>,
 ) -> Option<Counts> {
     let mut hinted = Counts::new();
     for endpoint in slice.body.endpoints.iter().filter(|endpoint| is_ready(endpoint)) {
@@ -318,8 +316,8 @@ fn hinted(
 
 /// How many endpoints which zones give to others, and how many those take.
 /// Models getGivingAndReceivingZones.
-fn moves(shares: &BTreeMap<Str, Share>, counts: &Counts) -> (Counts, Counts) {
-    let (mut spare, mut lacking) = (BTreeMap::new(), BTreeMap::new());
+fn moves(shares: &VecMap<Str, Share>, counts: &Counts) -> (Counts, Counts) {
+    let (mut spare, mut lacking) = (VecMap::new(), VecMap::new());
     for (zone, share) in shares {
         let surplus = counts.get(zone).copied().unwrap_or(0) as f64 - share.desired;
         let list = if surplus > 0.0 { &mut spare } else { &mut lacking };
@@ -341,7 +339,7 @@ fn moves(shares: &BTreeMap<Str, Share>, counts: &Counts) -> (Counts, Counts) {
 }
 
 /// The first zone with the greatest amount, if any has one.
-fn most(amounts: &BTreeMap<Str, f64>) -> Option<(Str, f64)> {
+fn most(amounts: &VecMap<Str, f64>) -> Option<(Str, f64)> {
     let mut most: Option<(&Str, f64)> = None;
     for (zone, amount) in amounts {
         if *amount > most.map_or(0.0, |(_, most)| most) {
@@ -379,7 +377,7 @@ mod tests {
 
     #[test]
     fn shares_need_enough_endpoints() {
-        let ratios = |zones: &[(&str, f64)]| -> BTreeMap<Str, f64> {
+        let ratios = |zones: &[(&str, f64)]| -> VecMap<Str, f64> {
             zones.iter().map(|(zone, ratio)| (Str::from(*zone), *ratio)).collect()
         };
         let why = |zones: &[(&str, f64)], count| shares(&ratios(zones), count).err();

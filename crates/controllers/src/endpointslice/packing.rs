@@ -2,8 +2,6 @@
 //!
 //! Models staging/src/k8s.io/endpointslice/reconciler.go reconcileByPortMapping and finalize.
 
-use std::collections::BTreeMap;
-
 use super::endpoints::{Family, is_headless};
 use crate::ownership::controller_ref;
 use orrery_api::codec::StrMap;
@@ -11,7 +9,7 @@ use orrery_api::types::{
     Endpoint, EndpointPort, EndpointSlice, EndpointSliceBody, ObjectMeta, Service,
 };
 use orrery_api::{List, Str, Typed};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 /// How many endpoints a slice holds at most. Models --max-endpoints-per-slice.
 pub(super) const SLICE_MAX: usize = 100;
@@ -134,7 +132,7 @@ impl Plan {
 }
 
 /// Endpoints that are not in a slice yet, by what makes them the same.
-type Desired = BTreeMap<Identity, Endpoint>;
+type Desired = VecMap<Identity, Endpoint>;
 
 /// What makes endpoints the same, whatever their conditions: pod, address and host name.
 /// Models endpointslice/util/endpointset.go.

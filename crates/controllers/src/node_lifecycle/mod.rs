@@ -14,8 +14,6 @@ mod taints;
 mod tests;
 mod zones;
 
-use std::collections::BTreeMap;
-
 use self::health::{Health, Ready, lost};
 use self::labels::{label, missing_labels};
 use self::marking::{mark, on_marked};
@@ -30,7 +28,7 @@ use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::types::{Lease, Node, ObjectReference, Pod, Taint};
 use orrery_api::{Key, Kind, List, Object, Resource, Str, Timestamp, Typed, Uid};
 use orrery_client::Delta;
-use orrery_sim::{Duration, Map, Rng, Set, Time};
+use orrery_sim::{Duration, Map, Rng, Set, Time, VecMap};
 
 /// Where the leases of nodes are.
 const LEASES: &str = "kube-node-lease";
@@ -252,7 +250,7 @@ impl NodeLifecycle {
 
     /// Judges the zones by the nodes as they are known on this tick.
     fn assess_zones(&mut self, ctx: &mut Ctx<'_, Item>) {
-        let mut counts: BTreeMap<Str, Count> = BTreeMap::new();
+        let mut counts: VecMap<Str, Count> = VecMap::new();
         for node in ctx.caches.objects::<Node>().iter() {
             let Some(health) = self.nodes.get(&node.meta().name) else { continue };
             if node.meta().labels.contains_key(EXCLUDED) {

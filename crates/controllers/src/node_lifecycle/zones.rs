@@ -7,11 +7,11 @@
 //! Models pkg/controller/nodelifecycle/node_lifecycle_controller.go handleDisruption and
 //! scheduler/rate_limited_queue.go.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use crate::Config;
 use orrery_api::{Object, Str};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, Time, VecMap};
 
 /// How healthy a zone is. Models ZoneState.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -57,7 +57,7 @@ pub(super) enum Disruption {
 
 /// All zones by name.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Zones(BTreeMap<Str, Zone>);
+pub(super) struct Zones(VecMap<Str, Zone>);
 
 impl Zones {
     /// The zone called `name`, which is seen for the first time if it is not known.
@@ -83,12 +83,12 @@ impl Zones {
     /// Takes in how many nodes of each zone are ready. Models handleDisruption.
     pub(super) fn assess(
         &mut self,
-        counts: &BTreeMap<Str, Count>,
+        counts: &VecMap<Str, Count>,
         config: &Config,
         now: Time,
     ) -> Disruption {
         self.0.retain(|name, _| counts.contains_key(name));
-        let states: BTreeMap<&Str, ZoneState> =
+        let states: VecMap<&Str, ZoneState> =
             counts.iter().map(|(name, count)| (name, count.state(config))).collect();
         counts.keys().for_each(|name| _ = self.zone(name, config));
         let is_full = |state: ZoneState| state == ZoneState::FullDisruption;
@@ -97,7 +97,7 @@ impl Zones {
         if all_are_full && all_were_full {
             return Disruption::None;
         }
-        for (name, zone) in &mut self.0 {
+        for (name, zone) in self.0.iter_mut() {
             let state = states.get(name).copied().unwrap_or(ZoneState::Normal);
             let size = counts.get(name).map_or(0, |count| count.ready + count.unready);
             if all_are_full {
@@ -212,7 +212,7 @@ mod tests {
     fn one_node_after_another_and_slower_the_worse_it_is() {
         let (mut zones, config) = (Zones::default(), Config::default());
         let name = Str::from("a");
-        let count = |ready, unready| BTreeMap::from([(name.clone(), Count { ready, unready })]);
+        let count = |ready, unready| VecMap::from([(name.clone(), Count { ready, unready })]);
         assert_eq!(zones.assess(&count(5, 1), &config, NOW), Disruption::None);
         let zone = zones.zone(&name, &config);
         ["x", "y"].iter().for_each(|node| zone.push(&Str::from(*node)));

@@ -2,15 +2,13 @@
 //!
 //! Models pkg/controller/statefulset/stateful_set_control.go.
 
-use std::collections::BTreeMap;
-
 use super::revisions::{HASH_LABEL, Revisions};
 use super::{Action, Owner, Plan, Sight, body, claims, pod_of};
 use crate::controller::Profile;
 use crate::ownership::metadata_update;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Timestamp, Value};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 /// The controller of StatefulSets.
 #[derive(Clone, Debug)]
@@ -87,7 +85,7 @@ struct Set<'a> {
     /// How many pods there are to be, numbered from the first on.
     wanted: i64,
     /// Those that are there, by place.
-    places: BTreeMap<i64, &'a Object>,
+    places: VecMap<i64, &'a Object>,
     /// Pods with other numbers, the highest first.
     condemned: Vec<&'a Object>,
     min_ready_seconds: i32,
@@ -107,7 +105,7 @@ impl<'a> Set<'a> {
         let spec = sight.value.at("spec");
         let start = spec.at_path(&["ordinals", "start"]).as_int().unwrap_or(0);
         let wanted = spec.at("replicas").as_int().unwrap_or(1).max(0);
-        let (mut places, mut condemned) = (BTreeMap::new(), Vec::new());
+        let (mut places, mut condemned) = (VecMap::new(), Vec::new());
         for pod in sight.pods {
             let Some(number) = ordinal(sight.owner, pod) else { continue };
             if (start..start + wanted).contains(&number) {

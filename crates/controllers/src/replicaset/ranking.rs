@@ -4,11 +4,10 @@
 //! pkg/controller/replicaset/replica_set.go getPodsToDelete.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use orrery_api::types::{ContainerStatus, Pod, Uid};
 use orrery_api::{Object, Timestamp};
-use orrery_sim::{SharedSort, Time};
+use orrery_sim::{SharedSort, Time, VecMap};
 
 /// By this annotation a person says how much a pod would be missed.
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";
@@ -46,7 +45,7 @@ pub(crate) fn pods_to_delete<'a>(
 ) -> Vec<Object> {
     // All of them need no order.
     if count < pods.len() {
-        let mut on_node: BTreeMap<&str, usize> = BTreeMap::new();
+        let mut on_node: VecMap<&str, usize> = VecMap::new();
         for pod in related.filter_map(|object| object.get::<Pod>().filter(|_| is_active(object))) {
             *on_node.entry(&pod.spec.node_name).or_default() += 1;
         }
@@ -62,7 +61,7 @@ pub(super) fn is_active(object: &Object) -> bool {
     !object.meta().is_deleting() && object.get::<Pod>().is_some_and(|pod| !pod.is_terminal())
 }
 
-fn rank(object: &Object, on_node: &BTreeMap<&str, usize>, now: Time) -> Option<Rank> {
+fn rank(object: &Object, on_node: &VecMap<&str, usize>, now: Time) -> Option<Rank> {
     let pod = object.get::<Pod>()?;
     let is_ready = pod.is_ready();
     let ready_since =

@@ -3,7 +3,6 @@
 //! Models etcd's server/etcdserver/v3_server.go and api/v3rpc. Invariant: every request is answered
 //! once, at the latest when its time is over.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Member, Message, Out, Waiting};
@@ -12,7 +11,7 @@ use crate::mvcc::{KeyRange, Op, StoredValue, Txn};
 use crate::rpc::{Error, Reply, Request, Response, WatchOptions};
 use crate::watch::Notice;
 use orrery_raft::{ConfChange, Role};
-use orrery_sim::{Address, Duration, Time};
+use orrery_sim::{Address, Duration, Time, VecMap};
 
 /// How many entries may be committed and not applied. Models maxGapBetweenApplyAndCommitIndex.
 const UNAPPLIED_MAX: u64 = 5000;
@@ -205,7 +204,7 @@ impl<V: StoredValue> Member<V> {
         let (now, limit) = (out.now(), self.settings.request_timeout());
         let is_late = |waiting: &Waiting| now.since(waiting.since) > limit;
         if self.pending.values().next().is_some_and(is_late) {
-            let (late, kept): (BTreeMap<_, _>, _) = std::mem::take(&mut self.pending)
+            let (late, kept): (VecMap<_, _>, _) = std::mem::take(&mut self.pending)
                 .into_iter()
                 .partition(|(_, waiting)| is_late(waiting));
             self.pending = kept;

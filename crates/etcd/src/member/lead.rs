@@ -4,7 +4,6 @@
 //! does not lead hands such requests on, and its answer back. Invariant: a request is passed on
 //! once, and only the leader lets leases end.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::reconfigure::NO_QUESTION;
@@ -13,7 +12,7 @@ use crate::command::{Applied, Command};
 use crate::mvcc::StoredValue;
 use crate::rpc::{Error, LeaseStatus, Reply, Request, Response};
 use orrery_raft::Role;
-use orrery_sim::{Address, Duration, SharedSort, Time};
+use orrery_sim::{Address, Duration, SharedSort, Time, VecMap};
 
 /// How long a leader waits before it proposes again to revoke a lease that has ended. Models
 /// expiredLeaseRetryInterval.
@@ -25,15 +24,15 @@ const REVOKES_MAX: usize = 500;
 #[derive(Clone, Debug)]
 pub struct Leading<V: StoredValue> {
     /// When leases end, as far as a leader knows, and when each is revoked if it has.
-    expiries: BTreeMap<i64, (Time, Time)>,
+    expiries: VecMap<i64, (Time, Time)>,
     /// Since when others have been heard from without a gap, and when last.
-    heard: BTreeMap<u64, (Time, Time)>,
+    heard: VecMap<u64, (Time, Time)>,
     /// Since when somebody leads, as far as it knows.
     pub elected: Time,
     /// Since when nobody has led, as far as it knows, if nobody does.
     pub leaderless: Option<Time>,
     /// Requests for the leader, by the number they are passed on with.
-    forwarded: BTreeMap<u32, Forwarded<V>>,
+    forwarded: VecMap<u32, Forwarded<V>>,
     /// A client that waits for leadership to go from one to another.
     moving: Option<(Client, Time, u64, u64)>,
     next_number: u32,
@@ -53,11 +52,11 @@ struct Forwarded<V: StoredValue> {
 impl<V: StoredValue> Default for Leading<V> {
     fn default() -> Self {
         Self {
-            expiries: BTreeMap::new(),
-            heard: BTreeMap::new(),
+            expiries: VecMap::new(),
+            heard: VecMap::new(),
             elected: Time::default(),
             leaderless: None,
-            forwarded: BTreeMap::new(),
+            forwarded: VecMap::new(),
             moving: None,
             next_number: 1,
         }
@@ -106,7 +105,7 @@ impl<V: StoredValue> Member<V> {
             return;
         }
         if leader == own {
-            let (waiting, sent): (BTreeMap<_, _>, _) = std::mem::take(&mut self.leading.forwarded)
+            let (waiting, sent): (VecMap<_, _>, _) = std::mem::take(&mut self.leading.forwarded)
                 .into_iter()
                 .partition(|(_, forwarded)| !forwarded.is_sent);
             self.leading.forwarded = sent;
@@ -116,7 +115,7 @@ impl<V: StoredValue> Member<V> {
             return;
         }
         let Some(to) = self.address_of(leader) else { return };
-        for (number, forwarded) in &mut self.leading.forwarded {
+        for (number, forwarded) in self.leading.forwarded.iter_mut() {
             if !std::mem::replace(&mut forwarded.is_sent, true) {
                 out.send(to, Message::Forward(*number, forwarded.request.clone()));
             }
@@ -265,7 +264,7 @@ impl<V: StoredValue> Member<V> {
         if !self.leading.forwarded.values().next().is_some_and(is_late) {
             return;
         }
-        let (late, kept): (BTreeMap<_, _>, _) = std::mem::take(&mut self.leading.forwarded)
+        let (late, kept): (VecMap<_, _>, _) = std::mem::take(&mut self.leading.forwarded)
             .into_iter()
             .partition(|(_, forwarded)| is_late(forwarded));
         self.leading.forwarded = kept;

@@ -20,7 +20,7 @@ mod reconfigure;
 #[cfg(test)]
 mod tests;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::command::{Proposal, State};
@@ -35,7 +35,7 @@ pub use faults::Fault;
 use faults::Hardware;
 use lead::Leading;
 use orrery_raft::{Config, Entry, Level, Message as RaftMessage, RawNode, Ready, Role};
-use orrery_sim::{Address, Duration, Outbox, RecordId, Rng, Time};
+use orrery_sim::{Address, Duration, Outbox, RecordId, Rng, Time, VecMap};
 use reads::Read;
 
 /// How long etcd's work takes.
@@ -250,7 +250,7 @@ pub struct Member<V: StoredValue> {
     /// state says so.
     known: Arc<[Arc<MemberInfo>]>,
     /// Where members are reached of whom it knows only by their messages.
-    remotes: BTreeMap<u64, Address>,
+    remotes: VecMap<u64, Address>,
     node: RawNode<Proposal<V>>,
     state: State<V>,
     /// How large its database has become; it grows, and shrinks only when it is defragmented.
@@ -270,22 +270,22 @@ pub struct Member<V: StoredValue> {
     /// length.
     revisions: [(u64, u64); REVISIONS],
     /// The record that caused each entry, by (term, index), for the latest entries.
-    causes: BTreeMap<(u64, u64), RecordId>,
+    causes: VecMap<(u64, u64), RecordId>,
     next_number: u64,
     /// Proposals of clients of this member, by number.
-    pending: BTreeMap<u64, Waiting>,
+    pending: VecMap<u64, Waiting>,
     /// Proposals that wait for a leader.
     held: VecDeque<Proposal<V>>,
     /// The proposal by which it says who it is; `None` once that is known.
     publishing: Option<u64>,
-    reads: BTreeMap<u64, Read<V>>,
+    reads: VecMap<u64, Read<V>>,
     /// The question to the leader that is under way: on behalf of all reads up to this number, and
     /// when it was last put.
     asked: Option<(u64, Time)>,
     watches: WatchHub,
     leading: Leading<V>,
     /// The hashes that others were asked for, by the numbers of the questions.
-    checks: BTreeMap<u32, (Purpose, KeyHash)>,
+    checks: VecMap<u32, (Purpose, KeyHash)>,
     /// When a leader has last asked.
     checked: Time,
 }
@@ -331,7 +331,7 @@ impl<V: StoredValue> Member<V> {
             joins,
             starts,
             known,
-            remotes: BTreeMap::new(),
+            remotes: VecMap::new(),
             role: (node.role(), node.term(), node.leader()),
             node,
             state,
@@ -345,18 +345,18 @@ impl<V: StoredValue> Member<V> {
             committed: VecDeque::new(),
             applying: false,
             revisions: [(0, 0); REVISIONS],
-            causes: BTreeMap::new(),
+            causes: VecMap::new(),
             // What an earlier process has proposed may yet be applied, and is nobody's here. Models
             // pkg/idutil, whose numbers begin with the time of the start.
             next_number: u64::from(starts) << 32 | 1,
-            pending: BTreeMap::new(),
+            pending: VecMap::new(),
             held: VecDeque::new(),
             publishing: Some(0),
-            reads: BTreeMap::new(),
+            reads: VecMap::new(),
             asked: None,
             watches: WatchHub::default(),
             leading: Leading::default(),
-            checks: BTreeMap::new(),
+            checks: VecMap::new(),
             checked: Time::default(),
         }
     }

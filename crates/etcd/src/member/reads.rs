@@ -3,14 +3,13 @@
 //! Models etcd's server/etcdserver/v3_server.go linearizableReadLoop. Invariant: a read is answered
 //! from a state that has everything that was committed when it was asked for.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Member, Out};
 use crate::alarm::AlarmKind;
 use crate::mvcc::StoredValue;
 use crate::rpc::{Error, Reply, Request};
-use orrery_sim::{Address, Duration, RecordId, Time};
+use orrery_sim::{Address, Duration, RecordId, Time, VecMap};
 
 /// How long to wait for the leader's answer before it is asked again.
 const READ_INDEX_RETRY: Duration = Duration::from_millis(500);
@@ -46,7 +45,7 @@ impl<V: StoredValue> Member<V> {
         let number = match self.asked {
             Some((number, since)) if now.since(since) >= READ_INDEX_RETRY => number,
             Some(_) => return,
-            None => match self.reads.last_key_value() {
+            None => match self.reads.iter().next_back() {
                 Some((number, read)) if read.index.is_none() => *number,
                 _ => return,
             },
@@ -58,7 +57,7 @@ impl<V: StoredValue> Member<V> {
     pub(super) fn on_read_index(&mut self, number: u64, index: u64) {
         if self.asked.is_some_and(|(asked, _)| asked == number) {
             self.asked = None;
-            for (_, read) in self.reads.range_mut(..=number) {
+            for (_, read) in self.reads.iter_mut().take_while(|(at, _)| **at <= number) {
                 read.index.get_or_insert(index);
             }
         }
@@ -71,7 +70,7 @@ impl<V: StoredValue> Member<V> {
         if !self.reads.values().any(ready) {
             return;
         }
-        let (answered, waiting): (BTreeMap<_, _>, _) =
+        let (answered, waiting): (VecMap<_, _>, _) =
             std::mem::take(&mut self.reads).into_iter().partition(|(_, read)| ready(read));
         self.reads = waiting;
         for read in answered.into_values() {
@@ -117,7 +116,7 @@ impl<V: StoredValue> Member<V> {
         if !self.reads.values().next().is_some_and(is_late) {
             return;
         }
-        let (late, kept): (BTreeMap<_, _>, _) =
+        let (late, kept): (VecMap<_, _>, _) =
             std::mem::take(&mut self.reads).into_iter().partition(|(_, read)| is_late(read));
         self.reads = kept;
         self.forget_question();
@@ -128,7 +127,7 @@ impl<V: StoredValue> Member<V> {
 
     /// Reads that asked a leader who leads no longer are refused; clients ask again.
     pub(super) fn fail_reads(&mut self, out: &mut Out<V>) {
-        let (failed, kept): (BTreeMap<_, _>, _) =
+        let (failed, kept): (VecMap<_, _>, _) =
             std::mem::take(&mut self.reads).into_iter().partition(|(_, read)| read.index.is_none());
         self.reads = kept;
         self.forget_question();

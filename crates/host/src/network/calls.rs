@@ -3,7 +3,6 @@
 //! The record names no caller: who it is follows from what led to the first hop. Invariant: nothing
 //! is read unless somebody looks, and no record twice.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::names::instant;
@@ -11,7 +10,7 @@ use orrery_api::types::Uid;
 use orrery_api::{Key, rpc};
 use orrery_cluster::{BranchId, Component, Hop, Record, Said, Session, Summary, Timer, Trouble};
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
-use orrery_sim::{Address, Duration, HostId, RecordId};
+use orrery_sim::{Address, Duration, HostId, RecordId, VecMap};
 use orrery_timeline as timeline;
 
 type Entry = timeline::Record<Record>;
@@ -28,13 +27,13 @@ pub struct Calls {
     /// The first record that has not been read.
     next: RecordId,
     /// By the record of their first hop.
-    all: BTreeMap<RecordId, Call>,
+    all: VecMap<RecordId, Call>,
     /// By the record of their last hop.
-    ends: BTreeMap<RecordId, RecordId>,
+    ends: VecMap<RecordId, RecordId>,
     /// The pod on each node in which somebody has started a program last: what is typed goes there.
-    entered: BTreeMap<HostId, Key>,
+    entered: VecMap<HostId, Key>,
     /// The names of pods: timers know them by their uids.
-    names: BTreeMap<Uid, Key>,
+    names: VecMap<Uid, Key>,
 }
 
 /// One call.

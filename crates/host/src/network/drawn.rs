@@ -1,14 +1,12 @@
 //! The grid and what passes through it: pods in their cells, requests in a list, one of them with
 //! its way.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_api::Key;
 use orrery_cluster::{Hop, Session, Trouble};
 use orrery_cni as cni;
-use orrery_sim::{RecordId, SharedSort};
+use orrery_sim::{RecordId, SharedSort, VecMap, VecSet};
 use orrery_view::network::{
     Cell, Column, Freshness, Goal, NetworkView, NodeRules, Outcome, RequestRow, ServiceRow, Spot,
     Station, Way, columns, sending,
@@ -65,7 +63,7 @@ impl<'a> Drawing<'a> {
         }
         let services = served.into_iter().map(|served| self.row(served, &columns, &bursts));
         let mut view = NetworkView {
-            callers: self.cells(&callers, self.caller(), &columns, &BTreeMap::new()),
+            callers: self.cells(&callers, self.caller(), &columns, &VecMap::new()),
             services: services.collect(),
             requests: self.requests(&bursts),
             columns,
@@ -88,7 +86,7 @@ impl<'a> Drawing<'a> {
 
     /// What was asked, the latest first.
     fn bursts(self) -> Vec<Burst<'a>> {
-        let mut places = BTreeMap::new();
+        let mut places = VecMap::new();
         let mut bursts: Vec<Burst<'a>> = Vec::new();
         for (id, call) in self.calls.all() {
             let target = call.target(self.session.cluster());
@@ -106,7 +104,7 @@ impl<'a> Drawing<'a> {
     /// Pods that have asked others, and those that could.
     fn callers(self, bursts: &[Burst<'_>]) -> Vec<Pod> {
         let mut callers = self.idle.to_vec();
-        let known: BTreeSet<&Key> = bursts
+        let known: VecSet<&Key> = bursts
             .iter()
             .flat_map(|burst| &burst.calls)
             .filter_map(|it| it.1.caller.as_ref())
@@ -126,7 +124,7 @@ impl<'a> Drawing<'a> {
     fn columns(self, callers: &[Pod]) -> Vec<Column> {
         let pods = self.served.iter().flat_map(|service| &service.pods).chain(callers);
         let used = pods.filter_map(|(pod, _)| pod.node.clone());
-        let nodes: BTreeSet<SmolStr> = used.chain(self.picture.workers.keys().cloned()).collect();
+        let nodes: VecSet<SmolStr> = used.chain(self.picture.workers.keys().cloned()).collect();
         let mut nodes: Vec<SmolStr> = nodes.into_iter().collect();
         nodes.shared_sort_by(|one, other| natural(one, other));
         let on_way = self.chosen.map(|(_, call)| self.nodes_of(call)).unwrap_or_default();
@@ -163,7 +161,7 @@ impl<'a> Drawing<'a> {
         pods: &[Pod],
         wanted: Option<SmolStr>,
         columns: &[Column],
-        got: &BTreeMap<SmolStr, (u32, Option<SmolStr>)>,
+        got: &VecMap<SmolStr, (u32, Option<SmolStr>)>,
     ) -> Vec<Cell> {
         let mut cells = vec![Cell::default(); columns.len()];
         for (pod, ip) in pods {
@@ -218,8 +216,8 @@ impl<'a> Drawing<'a> {
     }
 
     /// How many of some calls came to each pod by now, and from which one policies kept whom.
-    fn spread(self, burst: &Burst<'_>) -> BTreeMap<SmolStr, (u32, Option<SmolStr>)> {
-        let mut got: BTreeMap<SmolStr, (u32, Option<SmolStr>)> = BTreeMap::new();
+    fn spread(self, burst: &Burst<'_>) -> VecMap<SmolStr, (u32, Option<SmolStr>)> {
+        let mut got: VecMap<SmolStr, (u32, Option<SmolStr>)> = VecMap::new();
         for (_, call) in &burst.calls {
             for told in call.hops.iter().filter(|told| told.position <= self.here()) {
                 match &*told.hop {

@@ -1,7 +1,5 @@
 //! The Services that people made, the pods behind them, and whom policies let in.
 
-use std::collections::BTreeMap;
-
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_api::labels::Selector;
@@ -10,7 +8,7 @@ use orrery_api::{Codec, Collection, Key, Object, Resource, Value};
 use orrery_cluster::Cluster;
 use orrery_cni::{View, Way};
 use orrery_kubelet::workload;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 use orrery_view::network::{Deserted, Guard};
 use orrery_view::picture::Picture;
 use orrery_view::pod::{PodId, PodLook, PodView};
@@ -56,7 +54,7 @@ pub fn seen(cluster: &Cluster) -> Seen {
 pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<Served> {
     let none = Collection::default();
     let of = |resource| cluster.collection(resource).unwrap_or(&none);
-    let mut slices: BTreeMap<Key, Vec<&Object>> = BTreeMap::new();
+    let mut slices: VecMap<Key, Vec<&Object>> = VecMap::new();
     for slice in of(Resource::ENDPOINTSLICES).iter() {
         if let Some(name) = slice.meta().labels.get("kubernetes.io/service-name") {
             slices.entry(Key::new(slice.namespace(), name)).or_default().push(slice);

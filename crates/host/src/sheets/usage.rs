@@ -3,15 +3,13 @@
 //! Nothing is measured while the cluster runs: the points of a chart are the session's checkpoints,
 //! whose kubelets are asked when somebody looks.
 
-use std::collections::BTreeMap;
-
 use crate::names::instant;
 use orrery_api::resources::{pod_limits, pod_requests};
 use orrery_api::types::{Node, Pod, ResourceList};
 use orrery_api::{Key, Quantity, Resource, Typed};
 use orrery_cluster::{Cluster, Search, Session, Time};
 use orrery_kubelet::Used;
-use orrery_sim::{Duration, HostId};
+use orrery_sim::{Duration, HostId, VecMap};
 use orrery_view::format;
 use orrery_view::pod::PodLook;
 use orrery_view::sheet::{Block, Filter, Gauge, Head};
@@ -28,7 +26,7 @@ type Amounts = [i64; 2];
 
 /// What the containers of hosts had used at checkpoints, by the hash of the record there.
 #[derive(Default)]
-pub struct Samples(BTreeMap<(u64, HostId), Vec<Used>>);
+pub struct Samples(VecMap<(u64, HostId), Vec<Used>>);
 
 fn amounts(list: &ResourceList) -> Amounts {
     [

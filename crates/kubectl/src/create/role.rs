@@ -3,8 +3,6 @@
 //! Models kubectl/pkg/cmd/create/{create_role,create_clusterrole}.go. Invariant: a rule names
 //! resources of one group.
 
-use std::collections::BTreeMap;
-
 use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
@@ -13,6 +11,7 @@ use crate::script::Env;
 use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Resource, Str, Value, quote};
+use orrery_sim::VecMap;
 
 /// `create role`.
 pub const ROLE: Command = Command {
@@ -210,7 +209,7 @@ fn rules(flags: &Flags, env: &Env, verbs: &[String]) -> Result<Vec<Value>, Error
     let words = flags.list("resource");
     // `*` alone stands for all others.
     let all = words.iter().position(|word| word == "*").map_or(words, |at| &words[at..=at]);
-    let mut groups: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    let mut groups: VecMap<&str, Vec<String>> = VecMap::new();
     for word in all {
         let (name, part) = word.split_once('/').unwrap_or((word, ""));
         let (group, plural) = resource(env, name, verbs)?;

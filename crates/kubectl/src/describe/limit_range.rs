@@ -1,10 +1,9 @@
 //! A LimitRange. Models kubectl/pkg/describe LimitRangeDescriber and describeLimitRangeSpec.
 
-use std::collections::BTreeSet;
-
 use super::sheet::{Sheet, scalar};
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, Str, Value};
+use orrery_sim::VecSet;
 
 /// The columns, and where each looks in a limit.
 const PARTS: [&str; 5] = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
@@ -28,7 +27,7 @@ pub fn table(ranges: &[Value], space: &str, sheet: &mut Sheet) {
     let limits = ranges.iter().flat_map(|range| range.at_path(&["spec", "limits"]).items());
     for limit in limits {
         let maps = PARTS.iter().filter_map(|part| limit.at(part).as_map());
-        let names: BTreeSet<&Str> = maps.flat_map(|map| map.iter().map(|(name, _)| name)).collect();
+        let names: VecSet<&Str> = maps.flat_map(|map| map.iter().map(|(name, _)| name)).collect();
         for name in names {
             let cell = |part: &str| match limit.at_path(&[part, name]) {
                 Value::Null => "-".to_owned(),

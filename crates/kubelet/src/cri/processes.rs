@@ -4,11 +4,10 @@
 //! does outside the runtime. Invariant: whoever carries [`Processes::take_asked`] out says
 //! afterwards what has come of it.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use orrery_api::Str;
-use orrery_sim::{Duration, Fingerprint, Time};
+use orrery_sim::{Duration, Fingerprint, Time, VecMap};
 
 /// How many logs are kept of processes that have failed.
 const LOGS_MAX: usize = 16;
@@ -38,10 +37,10 @@ pub struct Failure {
 /// The processes that live elsewhere, by the names of their manifests.
 #[derive(Clone, Default, Debug)]
 pub struct Processes {
-    all: BTreeMap<Str, State>,
+    all: VecMap<Str, State>,
     asked: Vec<(Str, bool)>,
     /// What those have printed that have failed, by the run of their container.
-    logs: BTreeMap<(Str, u32), Arc<Failure>>,
+    logs: VecMap<(Str, u32), Arc<Failure>>,
 }
 
 impl Processes {

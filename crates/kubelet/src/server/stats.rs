@@ -3,14 +3,12 @@
 //!
 //! Models pkg/kubelet/metrics/collectors/resource_metrics.go.
 
-use std::collections::BTreeMap;
-
 use crate::Kubelet;
 use crate::container;
 use orrery_api::prometheus::Page;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Timestamp, Value};
-use orrery_sim::{Duration, SharedSort, Time};
+use orrery_sim::{Duration, SharedSort, Time, VecMap};
 use orrery_workload::usage;
 
 /// What a machine uses beside its pods: thousandths of a processor, and bytes.
@@ -41,8 +39,8 @@ fn labels(used: &Used) -> [(&str, &str); 3] {
 }
 
 /// The containers of each pod.
-fn by_pod(used: &[Used]) -> BTreeMap<&Key, Vec<&Used>> {
-    let mut pods = BTreeMap::<_, Vec<_>>::new();
+fn by_pod(used: &[Used]) -> VecMap<&Key, Vec<&Used>> {
+    let mut pods = VecMap::<_, Vec<_>>::new();
     used.iter().for_each(|it| pods.entry(&it.pod).or_default().push(it));
     pods
 }

@@ -12,7 +12,6 @@ mod nodes;
 mod pods;
 mod statuses;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use self::statuses::Recent;
@@ -21,7 +20,7 @@ use orrery_api::rpc::{Call, Request, Response, Selection, ToClient, ToServer};
 use orrery_api::types::{HostIp, Lease, ResourceList, Taint};
 use orrery_api::{Key, List, Resource, Str, StrMap, Typed};
 use orrery_client::{Client, Identity, Inbound, Informer, Progress};
-use orrery_sim::{Address, Duration, Map, Outbox, Rng, Time};
+use orrery_sim::{Address, Duration, Map, Outbox, Rng, Time, VecMap};
 
 /// The program that kubelets say they are.
 const AGENT: Str = Str::new_static("kubelet");
@@ -94,7 +93,7 @@ pub struct StandIns {
     profiles: Arc<[Profile]>,
     /// The user of each.
     users: Arc<[Str]>,
-    by_name: Arc<BTreeMap<Str, u32>>,
+    by_name: Arc<VecMap<Str, u32>>,
     nodes: Map<u32, State>,
     client: Client<Token>,
     pods: Informer,

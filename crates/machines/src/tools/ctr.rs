@@ -76,7 +76,7 @@ pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
         ),
         ["namespaces" | "namespace" | "ns", "ls" | "list", ..] => {
             let others = foreign::all(look).into_iter().map(|it| it.namespace);
-            let names: std::collections::BTreeSet<String> =
+            let names: orrery_sim::VecSet<String> =
                 others.chain([namespace_of_pods(look).to_owned()]).collect();
             let rows = std::iter::once(head(["NAME", "LABELS"]))
                 .chain(names.iter().map(|name| head([name, ""])));

@@ -4,8 +4,6 @@
 //! gained by expanding it is counted, so that no text grows without bound. Models
 //! gopkg.in/yaml.v2 parserc.go and decode.go, and sigs.k8s.io/yaml convertToJSONableObject.
 
-use std::collections::BTreeMap;
-
 use super::Words;
 use super::node::{Anchor, ListNode, MapNode, Node, check_depth};
 use super::resolve::{self, Scalar};
@@ -14,6 +12,7 @@ use super::token::{By, Kind, Problem, Style, Tag, Token};
 use crate::cursor::Mark;
 use crate::place::{Duplicate, Pos, Spot};
 use orrery_api::{Str, Value};
+use orrery_sim::VecMap;
 
 /// A document of YAML text.
 #[derive(Debug, Default)]
@@ -32,7 +31,7 @@ pub(super) fn compose(text: &str, lines_before: u32, words: Words) -> Result<Com
         scanner: Scanner::new(text),
         lines_before,
         words,
-        anchors: BTreeMap::new(),
+        anchors: VecMap::new(),
         duplicates: Vec::new(),
         refusal: None,
         visited: 0,
@@ -51,7 +50,7 @@ pub(super) struct Composer<'a> {
     scanner: Scanner<'a>,
     pub(super) lines_before: u32,
     words: Words,
-    anchors: BTreeMap<Str, Anchor>,
+    anchors: VecMap<Str, Anchor>,
     pub(super) duplicates: Vec<Duplicate>,
     /// The first thing the decoder would refuse. Upstream decodes only what has been parsed to
     /// its end, so a syntax error after it comes first.

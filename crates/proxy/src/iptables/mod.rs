@@ -9,13 +9,12 @@ mod rule;
 mod service;
 mod walk;
 
-use std::collections::BTreeMap;
-
 pub use rule::{Listed, Match, Rule, Side, Target};
 
 use super::{Endpoint, Node, Portal};
 use orrery_api::Str;
 use orrery_network::Cidr;
+use orrery_sim::VecMap;
 
 /// From so many endpoints on, rules have no comments where each has its own.
 const COMMENTED_MAX: usize = 1000;
@@ -46,7 +45,7 @@ pub struct Table {
     /// The chains that the kernel begins with.
     built_in: &'static [&'static str],
     /// All chains, those included.
-    chains: BTreeMap<Str, Vec<Rule>>,
+    chains: VecMap<Str, Vec<Rule>>,
 }
 
 impl Table {

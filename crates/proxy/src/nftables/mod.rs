@@ -8,7 +8,6 @@ mod rule;
 mod service;
 mod walk;
 
-use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
 pub use rule::{Rule, Verdict};
@@ -16,34 +15,34 @@ pub use rule::{Rule, Verdict};
 use super::{Endpoint, Node, Portal};
 use orrery_api::Str;
 use orrery_network::Protocol;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 /// What maps look for: an address, a protocol and a port.
-type Portals = BTreeMap<(Ipv4Addr, Protocol, u16), Entry>;
+type Portals = VecMap<(Ipv4Addr, Protocol, u16), Entry>;
 
 /// The table `kube-proxy`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Table {
     /// Endpoints on this node, which may ask themselves.
-    hairpins: BTreeMap<(Ipv4Addr, Protocol, u16), ()>,
+    hairpins: VecMap<(Ipv4Addr, Protocol, u16), ()>,
     /// The addresses of all Services.
     cluster_ips: Vec<Ipv4Addr>,
     /// The addresses of the node at which node ports are open.
     node_ips: Vec<Ipv4Addr>,
     /// Ports without endpoints.
     deserted: Portals,
-    deserted_node_ports: BTreeMap<(Protocol, u16), Entry>,
+    deserted_node_ports: VecMap<(Protocol, u16), Entry>,
     /// Addresses of load balancers that not everybody may use.
     guarded: Portals,
     /// Where packets to a port go.
     services: Portals,
-    node_ports: BTreeMap<(Protocol, u16), Entry>,
+    node_ports: VecMap<(Protocol, u16), Entry>,
     /// The clients of endpoints, by the name of the set, with how many seconds they are kept.
-    clients: BTreeMap<Str, u32>,
+    clients: VecMap<Str, u32>,
     /// The chains that every node has, in order.
     base: Vec<(&'static str, Head, Vec<Rule>)>,
     /// Those of ports and their endpoints.
-    chains: BTreeMap<Str, Vec<Rule>>,
+    chains: VecMap<Str, Vec<Rule>>,
 }
 
 /// What a map says of one key, and in which words.
@@ -66,17 +65,17 @@ impl Table {
     /// The rules for `portals`.
     pub fn new(node: &Node, portals: &[Portal]) -> Self {
         let mut table = Self {
-            hairpins: BTreeMap::new(),
+            hairpins: VecMap::new(),
             cluster_ips: Vec::new(),
             node_ips: vec![node.ip],
             deserted: Portals::new(),
-            deserted_node_ports: BTreeMap::new(),
+            deserted_node_ports: VecMap::new(),
             guarded: Portals::new(),
             services: Portals::new(),
-            node_ports: BTreeMap::new(),
-            clients: BTreeMap::new(),
+            node_ports: VecMap::new(),
+            clients: VecMap::new(),
             base: base::chains(node),
-            chains: BTreeMap::new(),
+            chains: VecMap::new(),
         };
         portals.iter().for_each(|portal| service::write(&mut table, node, portal));
         table.cluster_ips.shared_sort();

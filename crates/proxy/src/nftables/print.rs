@@ -56,7 +56,7 @@ impl Table {
             };
             (map.iter().map(entry).collect::<Vec<_>>(), 1)
         };
-        let ports = |map: &std::collections::BTreeMap<_, Entry>| {
+        let ports = |map: &orrery_sim::VecMap<_, Entry>| {
             let entry = |((protocol, port), entry): (&(orrery_network::Protocol, u16), &Entry)| {
                 element(format!("{protocol} . {port}"), entry)
             };

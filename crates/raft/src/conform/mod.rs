@@ -2,7 +2,7 @@
 //!
 //! Models the data-driven tests of etcd-io/raft: `rafttest/` with `testdata/`, `quorum/testdata/`
 //! and `confchange/testdata/`. A script is a sequence of commands with the output each must give,
-//! byte for byte. Invariant: this room reads no files; whoever has them hands in their text.
+//! byte for byte. Invariant: this crate reads no files; whoever has them hands in their text.
 
 mod changes;
 mod interaction;

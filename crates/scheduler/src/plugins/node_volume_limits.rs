@@ -2,8 +2,6 @@
 //!
 //! Models pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::volume_binding::claims;
 use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Listers, Plugin, PreFilter, PreFiltered, Status,
@@ -12,12 +10,13 @@ use crate::node_info::NodeInfo;
 use crate::pod::PodInfo;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Str, Value, volumes};
+use orrery_sim::{VecMap, VecSet};
 
 /// See the module.
 pub struct NodeVolumeLimits;
 
 /// Disks, by their drivers.
-type Disks = BTreeMap<Str, BTreeSet<Str>>;
+type Disks = VecMap<Str, VecSet<Str>>;
 
 /// The disks that a pod needs.
 struct Needs<'a> {

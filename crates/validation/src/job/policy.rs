@@ -1,14 +1,13 @@
 //! Rules of what a job makes of its pods' ends: when it has failed, and when it has succeeded.
 //! Models pkg/apis/batch/validation/validation.go validatePodFailurePolicy, validateSuccessPolicy.
 
-use std::collections::BTreeSet;
-
 use super::super::common::one_of;
 use super::super::errors::Json;
 use super::super::meta::not_negative;
 use super::super::{Errors, Field, go};
 use orrery_api::formats as text;
 use orrery_api::quote;
+use orrery_sim::VecSet;
 
 /// How many rules a policy may have, and conditions a rule.
 const RULES_MAX: usize = 20;
@@ -85,7 +84,7 @@ fn exit_codes(codes: &Field, spec: &Field, errors: &mut Errors) {
     } else if values.len() > CODES_MAX {
         errors.too_many(&values, values.len(), CODES_MAX);
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for value in values.items() {
         let code = value.int().unwrap_or(0);
         if operator.text() == "In" && code == 0 {

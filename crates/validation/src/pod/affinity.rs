@@ -1,11 +1,10 @@
 //! Rules of affinity. Models pkg/apis/core/validation/validation.go validateAffinity.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::super::selector;
 use super::{Errors, Field};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::{VecMap, VecSet};
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
@@ -35,7 +34,7 @@ fn label_keys(term: &Field, errors: &mut Errors) {
     }
     // Upstream forgets the name of the list in this path.
     keys_said_twice(&same, selector.value, term, errors);
-    let different: BTreeSet<_> = different.value.items().iter().map(Value::text).collect();
+    let different: VecSet<_> = different.value.items().iter().map(Value::text).collect();
     for key in same.items() {
         if different.contains(key.text()) {
             let detail = "exists in both matchLabelKeys and mismatchLabelKeys";
@@ -48,10 +47,10 @@ fn label_keys(term: &Field, errors: &mut Errors) {
 /// added an expression for every key by now; one more is the person's.
 pub fn keys_said_twice(keys: &Field, selector: &Value, path: &Field, errors: &mut Errors) {
     let labels = selector.at("matchLabels").as_map();
-    let mut seen: BTreeSet<&str> =
+    let mut seen: VecSet<&str> =
         labels.into_iter().flat_map(|labels| labels.iter()).map(|(key, _)| key.as_str()).collect();
     // Of a key that is there twice, the last one counts.
-    let places: BTreeMap<_, usize> = keys.value.items().iter().map(Value::text).zip(0..).collect();
+    let places: VecMap<_, usize> = keys.value.items().iter().map(Value::text).zip(0..).collect();
     for expression in selector.at("matchExpressions").items() {
         let key = expression.at("key").text();
         let is_new = seen.insert(key);

@@ -1,12 +1,11 @@
 //! Rules of containers, whatever sort they are of.
 //! Models pkg/apis/core/validation/validation.go validateContainerCommon.
 
-use std::collections::BTreeSet;
-
 use super::volume::{descending_path, has_backsteps};
 use super::{Context, Errors, Field, dns_label, env, resources, security};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 
@@ -59,7 +58,7 @@ pub fn protocol(protocol: &Field, errors: &mut Errors) {
 
 /// Ports of the host that several of `containers` want. Models AccumulateUniqueHostPorts.
 pub fn host_ports(containers: &Field, only: Option<usize>, errors: &mut Errors) {
-    let mut taken = BTreeSet::new();
+    let mut taken = VecSet::new();
     let items = containers.value.items();
     for index in only.map_or(0..items.len(), |only| only..only + 1) {
         for (at, port) in items[index].at("ports").items().iter().enumerate() {
@@ -122,7 +121,7 @@ fn restart_rule(rule: &Field, errors: &mut Errors) {
 
 /// Models validateContainerPorts.
 fn ports(ports: &Field, errors: &mut Errors) {
-    let mut names = BTreeSet::new();
+    let mut names = VecSet::new();
     for port in ports.value.items().iter().enumerate() {
         let field = ports.index(port.0);
         let name = port.1.at("name").text();
@@ -159,7 +158,7 @@ fn mounts(container: &Field, context: &Context, errors: &mut Errors) {
     let mounts = container.at("volumeMounts");
     let device_names = texts(container, "volumeDevices", "name");
     let device_paths = texts(container, "volumeDevices", "devicePath");
-    let mut paths = BTreeSet::new();
+    let mut paths = VecSet::new();
     for (index, value) in mounts.value.items().iter().enumerate() {
         let mount = mounts.index(index);
         let (name, path) = (mount.at("name"), mount.at("mountPath"));
@@ -187,7 +186,7 @@ fn mounts(container: &Field, context: &Context, errors: &mut Errors) {
 }
 
 /// What the items of a container's `list` say in their field `name`.
-fn texts<'a>(container: &Field<'a>, list: &str, name: &str) -> BTreeSet<&'a str> {
+fn texts<'a>(container: &Field<'a>, list: &str, name: &str) -> VecSet<&'a str> {
     container.value.at(list).items().iter().map(|item| item.at(name).text()).collect()
 }
 
@@ -251,7 +250,7 @@ fn devices(container: &Field, context: &Context, errors: &mut Errors) {
     let devices = container.at("volumeDevices");
     let mount_names = texts(container, "volumeMounts", "name");
     let mount_paths = texts(container, "volumeMounts", "mountPath");
-    let (mut paths, mut names) = (BTreeSet::new(), BTreeSet::new());
+    let (mut paths, mut names) = (VecSet::new(), VecSet::new());
     for (index, value) in devices.value.items().iter().enumerate() {
         let device = devices.index(index);
         let (name, path) = (device.at("name"), device.at("devicePath"));
@@ -299,7 +298,7 @@ fn devices(container: &Field, context: &Context, errors: &mut Errors) {
 
 /// Models validateResizePolicy.
 fn resize_policy(policies: &Field, context: &Context, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for (index, value) in policies.value.items().iter().enumerate() {
         let (resource, policy) =
             (value.at("resourceName").text(), value.at("restartPolicy").text());

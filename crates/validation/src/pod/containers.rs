@@ -2,9 +2,8 @@
 //! Models pkg/apis/core/validation/validation.go validateContainers, validateInitContainers and
 //! validateEphemeralContainers.
 
-use std::collections::BTreeSet;
-
 use super::{Context, Errors, Field, container, probe};
+use orrery_sim::VecSet;
 
 /// Models validateContainers.
 pub fn regular(spec: &Field, context: &Context, errors: &mut Errors) {
@@ -12,7 +11,7 @@ pub fn regular(spec: &Field, context: &Context, errors: &mut Errors) {
     if containers.is_empty() {
         return errors.required(&containers, "");
     }
-    let mut names = BTreeSet::new();
+    let mut names = VecSet::new();
     for (index, value) in containers.value.items().iter().enumerate() {
         let container = containers.index(index);
         container::common(&container, context, errors);
@@ -112,6 +111,6 @@ pub fn ephemeral(spec: &Field, context: &Context, errors: &mut Errors) {
 }
 
 /// The names of the containers in a list.
-pub fn names_of<'a>(spec: &Field<'a>, list: &str) -> BTreeSet<&'a str> {
+pub fn names_of<'a>(spec: &Field<'a>, list: &str) -> VecSet<&'a str> {
     spec.value.at(list).items().iter().map(|container| container.at("name").text()).collect()
 }

@@ -29,12 +29,10 @@ pub use scheduling::{taint_effect, tolerations};
 pub use update::ephemeral as ephemeral_update;
 pub use volume_source::check as volume_source;
 
-use std::collections::BTreeMap;
-
 use super::{Errors, Field, Rules, meta};
 use orrery_api::Value;
 use orrery_api::formats as text;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 pub(super) const RULES: Rules = Rules { create, update: update::update, status: status::update };
 
@@ -44,7 +42,7 @@ const CONTAINER_LISTS: [&str; 3] = ["initContainers", "containers", "ephemeralCo
 /// What the rules of a container need to know of its pod.
 struct Context<'a> {
     /// The volumes that are right, by name.
-    volumes: BTreeMap<&'a str, &'a Value>,
+    volumes: VecMap<&'a str, &'a Value>,
     /// The names of the pod's resource claims, sorted.
     claims: Vec<&'a str>,
     /// How long the pod may take to end, in seconds.

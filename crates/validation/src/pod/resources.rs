@@ -1,14 +1,13 @@
 //! Rules of what containers and pods ask for.
 //! Models pkg/apis/core/validation/validation.go validateResourceRequirements.
 
-use std::collections::BTreeSet;
-
 use super::super::quantity::{
     self, ResourceNameCheck, amount, container_resource_name, is_huge_page, is_overcommit_allowed,
 };
 use super::{Context, Errors, Field, dns_label};
 use orrery_api::resources::aggregate_container_requests;
 use orrery_api::{Quantity, Value};
+use orrery_sim::VecSet;
 
 /// What a container asks for and may use. Models ValidateContainerResourceRequirements.
 pub fn requirements(resources: &Field, context: &Context, errors: &mut Errors) {
@@ -115,7 +114,7 @@ fn request(requests: &Field, limits: &Field, name: &str, errors: &mut Errors) {
 
 /// Models validateResourceClaimNames.
 fn claims(claims: &Field, context: &Context, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for claim in claims.items() {
         let (name, request) = (claim.at("name").text(), claim.at("request"));
         if name.is_empty() {
@@ -143,7 +142,7 @@ fn one_claim(
     claim: &Field,
     name: &str,
     request: &Field,
-    seen: &mut BTreeSet<String>,
+    seen: &mut VecSet<String>,
     errors: &mut Errors,
 ) {
     let within = format!("{name}/");

@@ -2,12 +2,11 @@
 //! Models pkg/apis/core/validation/validation.go ValidateTolerations,
 //! validateTopologySpreadConstraints and validateSchedulingGates.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::super::selector;
 use super::{Errors, Field, affinity};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::{VecMap, VecSet};
 
 /// What is wrong with a number that must be above zero.
 const NOT_POSITIVE: &str = "must be greater than zero";
@@ -32,7 +31,7 @@ pub fn spread(constraints: &Field, errors: &mut Errors) {
     fn pair(constraint: &Value) -> (&str, &str) {
         (constraint.at("topologyKey").text(), constraint.at("whenUnsatisfiable").text())
     }
-    let last: BTreeMap<_, usize> = constraints.value.items().iter().map(pair).zip(0..).collect();
+    let last: VecMap<_, usize> = constraints.value.items().iter().map(pair).zip(0..).collect();
     for (index, constraint) in constraints.items().enumerate() {
         let skew = constraint.at("maxSkew");
         if skew.int().unwrap_or(0) <= 0 {
@@ -57,7 +56,7 @@ pub fn spread(constraints: &Field, errors: &mut Errors) {
 
 /// What holds a pod back from scheduling.
 pub fn gates(gates: &Field, errors: &mut Errors) {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for gate in gates.value.items().iter().enumerate() {
         let (field, name) = (gates.index(gate.0), gate.1.at("name").text());
         errors.each_of(&field, name, text::qualified_name(name));

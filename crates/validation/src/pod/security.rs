@@ -2,12 +2,11 @@
 //! Models pkg/apis/core/validation/validation.go ValidateSecurityContext and
 //! validatePodSpecSecurityContext.
 
-use std::collections::BTreeSet;
-
 use super::super::errors::Json;
 use super::super::go;
 use super::{Errors, Field, volume, windows};
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 /// The settings of a pod.
 pub fn of_pod(context: &Field, spec: &Field, errors: &mut Errors) {
@@ -138,7 +137,7 @@ fn app_armor(profile: &Field, errors: &mut Errors) {
 /// Models validateSysctls.
 fn sysctls(sysctls: &Field, spec: &Field, errors: &mut Errors) {
     const PATTERN: &str = "^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for (index, sysctl) in sysctls.value.items().iter().enumerate() {
         let text = sysctl.at("name").text();
         let item = sysctls.index(index);

@@ -1,12 +1,11 @@
 //! Rules of the fields of a pod spec that need no file of their own.
 //! Models pkg/apis/core/validation/validation.go ValidatePodSpec.
 
-use std::collections::BTreeSet;
-
 use super::super::errors::Json;
 use super::super::{go, ip};
 use super::{Context, Errors, Field, dns_label, resources, scheduling};
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 /// The second half of ValidatePodSpec: single fields, one after another.
 pub fn names(spec: &Field, errors: &mut Errors) {
@@ -59,7 +58,7 @@ pub fn names(spec: &Field, errors: &mut Errors) {
 
 /// Models validatePodResourceClaims.
 pub fn resource_claims(claims: &Field, errors: &mut Errors) {
-    let mut names = BTreeSet::new();
+    let mut names = VecSet::new();
     for (index, value) in claims.value.items().iter().enumerate() {
         let claim = claims.index(index);
         let name = value.at("name").text();

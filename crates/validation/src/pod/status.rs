@@ -1,8 +1,6 @@
 //! What the status of a pod may become.
 //! Models pkg/apis/core/validation/validation.go ValidatePodStatusUpdate.
 
-use std::collections::BTreeSet;
-
 use super::super::errors::Json;
 use super::super::{go, ip, meta};
 use super::{Errors, Field, update};
@@ -10,6 +8,7 @@ use orrery_api::formats as text;
 use orrery_api::restarts::{could_restart_all, restarts_after};
 use orrery_api::types::PodSpec;
 use orrery_api::{Codec, Value};
+use orrery_sim::VecSet;
 
 pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
     let (metadata, old_metadata) = (pod.at("metadata"), old.at("metadata"));
@@ -108,7 +107,7 @@ fn addresses(list: &Field, errors: &mut Errors) {
         let shown = Json(go::list(&go::IP, list.value));
         errors.invalid(list, shown, "may specify no more than one IP for each IP family");
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     for (index, text) in texts.enumerate() {
         if !seen.insert(text) {
             let shown = Json(go::compact(&go::IP, &list.value.items()[index]));

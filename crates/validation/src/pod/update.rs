@@ -1,13 +1,12 @@
 //! What may change in a pod once it exists, and how a refused change is shown.
 //! Models pkg/apis/core/validation/validation.go ValidatePodUpdate.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::super::errors::Json;
 use super::super::{go, meta, semantically_equal};
 use super::{Errors, Field, scheduling};
 use orrery_api::{Value, quote};
 use orrery_api::{diff, formats as text};
+use orrery_sim::{VecMap, VecSet};
 
 /// Marks what stands for a static pod.
 pub const MIRROR: &str = "kubernetes.io/config.mirror";
@@ -58,7 +57,7 @@ pub fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
     }
     let spec = pod.at("spec");
     let field = spec.at("ephemeralContainers");
-    let by_name: BTreeMap<_, _> =
+    let by_name: VecMap<_, _> =
         field.value.items().iter().map(|new| (new.at("name").text(), new)).collect();
     for container in old.value.at_path(&["spec", "ephemeralContainers"]).items() {
         let name = container.at("name").text();
@@ -152,7 +151,7 @@ fn added_tolerations(new: &Field, old: &Field, errors: &mut Errors) {
     fn lasting(toleration: &Value) -> [&str; 4] {
         ["key", "operator", "value", "effect"].map(|name| toleration.at(name).text())
     }
-    let kept: BTreeSet<_> = new.value.items().iter().map(lasting).collect();
+    let kept: VecSet<_> = new.value.items().iter().map(lasting).collect();
     if !old.value.items().iter().all(|toleration| kept.contains(&lasting(toleration))) {
         let detail = "existing toleration can not be modified except its tolerationSeconds";
         return errors.forbidden(new, detail);
@@ -162,7 +161,7 @@ fn added_tolerations(new: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models validateOnlyDeletedSchedulingGates.
 fn deleted_gates(new: &Field, old: &Field, errors: &mut Errors) {
-    let known: BTreeSet<_> = old.value.items().iter().map(|gate| gate.at("name").text()).collect();
+    let known: VecSet<_> = old.value.items().iter().map(|gate| gate.at("name").text()).collect();
     for gate in new.items() {
         let name = gate.at("name");
         if !known.contains(name.text()) {

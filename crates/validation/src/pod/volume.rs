@@ -1,11 +1,10 @@
 //! Rules of volumes, and of the paths in them.
 //! Models pkg/apis/core/validation/validation.go ValidateVolumes.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::volume_source::{self, SOURCES};
 use super::{Errors, Field, dns_label};
 use orrery_api::Value;
+use orrery_sim::{VecMap, VecSet};
 
 /// What is wrong with the mode of a file.
 const MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";
@@ -15,9 +14,9 @@ pub fn all<'a>(
     volumes: &'a Field,
     pod_name: Option<&str>,
     errors: &mut Errors,
-) -> BTreeMap<&'a str, &'a Value> {
-    let mut valid = BTreeMap::new();
-    let created: BTreeSet<&str> = (volumes.value.items().iter())
+) -> VecMap<&'a str, &'a Value> {
+    let mut valid = VecMap::new();
+    let created: VecSet<&str> = (volumes.value.items().iter())
         .filter(|volume| !volume.at("ephemeral").is_null())
         .map(|volume| volume.at("name").text())
         .collect();
@@ -109,7 +108,7 @@ fn source(volume: &Field, pod_name: Option<&str>, errors: &mut Errors) {
 /// A claim that is made for a volume of this pod, named in `created`, cannot be another's claim.
 fn created_claim(
     volume: &Field,
-    created: &BTreeSet<&str>,
+    created: &VecSet<&str>,
     pod_name: Option<&str>,
     errors: &mut Errors,
 ) {

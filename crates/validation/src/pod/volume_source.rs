@@ -1,8 +1,6 @@
 //! Rules of what a volume can be made of, source by source.
 //! Models the validate…VolumeSource functions of pkg/apis/core/validation/validation.go.
 
-use std::collections::BTreeSet;
-
 use super::super::common::needs;
 use super::super::errors::Json;
 use super::super::{go, persistentvolume, selector};
@@ -11,6 +9,7 @@ use super::volume::{descending_path, local_path, mode, no_backsteps};
 use super::{Errors, Field, storage};
 use orrery_api::Quantity;
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 /// A kind of volume: its field, what complaints call it, its rules.
 pub struct Source {
@@ -199,7 +198,7 @@ fn downward_api_file(source: &Field, file: &orrery_api::Value, errors: &mut Erro
 
 fn projected(source: &Field, errors: &mut Errors) {
     mode(&source.at("defaultMode"), errors);
-    let mut paths = BTreeSet::new();
+    let mut paths = VecSet::new();
     let list = source.at("sources");
     for item in list.items() {
         let mut count = 0;
@@ -218,7 +217,7 @@ fn projection(
     volume: &Field,
     item: &Field,
     kind: &str,
-    paths: &mut BTreeSet<String>,
+    paths: &mut VecSet<String>,
     errors: &mut Errors,
 ) {
     let source = item.at(kind);

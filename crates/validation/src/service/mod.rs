@@ -3,12 +3,11 @@
 mod addresses;
 mod balancer;
 
-use std::collections::BTreeSet;
-
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, ip, meta, pod};
 use orrery_api::Value;
 use orrery_api::formats as text;
+use orrery_sim::VecSet;
 
 pub(super) const RULES: Rules = Rules { create, update, status: balancer::status };
 
@@ -97,7 +96,7 @@ fn external_name(spec: &Field, errors: &mut Errors) {
 
 /// Models validateServicePort.
 fn ports(ports: &Field, errors: &mut Errors) {
-    let mut names = BTreeSet::new();
+    let mut names = VecSet::new();
     for (index, value) in ports.value.items().iter().enumerate() {
         let port = ports.index(index);
         let (field, name) = (port.at("name"), value.at("name").text());
@@ -149,7 +148,7 @@ fn node_ports(ports: &Field, kind: &str, errors: &mut Errors) {
 
 /// The ports whose `number`, such as `nodePort`, an earlier one has for the same protocol.
 fn repeated<'a>(ports: &'a [Value], number: &'a str) -> impl Iterator<Item = (usize, &'a Value)> {
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     let mut is_new =
         move |port: &'a Value| seen.insert((port.at(number).as_int(), port.at("protocol").text()));
     ports.iter().enumerate().filter(move |(_, port)| !is_new(port))

@@ -8,7 +8,7 @@ use smol_str::SmolStr;
 
 use crate::compare::{Comparison, Sign, State, part_state};
 use crate::node::{Bar, Duty, MasterView, NodeCondition, Power, Segment, WorkerView};
-use crate::order::natural;
+use crate::order::{natural, sort_by};
 use crate::picture::Picture;
 use crate::pod::PodView;
 use crate::stage::Rect;
@@ -89,12 +89,12 @@ pub fn shapes(picture: &Picture, sheet: &Sheet<'_>) -> Vec<String> {
         out.push(title(layout.workers_title, ink.lang.workers()));
     }
     let mut masters: Vec<&MasterView> = picture.masters.values().collect();
-    masters.sort_by(|a, b| natural(&a.name, &b.name));
+    sort_by(&mut masters, |a, b| natural(&a.name, &b.name));
     out.extend(masters.iter().zip(&layout.masters).map(|(view, at)| master(view, at, sheet)));
     out.push(balancer(layout.balancer, ink));
     lane(picture, sheet, &mut out);
     let mut workers: Vec<&WorkerView> = picture.workers.values().collect();
-    workers.sort_by(|a, b| natural(&a.name, &b.name));
+    sort_by(&mut workers, |a, b| natural(&a.name, &b.name));
     for (view, card) in workers.into_iter().zip(&layout.workers) {
         let pods = pods_on(picture, Some(&view.name));
         match layout.worker_form {
@@ -141,7 +141,7 @@ pub fn badge(sign: Sign) -> String {
 fn pods_on<'a>(picture: &'a Picture, node: Option<&SmolStr>) -> Vec<&'a PodView> {
     let is_here = |pod: &&PodView| pod.node.as_ref() == node && !pod.is_of_system();
     let mut pods: Vec<&PodView> = picture.pods.values().filter(is_here).collect();
-    pods.sort_by(|a, b| (&a.owner.id, &a.name).cmp(&(&b.owner.id, &b.name)));
+    sort_by(&mut pods, |a, b| (&a.owner.id, &a.name).cmp(&(&b.owner.id, &b.name)));
     pods
 }
 

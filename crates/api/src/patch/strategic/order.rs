@@ -2,19 +2,17 @@
 //! keeps its place among the rest as well as it can.
 //! Models normalizeElementOrder, normalizeSliceOrder and mergeSortedSlice.
 
-use std::collections::BTreeMap;
-
 use super::{DELETE, PATCH, PatchError, identity};
 use crate::Value;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 
 /// Where items are in a list, by what tells them apart.
-pub struct Places(BTreeMap<String, usize>);
+pub struct Places(VecMap<String, usize>);
 
 impl Places {
     /// The places of `items`; of equal ones the first.
     pub fn of(items: &[Value], key: &str) -> Result<Self, PatchError> {
-        let mut places = BTreeMap::new();
+        let mut places = VecMap::new();
         for (at, item) in items.iter().enumerate() {
             places.entry(super::super::printed(identity(item, key)?)).or_insert(at);
         }

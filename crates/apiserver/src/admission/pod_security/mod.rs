@@ -6,12 +6,10 @@
 mod baseline;
 mod restricted;
 
-use std::collections::BTreeMap;
-
 use crate::plan::{Ctx, Refusal};
 use orrery_api::types::Pod;
 use orrery_api::{Codec, Key, List, Object, Resource, Status, Str, StrMap, Value, quote};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 use orrery_validation::{Errors, Field};
 
 const LABEL: &str = "pod-security.kubernetes.io/";
@@ -120,7 +118,7 @@ pub fn validate_namespace(
 /// Names one pod of each kind that a level would not let in. Models
 /// EvaluatePodsInNamespace.
 fn warn_of_pods(namespace: &str, level: &Level, ctx: &mut Ctx<'_>) {
-    let mut kinds: BTreeMap<String, (Str, usize)> = BTreeMap::new();
+    let mut kinds: VecMap<String, (Str, usize)> = VecMap::new();
     let pods = ctx.cache.collection(Resource::PODS).into_iter();
     for pod in pods.flat_map(|pods| pods.in_namespace(namespace)) {
         let violations = level.violations(pod.to_value().at("spec"));

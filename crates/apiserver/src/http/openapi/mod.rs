@@ -8,20 +8,19 @@
 mod paths;
 mod schemas;
 
-use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use super::discovery;
 use orrery_api::discovery::Entry;
 use orrery_api::{Resource, Value, discovery as served};
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecMap};
 use schemas::Dialect;
 
 /// A custom resource with its schema.
 pub type Custom = (Resource, Value);
 
 /// The documents of v3, by path: `api/v1`, `apis/apps/v1`.
-static DOCUMENTS: LazyLock<BTreeMap<String, String>> = LazyLock::new(|| {
+static DOCUMENTS: LazyLock<VecMap<String, String>> = LazyLock::new(|| {
     discovery::group_versions()
         .into_iter()
         .map(|version| (path(&version), third(&version, &[])))
@@ -50,7 +49,7 @@ pub fn v2() -> &'static str {
 
 /// Where the documents of v3 are.
 pub fn index(custom: &[Custom]) -> String {
-    let mut own = BTreeMap::new();
+    let mut own = VecMap::new();
     for (resource, _) in custom {
         let version = resource.api_version();
         own.entry(path(&version)).or_insert_with(|| third(&version, custom));

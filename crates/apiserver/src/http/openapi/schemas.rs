@@ -3,13 +3,11 @@
 //! Models kube-openapi/pkg/builder, the extensions by which Kubernetes says how lists merge, and
 //! apiextensions-apiserver/pkg/controller/openapi/builder.
 
-use std::collections::BTreeSet;
-
 use super::Custom;
 use orrery_api::schema::{Field, ListType, Ty, Type, TypeId};
 use orrery_api::{Resource, Value};
 use orrery_manifest::parse_json;
-use orrery_sim::SharedSort;
+use orrery_sim::{SharedSort, VecSet};
 
 /// A version of OpenAPI.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -87,7 +85,7 @@ pub fn of<'a>(
     if !custom.is_empty() {
         open.extend(TypeId::CUSTOM.get().fields.iter().filter_map(|field| inner(field.ty)));
     }
-    let mut seen = BTreeSet::new();
+    let mut seen = VecSet::new();
     let mut lines: Vec<String> =
         custom.iter().map(|custom| custom_schema(custom, dialect)).collect();
     lines.extend(custom.iter().map(|(resource, _)| list(*resource, dialect)));

@@ -12,10 +12,9 @@ mod parse;
 mod tests;
 mod tree;
 
-use std::collections::BTreeMap;
-
 use orrery_api::patch::printed;
 use orrery_api::{Value, quote};
+use orrery_sim::VecMap;
 use tree::Node;
 
 /// A template that has been read.
@@ -24,7 +23,7 @@ pub struct GoTemplate {
     source: String,
     nodes: Vec<Node>,
     /// Those that it defines.
-    defined: BTreeMap<String, Vec<Node>>,
+    defined: VecMap<String, Vec<Node>>,
     /// Whether a missing key is a mistake.
     is_strict: bool,
 }

@@ -1,17 +1,16 @@
 //! From the tokens of a template to its parts. Models text/template/parse/parse.go.
 
-use std::collections::BTreeMap;
-
 use super::functions;
 use super::lex::{self, Kind, Token};
 use super::tree::{Call, Command, Node, Operand, Pipeline, Word};
 use orrery_api::{Value, quote};
+use orrery_sim::VecMap;
 
 /// How deep parts and parentheses may nest.
 const DEPTH_MAX: usize = 32;
 
 type Result<T> = std::result::Result<T, String>;
-type Defined = BTreeMap<String, Vec<Node>>;
+type Defined = VecMap<String, Vec<Node>>;
 
 /// Reads a whole template, and those it defines. An error says where it is.
 pub fn template(source: &str) -> Result<(Vec<Node>, Defined)> {

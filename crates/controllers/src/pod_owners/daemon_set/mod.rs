@@ -4,7 +4,6 @@
 
 mod update;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::placement;
@@ -14,7 +13,7 @@ use crate::Caches;
 use crate::controller::Profile;
 use orrery_api::types::{Pod, PodTemplateSpec};
 use orrery_api::{Codec, Object, Resource, Str, Timestamp, Value};
-use orrery_sim::{Duration, Map, SharedSort, Time};
+use orrery_sim::{Duration, Map, SharedSort, Time, VecMap};
 
 /// The controller of DaemonSets.
 #[derive(Clone, Debug)]
@@ -98,9 +97,9 @@ struct Daemons<'a> {
     /// Of the newest revision.
     hash: &'a str,
     /// The nodes, whether one is to have a pod, and whether one that is there may stay.
-    nodes: BTreeMap<&'a str, (&'a Object, bool, bool)>,
+    nodes: VecMap<&'a str, (&'a Object, bool, bool)>,
     /// The pods by the nodes that they are on or are meant for, the oldest first.
-    pods: BTreeMap<Str, Vec<&'a Object>>,
+    pods: VecMap<Str, Vec<&'a Object>>,
 }
 
 impl<'a> Daemons<'a> {
@@ -112,7 +111,7 @@ impl<'a> Daemons<'a> {
             (node.name(), (node, should_run, may_stay))
         };
         let nodes = sight.caches.of(Resource::NODES).objects().iter().map(place).collect();
-        let mut pods: BTreeMap<Str, Vec<&Object>> = BTreeMap::new();
+        let mut pods: VecMap<Str, Vec<&Object>> = VecMap::new();
         // Whoever has ended and is being deleted is no concern of the set's any longer.
         let is_there = |pod: &&Object| !(body(pod).is_terminal() && pod.meta().is_deleting());
         for pod in sight.pods.iter().filter(is_there) {

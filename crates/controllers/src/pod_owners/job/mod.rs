@@ -8,8 +8,6 @@ mod pods;
 mod policy;
 mod tally;
 
-use std::collections::BTreeSet;
-
 use self::back_off::BackOff;
 use self::tally::{Tally, is_tracked};
 use super::{Action, Owner, Plan, Sight, body};
@@ -18,7 +16,7 @@ use crate::ownership::metadata_patch;
 use orrery_api::rpc::Call;
 use orrery_api::types::ObjectMeta;
 use orrery_api::{Codec, Fields, Key, Object, Resource, Timestamp, Uid, Value};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, VecSet};
 
 /// The controller of Jobs.
 #[derive(Clone, Debug)]
@@ -146,7 +144,7 @@ impl<'a> Job<'a> {
         let alive = sight.pods.iter().filter(|pod| !body(pod).is_terminal());
         let (leaving, active): (Vec<&Object>, Vec<&Object>) =
             alive.partition(|pod| pod.meta().is_deleting());
-        let indexes: BTreeSet<i64> = active.iter().filter_map(|pod| tally::index_of(pod)).collect();
+        let indexes: VecSet<i64> = active.iter().filter_map(|pod| tally::index_of(pod)).collect();
         let tally = Tally::of(sight, gone, |index| indexes.contains(&index));
         Self { spec, status, active, leaving, tally }
     }

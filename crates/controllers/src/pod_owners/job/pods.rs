@@ -2,8 +2,6 @@
 //!
 //! Models manageJob and pkg/controller/job/indexed_job_utils.go.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use super::Job;
 use super::back_off::pause;
 use super::policy::{Verdict, verdict};
@@ -12,7 +10,7 @@ use crate::pod_owners::{Action, Plan, Sight, pod_of};
 use crate::replicaset::pods_to_delete;
 use orrery_api::types::ObjectMeta;
 use orrery_api::{Object, Str, Timestamp, Value};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, VecMap, VecSet};
 
 /// How long a name may be before the characters that make it its own.
 /// Models MaxGeneratedNameLength.
@@ -32,7 +30,7 @@ impl Job<'_> {
         };
         let given_up = self.tally.given_up.as_ref();
         let leaving = self.leaving.iter().filter(|_| tally::replaces_failed_only(self.spec));
-        let taken: BTreeSet<i64> =
+        let taken: VecSet<i64> =
             self.active.iter().chain(leaving).filter_map(|pod| index_of(pod)).collect();
         let is_free = |index: &i64| {
             !done.contains(*index)
@@ -72,7 +70,7 @@ impl Job<'_> {
         let mut surplus = Vec::new();
         if self.tally.indexes.is_some() {
             let end = self.number("completions").unwrap_or(0);
-            let mut by_index: BTreeMap<Option<i64>, Vec<Object>> = BTreeMap::new();
+            let mut by_index: VecMap<Option<i64>, Vec<Object>> = VecMap::new();
             for pod in std::mem::take(&mut left) {
                 let index = index_of(&pod).filter(|index| *index < end);
                 by_index.entry(index).or_default().push(pod);

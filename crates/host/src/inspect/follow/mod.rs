@@ -10,7 +10,6 @@ mod tests;
 mod traffic;
 mod writes;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use smol_str::{SmolStr, ToSmolStr};
@@ -24,7 +23,7 @@ use orrery_etcd::{self as etcd, raft};
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
-use orrery_sim::RecordId;
+use orrery_sim::{RecordId, VecSet};
 use orrery_terminal as terminal;
 use orrery_timeline as timeline;
 use orrery_view::inspector::StoryView;
@@ -50,17 +49,17 @@ pub struct Following {
     /// Its program, or of several the one that began last.
     program: SmolStr,
     /// Records that came of it, and may have led to others.
-    came: BTreeSet<RecordId>,
+    came: VecSet<RecordId>,
     /// Pods that come or go because of it, …
-    pods: BTreeSet<Key>,
+    pods: VecSet<Key>,
     /// … those of them whose containers have been started, …
-    started: BTreeSet<Key>,
+    started: VecSet<Key>,
     /// … about which that is known to everybody, …
-    reported: BTreeSet<Key>,
+    reported: VecSet<Key>,
     /// … those of which one has ended by itself, …
-    ended: BTreeSet<Key>,
+    ended: VecSet<Key>,
     /// … and those whose containers are to stop.
-    stopped: BTreeSet<Key>,
+    stopped: VecSet<Key>,
     /// What was done, for some things silence a host.
     command: Arc<Command>,
     /// Who refused last, and why.
@@ -106,12 +105,12 @@ impl Following {
                 Command::Type { line } => program_of(line),
                 _ => SmolStr::default(),
             },
-            came: BTreeSet::from([start]),
-            pods: BTreeSet::new(),
-            started: BTreeSet::new(),
-            ended: BTreeSet::new(),
-            reported: BTreeSet::new(),
-            stopped: BTreeSet::new(),
+            came: VecSet::from([start]),
+            pods: VecSet::new(),
+            started: VecSet::new(),
+            ended: VecSet::new(),
+            reported: VecSet::new(),
+            stopped: VecSet::new(),
             command: given.command.clone(),
             refused: None,
             steps,

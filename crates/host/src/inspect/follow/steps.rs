@@ -1,14 +1,12 @@
 //! The steps of a story as they are put together: one for whoever contributed, however often.
 
-use std::collections::BTreeSet;
-
 use smol_str::{SmolStr, ToSmolStr};
 
 use crate::deeds::label;
 use crate::flights;
 use crate::names::{instant, place_at};
 use orrery_cluster::{Record, Session, Summary};
-use orrery_sim::{RecordId, SharedSort};
+use orrery_sim::{RecordId, SharedSort, VecSet};
 use orrery_timeline as timeline;
 use orrery_view::inspector::StoryView;
 use orrery_view::story::Actor;
@@ -24,7 +22,7 @@ pub struct Steps {
     pub all: Vec<Step>,
     pub made: Vec<Made>,
     /// Who has done what to which object.
-    done: BTreeSet<(Actor, Verb, ObjectId)>,
+    done: VecSet<(Actor, Verb, ObjectId)>,
     /// How often anything has been added.
     pub additions: u64,
 }

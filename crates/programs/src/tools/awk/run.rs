@@ -2,14 +2,13 @@
 //!
 //! Invariant: no program does more than [`STEPS_MAX`] things.
 
-use std::collections::BTreeMap;
-
 use super::parse::{Expr, Program, Step, When};
 use super::value::Val;
 use crate::regex::Regex;
 use crate::tools::echo;
 use crate::{BYTES_MAX, replaced};
 use orrery_api::Str;
+use orrery_sim::VecMap;
 
 /// How much is done before a program counts as one that never ends.
 const STEPS_MAX: u32 = 300_000;
@@ -19,8 +18,8 @@ const BYTES_PER_STEP: usize = 1024;
 /// A program at work.
 pub struct Run<'a> {
     program: &'a Program,
-    names: BTreeMap<String, Val>,
-    lists: BTreeMap<String, BTreeMap<String, Val>>,
+    names: VecMap<String, Val>,
+    lists: VecMap<String, VecMap<String, Val>>,
     fields: Vec<String>,
     line: String,
     /// What it has printed.
@@ -48,7 +47,7 @@ impl<'a> Run<'a> {
         Self {
             program,
             names: names.into_iter().map(|(name, value)| (name.to_owned(), value)).collect(),
-            lists: BTreeMap::new(),
+            lists: VecMap::new(),
             fields: Vec::new(),
             line: String::new(),
             out: String::new(),

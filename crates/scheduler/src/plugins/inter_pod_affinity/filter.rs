@@ -2,13 +2,12 @@
 //!
 //! Models pkg/scheduler/framework/plugins/interpodaffinity/filtering.go.
 
-use std::collections::BTreeMap;
-
 use super::{count, meant_by, namespace_labels};
 use crate::framework::{Ctx, Filter, Status};
 use crate::node_info::NodeInfo;
 use crate::pod::{Affinities, AffinityTerm, PodInfo};
 use orrery_api::Str;
+use orrery_sim::VecMap;
 
 /// Who is where, as far as rules are about it.
 pub struct Rules<'a> {
@@ -24,7 +23,7 @@ pub struct Rules<'a> {
 }
 
 /// Pods by label of nodes and its value.
-type Domains<'a> = BTreeMap<(&'a str, &'a str), i64>;
+type Domains<'a> = VecMap<(&'a str, &'a str), i64>;
 
 impl<'a> Rules<'a> {
     /// Counts over all nodes; `None` when no rule is about the pod.

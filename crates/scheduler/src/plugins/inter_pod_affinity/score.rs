@@ -2,19 +2,18 @@
 //!
 //! Models pkg/scheduler/framework/plugins/interpodaffinity/scoring.go.
 
-use std::collections::BTreeMap;
-
 use super::{count, meant_by, namespace_labels};
 use crate::framework::{Ctx, SCORE_MAX, Score};
 use crate::node_info::NodeInfo;
 use crate::pod::{Affinities, AffinityTerm, LabelSetId};
+use orrery_sim::VecMap;
 
 /// What a pod that must have the cycle's pod near adds to its domain.
 /// Models apis/config/v1/defaults.go hardPodAffinityWeight.
 const REQUIRED_WEIGHT: i64 = 1;
 
 /// How welcome the pod is in each domain: by label of nodes, then by its value.
-pub struct Wishes<'a>(BTreeMap<&'a str, BTreeMap<&'a str, i64>>);
+pub struct Wishes<'a>(VecMap<&'a str, VecMap<&'a str, i64>>);
 
 /// A wish of the pod, and the labels of the pods it is about.
 struct Wish<'a> {
@@ -35,7 +34,7 @@ impl<'a> Wishes<'a> {
         let of_namespace = namespace_labels(ctx, &meta.namespace);
         let is_meant =
             |term: &AffinityTerm| term.matches(&meta.labels, &meta.namespace, &of_namespace);
-        let mut wishes = Self(BTreeMap::new());
+        let mut wishes = Self(VecMap::new());
         for node in ctx.cache.iter() {
             for wish in &own {
                 let pods = count(node, &wish.meant);

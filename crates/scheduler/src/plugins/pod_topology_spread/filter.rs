@@ -2,19 +2,18 @@
 //!
 //! Models pkg/scheduler/framework/plugins/podtopologyspread/filtering.go.
 
-use std::collections::BTreeMap;
-
 use super::{Constraint, Constraints};
 use crate::framework::{Ctx, Filter, Status};
 use crate::node_info::NodeInfo;
 use orrery_api::Str;
+use orrery_sim::VecMap;
 
 /// The constraints, each with its domains.
 pub struct Spread<'a>(Vec<(Constraint, Domains<'a>)>);
 
 /// How many matching pods there are in each domain.
 struct Domains<'a> {
-    pods: BTreeMap<&'a str, i64>,
+    pods: VecMap<&'a str, i64>,
     /// The least of them; 0 while there are too few domains.
     least: i64,
 }
@@ -22,7 +21,7 @@ struct Domains<'a> {
 impl<'a> Spread<'a> {
     /// Counts matching pods by domain.
     pub fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>) -> Self {
-        let mut pods: Vec<_> = constraints.list.iter().map(|_| BTreeMap::new()).collect();
+        let mut pods: Vec<_> = constraints.list.iter().map(|_| VecMap::new()).collect();
         for node in ctx.cache.iter().filter(|node| constraints.has_all_keys(node)) {
             for (constraint, pods) in constraints.list.iter().zip(&mut pods) {
                 let value = constraint.key.value(node).expect("the node has all keys");

@@ -2,12 +2,11 @@
 //!
 //! Models pkg/scheduler/framework/plugins/podtopologyspread/scoring.go.
 
-use std::collections::BTreeMap;
-
 use super::weight::topology_weight;
 use super::{Constraint, Constraints};
 use crate::framework::{Ctx, SCORE_MAX, Score};
 use crate::node_info::{NodeInfo, TopologyKey};
+use orrery_sim::VecMap;
 
 /// The constraints, each with the domains that the nodes to be scored are in.
 pub struct PreferSpread<'a> {
@@ -19,7 +18,7 @@ pub struct PreferSpread<'a> {
 struct Domains<'a> {
     /// How many matching pods there are in each; empty for hosts, which are counted one by one.
     /// Nodes without the label, or with an empty one, form a domain as well.
-    pods: BTreeMap<Option<&'a str>, i64>,
+    pods: VecMap<Option<&'a str>, i64>,
     /// Whether any of the nodes to be scored has the label: if not, nobody asks.
     is_asked_for: bool,
     /// What one pod more or less is worth: more where there are more domains, so that spreading
@@ -34,7 +33,7 @@ impl<'a> PreferSpread<'a> {
         let scored = || nodes.iter().filter(|node| !spread.is_ignored(node));
         let domains: Vec<_> = (spread.constraints.list.iter())
             .map(|constraint| {
-                let mut pods = BTreeMap::new();
+                let mut pods = VecMap::new();
                 if constraint.key == TopologyKey::Hostname {
                     let weight = topology_weight(scored().count());
                     return Domains { pods, is_asked_for: false, weight };

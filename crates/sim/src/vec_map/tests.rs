@@ -1,0 +1,61 @@
+//! `VecMap` and `VecSet` against the collections of the standard library.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::*;
+use crate::Rng;
+
+#[test]
+fn random_operations_give_the_results_of_a_btree_map() {
+    for keys in [3, 40, 600] {
+        let (mut rng, mut ours, mut theirs) = (Rng::new(keys), VecMap::new(), BTreeMap::new());
+        for step in 0..6000_u64 {
+            let key = rng.below(keys);
+            // The map grows and shrinks in turns, so chunks are split and emptied.
+            match rng.below(8) + if step / 1000 % 2 == 0 { 0 } else { 5 } {
+                0..=3 => assert_eq!(ours.insert(key, step), theirs.insert(key, step)),
+                4..=5 => {
+                    *ours.entry(key).or_default() += step;
+                    *theirs.entry(key).or_default() += step;
+                }
+                6 if step % 50 == 0 => {
+                    ours.retain(|other, _| other / 50 != key / 50);
+                    theirs.retain(|other, _| other / 50 != key / 50);
+                }
+                6..=9 => assert_eq!(ours.remove(&key), theirs.remove(&key)),
+                _ => assert_eq!(ours.pop_first(), theirs.pop_first()),
+            }
+            assert_eq!((ours.len(), ours.get(&key)), (theirs.len(), theirs.get(&key)));
+            assert!(ours.iter().eq(&theirs) && ours.iter().rev().eq(theirs.iter().rev()));
+            let mut bound = |key| {
+                [Bound::Included(key), Bound::Excluded(key), Bound::Unbounded]
+                    [rng.below(3) as usize]
+            };
+            let range = (bound(key), bound(key + 1 + step % keys));
+            assert!(ours.range(range).eq(theirs.range(range)), "{range:?}");
+            assert!(ours.range(range).rev().eq(theirs.range(range).rev()), "{range:?}");
+        }
+        assert_eq!(format!("{ours:?}"), format!("{theirs:?}"));
+        assert!(ours.into_iter().eq(theirs));
+    }
+}
+
+#[test]
+fn equality_and_order_ignore_how_a_set_was_built() {
+    let (up, down): (VecSet<u32>, VecSet<u32>) = ((0..100).collect(), (0..100).rev().collect());
+    assert_eq!((&up, up.cmp(&down)), (&down, Ordering::Equal));
+    assert!(up < VecSet::from([1]));
+    assert_eq!(format!("{down:?}"), format!("{:?}", (0..100).collect::<BTreeSet<_>>()));
+    assert!(down.into_iter().eq(0..100));
+}
+
+#[test]
+fn an_iterator_can_be_read_from_both_ends() {
+    let set: VecSet<u32> = (0..100).collect();
+    let mut keys = set.iter();
+    for low in 0..50 {
+        assert_eq!((keys.next(), keys.next_back()), (Some(&low), Some(&(99 - low))));
+    }
+    assert_eq!((keys.next(), keys.next_back()), (None, None));
+    assert_eq!(set.range((Bound::Included(90), Bound::Included(5))).count(), 0);
+}
