@@ -24,7 +24,7 @@
 //! for (_, record) in session.timeline().from(RecordId::NONE) {
 //!     if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
 //!         println!("{} {:?}", decision.pod, decision.verdicts);
-//!         decisions += usize::from(decision.pod.name.starts_with("web-"));
+//!         decisions += usize::from(decision.pod.name().starts_with("web-"));
 //!     }
 //! }
 //! assert_eq!(decisions, 3);
@@ -44,8 +44,7 @@
 //! - `cli`, on by default: the command `orrery`, with all that follows;
 //! - `serve`: clusters behind HTTPS and HTTP; brings an HTTP server, TLS and an async runtime.
 //!
-//! Who wants the simulation alone sets `default-features = false` and compiles a third of the
-//! crates.
+//! Set `default-features = false` for the simulation alone.
 //!
 //! Each component is a crate of its own, `orrery-NAME`; this crate re-exports them.
 

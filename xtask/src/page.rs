@@ -1,7 +1,7 @@
 //! Builds the page: `cargo xtask build`, `package`, and the hooks of Trunk.
 //!
-//! `dist/` is the whole page with relative URLs, for any path of any web server. Invariant: it holds
-//! the files of one build, and a failed build leaves the previous one in place.
+//! `dist/` is the whole page with relative URLs, for any path of any web server. Invariant: it
+//! holds the files of one build, and a failed build leaves the previous one in place.
 
 use std::env;
 use std::fs;

@@ -31,7 +31,11 @@ struct Bench {
 impl Bench {
     fn of(config: Config) -> Self {
         let (raft, clock, told) = (Arc::default(), ClockView::default(), None);
-        let (host, masters, said) = (EngineHost::new(config), BTreeSet::new(), Vec::new());
+        let (host, masters, said) = (
+            EngineHost::with_library(config, crate::library_tests::library()),
+            BTreeSet::new(),
+            Vec::new(),
+        );
         let mut bench = Self { host, raft, clock, told, masters, said };
         bench.send(Intent::Bench(true));
         bench

@@ -41,7 +41,7 @@ struct Page {
 impl Page {
     fn new() -> Self {
         let mut page = Self {
-            host: EngineHost::new(Config::teaching(7)),
+            host: EngineHost::with_library(Config::teaching(7), crate::library_tests::library()),
             picture: Picture::default(),
             clock: ClockView::default(),
             inspector: None,

@@ -8,7 +8,7 @@ use crate::Fingerprint;
 
 /// What the store holds. The store itself looks no further into it than this.
 pub trait StoredValue: Clone + fmt::Debug + PartialEq {
-    /// Data that the readers of a watch event cache on it for each other: see `mvcc::Event::derived`.
+    /// Data that the readers of a watch event cache on it for each other.
     type Derived: Clone + fmt::Debug;
 
     /// About how many bytes the value takes.

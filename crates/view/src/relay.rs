@@ -236,7 +236,10 @@ impl Host for Relay {
         let news = engine.changes();
         // An engine's first changes hold its whole picture; the rest of the preview goes.
         for gone in take(&mut self.preview_removals) {
-            let is_replaced = |change: &Change| matches!(change, Change::Picture(new) if removal(new).as_ref() == Some(&gone));
+            let is_replaced = |change: &Change| match change {
+                Change::Picture(new) => removal(new).as_ref() == Some(&gone),
+                _ => false,
+            };
             if !news.iter().any(is_replaced) {
                 changes.push(Change::Picture(gone));
             }

@@ -1,8 +1,8 @@
 //! The protocol between the page's WebAssembly module and the engine's.
 //!
 //! The page encodes a [`Request`] with postcard, passes the bytes to the engine's one export, and
-//! decodes the response. Calls are synchronous. Invariant: both modules come from one build, because
-//! `index.html` names each by its digest, so the encoding needs no version.
+//! decodes the response. Calls are synchronous. Invariant: both modules come from one build,
+//! because `index.html` names each by its digest, so the encoding needs no version.
 
 use std::rc::Rc;
 use std::time::Duration;

@@ -59,12 +59,8 @@ pub enum Work {
     /// To run commands that are ready.
     Words(VecDeque<Vec<Str>>),
     /// To read lines and run them: what is read of one, and whether it has been asked for.
-    Lines {
-        /// The part of the line that has been read.
-        text: String,
-        /// Whether the prompt has been shown.
-        has_asked: bool,
-    },
+    #[allow(missing_docs)]
+    Lines { text: String, has_asked: bool },
     /// To wait until somebody hands over a text to be run.
     Rest,
     /// To end the shell if what came first has failed.
