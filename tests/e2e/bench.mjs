@@ -4,14 +4,14 @@
 // figures into the element `#bench-output`, one line `NAME VALUE UNIT` each, then a line `done`.
 // A line that begins with `error` ends the run as a failure.
 //
-// Two figures are measured from outside, as somebody with a fair connection sees the page:
-// `first-cluster`, until there is a cluster to work with, and `first-pod`, until a pod of the
-// manifest runs that the page begins with: Apply and Play are pressed as soon as they are there.
+// Three figures are measured from outside, on a first visit at 10 Mbit/s from a host that sends no
+// cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a pod runs when
+// Apply and Play are pressed at once; `first-pod-example`, the same with Run an example.
 
 import { Playground } from "./lib/playground.mjs";
 
 const minutesMax = 20;
-const openings = ["first-cluster", "first-pod"];
+const openings = ["first-cluster", "first-pod", "first-pod-example"];
 /** How often the page is opened; the figure is the median. */
 const openingsCount = 5;
 /** 10 Mbit/s, in bytes, and the way there and back. */
@@ -47,29 +47,37 @@ async function open(playground, body) {
 async function measureOpening(playground) {
   const seconds = openings.map(() => []);
   for (let opening = 0; opening < openingsCount; opening += 1) {
-    let start;
-    const prepare = async (page) => {
-      const devtools = await page.context().newCDPSession(page);
-      await devtools.send("Network.enable");
-      await devtools.send("Network.emulateNetworkConditions", connection);
-      start = Date.now();
-    };
-    const since = () => (Date.now() - start) / 1000;
-    await playground.visit({ prepare, motion: "no-preference" }, async (page) => {
+    const [cluster, pod] = await firstVisit(playground, async (page) => {
       await page.getByRole("button", { name: /^Apply/ }).click();
-      const play = page.locator(".transport").getByRole("button", { name: "Play", exact: true });
-      await play.click();
-      const cluster = page.locator(".page[data-booting]").waitFor({ state: "detached" }).then(since);
-      const pod = page.locator(".pod__face", { hasText: "Running" }).first().waitFor().then(since);
-      for (const [index, at] of (await Promise.all([cluster, pod])).entries()) {
-        seconds[index].push(at);
-      }
+      await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
     });
+    const [, example] = await firstVisit(playground, (page) =>
+      page.getByRole("button", { name: "Run an example" }).click(),
+    );
+    [cluster, pod, example].forEach((at, index) => seconds[index].push(at));
   }
   for (const [index, name] of openings.entries()) {
     const median = seconds[index].sort((a, b) => a - b)[Math.floor(openingsCount / 2)];
     console.log(`${name}-browser ${median.toFixed(2)} s`);
   }
+}
+
+/** Opens the page and calls `act`. Returns the seconds until the cluster is up and a pod runs. */
+function firstVisit(playground, act) {
+  let start;
+  const prepare = async (page) => {
+    const devtools = await page.context().newCDPSession(page);
+    await devtools.send("Network.enable");
+    await devtools.send("Network.emulateNetworkConditions", connection);
+    start = Date.now();
+  };
+  const since = () => (Date.now() - start) / 1000;
+  return playground.visit({ prepare, motion: "no-preference" }, async (page) => {
+    await act(page);
+    const cluster = page.locator(".page[data-booting]").waitFor({ state: "detached" }).then(since);
+    const pod = page.locator(".pod__face", { hasText: "Running" }).first().waitFor().then(since);
+    return Promise.all([cluster, pod]);
+  });
 }
 
 async function printFigures(page) {

@@ -13,7 +13,7 @@ pub fn step<T>(what: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     println!("-- {what} ...");
     let stopwatch = Stopwatch::start();
     let outcome = work()?;
-    println!("-- {what}: {}", stopwatch.read().trim_start());
+    println!("-- {what}: {}", stopwatch.read().split_whitespace().collect::<Vec<_>>().join(" "));
     Ok(outcome)
 }
 
@@ -46,33 +46,38 @@ pub fn capture(command: &mut Command) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// Measures wall time, and the CPU time of the child processes that end meanwhile.
+/// Measures wall time and, on Linux, two CPU times: that of the child processes which end
+/// meanwhile, and that of the whole machine. Only the second counts Chromium's renderers, which
+/// nobody waits for; it also counts a build in the background.
 pub struct Stopwatch {
     start: Instant,
-    cpu_seconds: Option<f64>,
+    cpu_seconds: Option<[f64; 2]>,
 }
 
 impl Stopwatch {
     /// Starts measuring.
     pub fn start() -> Self {
-        Self { start: Instant::now(), cpu_seconds: children_cpu_seconds() }
+        Self { start: Instant::now(), cpu_seconds: cpu_seconds() }
     }
 
-    /// Formats the times since the start. Only Linux reports CPU time.
+    /// Formats the times since the start.
     pub fn read(&self) -> String {
         let wall = format!("{:7.1} s wall", self.start.elapsed().as_secs_f64());
-        match children_cpu_seconds().zip(self.cpu_seconds) {
-            Some((now, before)) => format!("{wall} {:7.1} s CPU", now - before),
-            None => wall,
-        }
+        let Some((now, before)) = cpu_seconds().zip(self.cpu_seconds) else { return wall };
+        let [children, machine] = [0, 1].map(|at| now[at] - before[at]);
+        format!("{wall} {children:7.1} s CPU {machine:7.1} s machine CPU")
     }
 }
 
-/// Returns `cutime + cstime` of proc_pid_stat(5), which counts in hundredths of a second.
-fn children_cpu_seconds() -> Option<f64> {
-    let stat = std::fs::read_to_string("/proc/self/stat").ok()?;
-    let fields = stat.rsplit_once(')')?.1.split_whitespace().skip(13).take(2);
-    fields.map(|ticks| Some(ticks.parse::<f64>().ok()? / 100.0)).sum()
+/// Returns `cutime + cstime` of proc_pid_stat(5), and `user + nice + system` of proc_stat(5).
+fn cpu_seconds() -> Option<[f64; 2]> {
+    let sum = |line: &str, skip: usize, take: usize| -> Option<f64> {
+        let ticks = line.split_whitespace().skip(skip).take(take);
+        ticks.map(|ticks| Some(ticks.parse::<f64>().ok()? / 100.0)).sum()
+    };
+    let own = std::fs::read_to_string("/proc/self/stat").ok()?;
+    let machine = std::fs::read_to_string("/proc/stat").ok()?;
+    Some([sum(own.rsplit_once(')')?.1, 13, 2)?, sum(&machine, 1, 3)?])
 }
 
 fn shown(command: &Command) -> String {

@@ -90,6 +90,10 @@ impl Build {
     /// Starts compiling both modules.
     pub fn start(profile: Profile, in_background: bool) -> Result<Self> {
         let mut cargo = modules::compile(profile, &[Module::Page, Module::Engine])?;
+        if in_background {
+            // Low enough to last through the other steps and fill the cores that they leave idle.
+            cargo = tools::niced(cargo, 5);
+        }
         cargo.stdin(Stdio::null());
         println!("-- compiling the page{}", if in_background { " in the background" } else { "" });
         let mut log = None;

@@ -112,7 +112,7 @@ pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
         let what = format!("building {program} (once)");
         let build = home.join("build");
         step(&what, || {
-            let mut install = leisurely(cargo());
+            let mut install = cargo();
             install.args(["install", "--path", "xtask/bindgen", "--locked", "--profile", "tools"]);
             install.args(["--quiet", "--force", "--features", features]);
             run(install.arg("--root").arg(&home).arg("--target-dir").arg(&build))
@@ -123,13 +123,13 @@ pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
     Ok(file)
 }
 
-/// The same command, content with what others leave of the processor: what is compiled beside it is
-/// longer, and has an end that keeps one core alone busy.
-fn leisurely(command: Command) -> Command {
+/// Returns the same command at a lower priority, so that it uses the CPU time that others leave.
+pub fn niced(command: Command, niceness: u8) -> Command {
     let Some(nice) = find("nice") else { return command };
-    let mut slow = Command::new(nice);
-    slow.args(["-n", "19"]).arg(command.get_program()).current_dir(root());
-    slow
+    let mut niced = Command::new(nice);
+    niced.arg("-n").arg(niceness.to_string()).current_dir(root());
+    niced.arg(command.get_program()).args(command.get_args());
+    niced
 }
 
 /// git, in the checkout.
