@@ -127,11 +127,11 @@ fn App(examples: Option<String>) -> impl IntoView {
 /// Connects the engine once it has downloaded.
 async fn connect(page: Page, seed: u64, examples: String) {
     let Some(remote) = engine::start(seed, examples).await else { return };
-    bench::start(page, remote.clone());
-    desk::start(page);
-    page.connect(Box::new(remote.clone()));
-    // Last, because only `kubectl explain` and the editor's help need them.
+    // Before any command runs, so that `kubectl explain` never prints an empty description.
     if let Some(descriptions) = engine::descriptions().await {
         remote.describe(descriptions);
     }
+    bench::start(page, remote.clone());
+    desk::start(page);
+    page.connect(Box::new(remote));
 }

@@ -99,8 +99,11 @@ test("the first cluster is shown before the engine loads, and commands wait for 
     await queueWork(page);
     assert.equal(await page.locator(".page[data-booting]").count(), 1, "still booting");
     assert.equal(await downloadError(page).isVisible(), false, "a slow download is no error");
+    assert.match(await page.locator(".terminal__queued").first().innerText(), /^kubectl /);
+    assert.equal(await page.locator(".problems__none").innerText(), "Not checked yet");
     release();
     await ready(page);
+    await page.locator(".terminal__queued").first().waitFor({ state: "detached" });
     await assertWorkDone(page);
     await assertFirstCluster(page);
   });
@@ -232,4 +235,24 @@ test("a wasm trap shows the rescue panel with the editor's text, not the downloa
     assert.ok((await page.locator("#rescue-yaml").inputValue()).includes(manifest));
     assert.match(await page.locator("#rescue-report").inputValue(), /unreachable/);
     assert.equal(await downloadError(page).isVisible(), false);
+  }));
+
+test("a panic in the engine's module shows the rescue panel with its message", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    await idle(page);
+    const logged = await page.evaluate(async () => {
+      const logged = [];
+      console.error = (message) => logged.push(message);
+      const engine = await orrery.files.engine();
+      try {
+        engine.handle(new Uint8Array([255]));
+      } catch (error) {
+        logged.push(error.name);
+      }
+      return logged;
+    });
+    assert.match(logged.join("\n"), /panicked at[^]*RuntimeError/);
+    await page.locator("#rescue").waitFor();
+    assert.match(await page.locator("#rescue-report").inputValue(), /page and engine come from one build/);
   }));

@@ -1,4 +1,5 @@
 // The npm package of the page: somebody else's site installs it and serves it below a path of its own.
+// And the one-file HTML, which runs from a disk without a server.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -6,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { usePlayground } from "./lib/playground.mjs";
 
 const pack = fileURLToPath(new URL("../../page/npm/pack.mjs", import.meta.url));
@@ -34,4 +35,21 @@ test("the package names the licences of its parts", () => {
   }
   assert.match(notices, /Permission is hereby granted/);
   assert.match(readFileSync(join(installed, "LICENSE"), "utf8"), /Apache License/);
+});
+
+test("the one-file HTML opens a lesson and runs commands without a request", () => {
+  const file = join(site, "orrery.html");
+  execFileSync(process.execPath, [fileURLToPath(new URL("../../page/single/pack.mjs", import.meta.url)), file]);
+  const requests = [];
+  const prepare = (page) => page.on("request", (request) => requests.push(request.url()));
+  return playground.visit({ path: pathToFileURL(file), hash: "example=spread", prepare }, async (page) => {
+    await page.locator(".telling__step").first().waitFor();
+    const line = page.getByRole("textbox", { name: "Command", exact: true });
+    await line.fill("kubectl explain pod.spec.nodeName");
+    await line.press("Enter");
+    await page.getByRole("log").getByText("NodeName indicates in which node").waitFor();
+    await page.locator(".cm-editor").waitFor();
+    const external = requests.filter((url) => !/^(data|blob):/.test(url) && !url.includes("/orrery.html"));
+    assert.deepEqual(external, []);
+  });
 });

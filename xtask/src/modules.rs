@@ -41,11 +41,11 @@ pub struct Bound {
 }
 
 impl Profile {
-    /// Returns cargo's name for the profile, and the directory of its output.
-    const fn names(self) -> (&'static str, &'static str) {
+    /// Returns the name of the cargo profile.
+    const fn name(self) -> &'static str {
         match self {
-            Self::Dev => ("dev", "debug"),
-            Self::Release => ("page", "page"),
+            Self::Dev => "serve",
+            Self::Release => "page",
         }
     }
 }
@@ -64,7 +64,7 @@ impl Module {
 pub fn compile(profile: Profile, modules: &[Module]) -> Result<Command> {
     tools::wasm_target()?;
     let mut cargo = tools::cargo();
-    cargo.args(["build", "--target", tools::WASM_TARGET, "--profile", profile.names().0]);
+    cargo.args(["build", "--target", tools::WASM_TARGET, "--profile", profile.name()]);
     for module in modules {
         cargo.args(["--package", module.names().0]);
     }
@@ -74,7 +74,7 @@ pub fn compile(profile: Profile, modules: &[Module]) -> Result<Command> {
 /// Runs wasm-bindgen on a compiled module, unless its output is up to date.
 pub fn bind(profile: Profile, module: Module) -> Result<Bound> {
     let (package, stem) = module.names();
-    let output = tools::target()?.join(tools::WASM_TARGET).join(profile.names().1);
+    let output = tools::target()?.join(tools::WASM_TARGET).join(profile.name());
     let compiled = output.join(format!("{}.wasm", package.replace('-', "_")));
     let name = format!("{stem}-{}", files::digest(&fs::read(&compiled).map_err(at(&compiled))?));
     let home = output.join("bound").join(stem);

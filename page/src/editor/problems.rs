@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::icons::Icon;
 use crate::page::page;
-use crate::steady::memo;
+use crate::steady::{memo, steady};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
 use orrery_view::manuscript::{Diagnostic, Severity};
@@ -23,6 +23,8 @@ pub fn Problems(
         let file = page.files.active()?;
         page.board.diagnostics.with(|all| all.get(&file.name).cloned())
     });
+    // The engine checks the text, so nothing is known about it until the cluster is up.
+    let booting = steady(move || page.board.clock.with(|clock| clock.booting));
     let list = move || found.get().unwrap_or_default();
     let empty = move || {
         let file = page.files.active();
@@ -41,7 +43,11 @@ pub fn Problems(
                         let problem = |one| view! { <Problem one=one/> };
                         return list.into_iter().map(problem).collect_view().into_any();
                     }
-                    let word = if empty() { Lang::editor_empty } else { Lang::no_problems };
+                    let word = match (empty(), booting.get()) {
+                        (true, _) => Lang::editor_empty,
+                        (false, true) => Lang::not_checked_yet,
+                        (false, false) => Lang::no_problems,
+                    };
                     view! { <p class="problems__none">{t(word)}</p> }.into_any()
                 }}
             </div>

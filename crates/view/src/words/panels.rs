@@ -9,6 +9,7 @@ words! {
     examples = "Examples", "예제";
     editor_label = "Manifest", "매니페스트";
     apply = "Apply", "적용";
+    not_checked_yet = "Not checked yet", "검사 대기 중";
     no_problems = "No problems", "문제 없음";
     problems = "Problems", "문제";
     severity_error = "error", "오류";
