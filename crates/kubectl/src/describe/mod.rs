@@ -29,7 +29,7 @@ mod role;
 mod secret;
 mod service;
 mod service_account;
-pub mod sheet;
+pub(crate) mod sheet;
 mod signing_request;
 mod storage;
 pub mod template;
