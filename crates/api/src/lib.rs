@@ -1,5 +1,5 @@
-//! Kubernetes' nouns: types, the field table, defaults, validation, labels, quantities, requests
-//! and answers.
+//! The Kubernetes API: types, the field table, labels, quantities, patches, requests and responses.
+//! Defaults and validation are in `orrery-validation`.
 //!
 //! Models staging/src/k8s.io/api and apimachinery. Everyone speaks in these; they speak to no one:
 //! nothing here knows a component.

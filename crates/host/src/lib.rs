@@ -9,6 +9,8 @@
 //! through a story, `tale` is that of a lesson, `console` is what the terminal shows, and
 //! `manuscript` what is wrong with a text and what may be written into it.
 //!
+//! [`Server`] exposes the host to the page's module, and [`replay`] compares builds of the engine.
+//!
 //! Invariant: it changes nothing in the cluster but by commands, and keeps nothing that the
 //! session does not know; whatever it has worked out can be worked out again.
 

@@ -1,4 +1,4 @@
-//! A small apiserver for the tests of rooms that talk to one: it stores, watches and refuses as
+//! A small apiserver for the tests of crates that talk to one: it stores, watches and refuses as
 //! the real one does, has one client, and takes no time.
 
 use std::collections::BTreeMap;

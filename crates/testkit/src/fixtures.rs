@@ -1,5 +1,4 @@
-//! What tests of the rules share: manifests as values, a server's way with them, and the recorded
-//! cases. Only compiled for tests.
+//! Test fixtures: YAML and JSON as values, and the recorded conformance cases.
 
 use std::path::{Path, PathBuf};
 

@@ -1,11 +1,10 @@
 //! Where in the history the page is, and how fast it goes.
 
 use std::fmt;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
-
-use std::time::Duration;
 
 use super::telling::Stand;
 

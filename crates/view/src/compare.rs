@@ -1,11 +1,10 @@
 //! Two branches at the same instant, side by side.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use smol_str::{SmolStr, format_smolstr};
-
-use std::time::Duration;
 
 use super::clock::BranchId;
 use super::node::{Duty, MasterView, Power, RaftRole};

@@ -1,9 +1,9 @@
 //! Messages on their way, and what a step did.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
-
-use std::time::Duration;
 
 use super::story::Deed;
 use super::subject::{MessageId, Part, Place, Subject};

@@ -1,15 +1,13 @@
 //! The border between the page and whatever simulates the cluster.
 //!
 //! Invariant: everything crosses as plain values, intents in one direction and changes in the
-//! other, and every call returns within about a millisecond. An engine in a worker fits as well
-//! as one in the page.
+//! other, and every call returns within about a millisecond. `remote` serialises the calls.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
-
-use std::time::Duration;
 
 use super::clock::{BranchId, BranchView, ClockView, Speed};
 use super::compare::Comparison;

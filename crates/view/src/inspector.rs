@@ -1,9 +1,9 @@
 //! What the inspector shows of the selected subject: why, summary, YAML, events.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
-
-use std::time::Duration;
 
 use super::order;
 use super::pod::PodLook;

@@ -3,10 +3,10 @@
 //! The page never changes the cluster. It sends one of these and waits for the changes that come
 //! back, so that a remote engine (in a worker, behind an embed) could answer just as well.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
-
-use std::time::Duration;
 
 use super::clock::{BranchId, Grain, Speed};
 use super::document::Make;

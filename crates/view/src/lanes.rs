@@ -6,11 +6,10 @@
 
 use std::fmt::Write as _;
 use std::sync::Arc;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
-
-use std::time::Duration;
 
 use super::format;
 use super::story::Deed;

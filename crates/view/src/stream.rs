@@ -4,7 +4,6 @@
 //! and gets just that.
 
 use std::ops::Range;
-
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};

@@ -3,10 +3,10 @@
 //! Both are made from the record alone. Invariant: a step says where to stand to see it, so that
 //! one can walk through either, forwards and backwards.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use smol_str::{SmolStr, format_smolstr};
-
-use std::time::Duration;
 
 use super::clock::BranchId;
 use super::flight::FlightKind;

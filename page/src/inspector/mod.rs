@@ -81,7 +81,7 @@ pub fn Inspector() -> impl IntoView {
     }
 }
 
-/// What a tab shows. It is loaded with the engine: before that there is nothing to inspect.
+/// Renders the panel of a tab.
 fn panel(chosen: &str, view: Arc<InspectorView>) -> AnyView {
     if let Some(story) = &view.story {
         return view! { <Telling steps=story.steps.clone() is_story=true/> }.into_any();

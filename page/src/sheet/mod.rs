@@ -1,6 +1,6 @@
 //! Sheets: the drill and the machine below the map, the dashboard, and charts in the inspector.
 //!
-//! The engine says what is on a sheet, `blocks` places it. All of it is loaded with the engine.
+//! The engine says what is on a sheet, `blocks` places it.
 
 mod blocks;
 mod dashboard;

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::time::Duration;
 
 use crate::format::instant;
 use crate::picture::Picture;
 use crate::stage::layout::StageLayout;
-use std::time::Duration;
 
 use super::map::{Sheet, layout, shapes};
 use super::{Ink, SIZE, escape, finish};

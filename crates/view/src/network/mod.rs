@@ -7,10 +7,10 @@
 mod grid;
 mod line;
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
-
-use std::time::Duration;
 
 use super::pod::{OwnerSlot, PodLook};
 use super::subject::ObjectId;
