@@ -5,8 +5,9 @@
 //! simulation: what stands for a signature is a digest of what is signed, and whoever signs with
 //! another key than that of the cluster leaves another one.
 
-use super::signing_request::{SigningRequest, elements};
-use super::{base64, parse_rfc3339};
+use super::der::{self, elements};
+use super::parse_rfc3339;
+use super::signing_request::SigningRequest;
 use orrery_sim::{Fingerprint, Time};
 
 /// How many bytes a signature has.
@@ -60,9 +61,7 @@ pub fn instant(text: &[u8]) -> Option<Time> {
 impl Certificate {
     /// The first certificate in a PEM text.
     pub fn read(text: &str) -> Option<Self> {
-        let text = text.split_once("-----BEGIN CERTIFICATE-----")?.1;
-        let text = text.split_once("-----END CERTIFICATE-----")?.0;
-        let bytes = base64::decode(&text.replace(char::is_whitespace, "")).ok()?;
+        let bytes = der::from_pem("CERTIFICATE", text)?;
         let whole = elements(elements(&bytes).first()?.body);
         let [signed, _, sealed] = &whole[..] else { return None };
         let parts = elements(signed.body);
@@ -91,7 +90,7 @@ impl Certificate {
             not_after: instant(not_after.body)?,
             names: texts(2).map(name).collect(),
             addresses: texts(7).map(address).collect(),
-            is_sound: sealed.body.get(1..) == Some(&signature(signed.whole, &[])[..]),
+            is_sound: sealed.body.get(1..) == Some(&signature(signed.encoded, &[])[..]),
         })
     }
 

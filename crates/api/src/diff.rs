@@ -1,52 +1,57 @@
-//! What changed between two texts, line by line.
+//! Line diff, for validation errors, `kubectl diff`, `kubeadm upgrade diff` and `diff`.
 //!
-//! Models github.com/pmezard/go-difflib UnifiedDiff, which the server uses to show a refused change
-//! of a pod. It is Python's difflib: longest matching blocks, with lines that occur all over left
-//! out of consideration in long texts.
+//! Models github.com/pmezard/go-difflib, a port of Python's difflib: it finds the longest matching
+//! blocks, and ignores very frequent lines in long texts.
 
 use std::fmt::Write;
 use std::ops::Range;
 
 use orrery_sim::{SharedSort, VecMap};
 
-/// Unchanged lines shown around a change.
+/// The default number of unchanged lines around a change.
 const CONTEXT: usize = 3;
 
-/// From how many lines on frequent ones are left out of consideration.
+/// The number of lines from which frequent lines are ignored (difflib's autojunk).
 const FREQUENT_FROM: usize = 200;
 
-/// The changes from `old` to `new` as hunks without file names; empty when there are none.
+/// Maximum number of line pairs compared. Beyond it, what is left counts as changed.
+const COMPARISONS_MAX: usize = 4_000_000;
+
+/// Formats a unified diff without file names. The result is empty if the texts are equal.
 pub fn unified(old: &str, new: &str) -> String {
+    unified_with_context(old, new, CONTEXT)
+}
+
+/// Formats a unified diff with `context` unchanged lines around each change.
+pub fn unified_with_context(old: &str, new: &str, context: usize) -> String {
     let (old, new): (Vec<_>, Vec<_>) = (old.split('\n').collect(), new.split('\n').collect());
     let mut out = String::new();
-    for hunk in hunks(&blocks(&old, &new), old.len(), new.len()) {
+    for hunk in hunks(&blocks(&old, &new), context) {
         let (first, last) = (&hunk[0], &hunk[hunk.len() - 1]);
         let range_old = header(first.old.start..last.old.end);
         let range_new = header(first.new.start..last.new.end);
-        writeln!(out, "@@ -{range_old} +{range_new} @@").expect("strings take all");
-        for part in hunk {
+        _ = writeln!(out, "@@ -{range_old} +{range_new} @@");
+        for block in hunk {
             let mut lines = |mark: char, lines: &[&str]| {
-                lines.iter().for_each(|line| {
-                    writeln!(out, "{mark}{line}").expect("strings take all");
-                });
+                lines.iter().for_each(|line| _ = writeln!(out, "{mark}{line}"));
             };
-            if part.same {
-                lines(' ', &old[part.old]);
+            if block.same {
+                lines(' ', &old[block.old]);
             } else {
-                lines('-', &old[part.old]);
-                lines('+', &new[part.new]);
+                lines('-', &old[block.old]);
+                lines('+', &new[block.new]);
             }
         }
     }
     out
 }
 
-/// A stretch of both texts that is the same, or was changed.
+/// Corresponding line ranges of both texts, either equal or changed.
 #[derive(Clone, Debug)]
-struct Part {
-    same: bool,
-    old: Range<usize>,
-    new: Range<usize>,
+pub struct Block {
+    pub same: bool,
+    pub old: Range<usize>,
+    pub new: Range<usize>,
 }
 
 /// `first,count` as hunks count lines: from 1, a single line without its count.
@@ -59,7 +64,7 @@ fn header(range: Range<usize>) -> String {
 }
 
 /// Groups the stretches so that far-apart changes are apart, each with its context.
-fn hunks(parts: &[Part], old_len: usize, new_len: usize) -> Vec<Vec<Part>> {
+fn hunks(parts: &[Block], context: usize) -> Vec<Vec<Block>> {
     let (mut hunks, mut hunk) = (Vec::new(), Vec::new());
     for (at, part) in parts.iter().enumerate() {
         if !part.same {
@@ -67,26 +72,26 @@ fn hunks(parts: &[Part], old_len: usize, new_len: usize) -> Vec<Vec<Part>> {
             continue;
         }
         let is_first = at == 0;
-        let is_last = part.old.end == old_len && part.new.end == new_len && at + 1 == parts.len();
+        let is_last = at + 1 == parts.len();
         let count = part.old.len();
-        let head = |n: usize| Part {
+        let head = |n: usize| Block {
             same: true,
             old: part.old.start..part.old.start + n,
             new: part.new.start..part.new.start + n,
         };
-        let tail = |n: usize| Part {
+        let tail = |n: usize| Block {
             same: true,
             old: part.old.end - n..part.old.end,
             new: part.new.end - n..part.new.end,
         };
         if is_first {
-            hunk.push(tail(count.min(CONTEXT)));
+            hunk.push(tail(count.min(context)));
         } else if is_last {
-            hunk.push(head(count.min(CONTEXT)));
-        } else if count > 2 * CONTEXT {
-            hunk.push(head(CONTEXT));
+            hunk.push(head(count.min(context)));
+        } else if count > 2 * context {
+            hunk.push(head(context));
             hunks.push(std::mem::take(&mut hunk));
-            hunk.push(tail(CONTEXT));
+            hunk.push(tail(context));
         } else {
             hunk.push(part.clone());
         }
@@ -98,8 +103,8 @@ fn hunks(parts: &[Part], old_len: usize, new_len: usize) -> Vec<Vec<Part>> {
 }
 
 /// The texts cut into stretches, in order.
-fn blocks(old: &[&str], new: &[&str]) -> Vec<Part> {
-    let index = Index::new(new);
+pub fn blocks(old: &[&str], new: &[&str]) -> Vec<Block> {
+    let mut index = Index::new(new);
     let mut matches = Vec::new();
     let mut open = vec![(0..old.len(), 0..new.len())];
     while let Some((in_old, in_new)) = open.pop() {
@@ -113,17 +118,17 @@ fn blocks(old: &[&str], new: &[&str]) -> Vec<Part> {
         matches.push(found);
     }
     matches.shared_sort();
-    let (mut parts, mut i, mut j): (Vec<Part>, _, _) = (Vec::new(), 0, 0);
+    let (mut parts, mut i, mut j): (Vec<Block>, _, _) = (Vec::new(), 0, 0);
     for (start_old, start_new, count) in matches.into_iter().chain([(old.len(), new.len(), 0)]) {
         if i < start_old || j < start_new {
-            parts.push(Part { same: false, old: i..start_old, new: j..start_new });
+            parts.push(Block { same: false, old: i..start_old, new: j..start_new });
         }
         (i, j) = (start_old + count, start_new + count);
         match parts.last_mut().filter(|part| part.same) {
             // Neighbouring matches are one.
             Some(last) => (last.old.end, last.new.end) = (i, j),
             None if count > 0 => {
-                parts.push(Part { same: true, old: start_old..i, new: start_new..j });
+                parts.push(Block { same: true, old: start_old..i, new: start_new..j });
             }
             None => {}
         }
@@ -132,7 +137,10 @@ fn blocks(old: &[&str], new: &[&str]) -> Vec<Part> {
 }
 
 /// Where each line of the new text occurs.
-struct Index<'a>(VecMap<&'a str, Vec<usize>>);
+struct Index<'a> {
+    lines: VecMap<&'a str, Vec<usize>>,
+    comparisons_left: usize,
+}
 
 impl<'a> Index<'a> {
     fn new(lines: &[&'a str]) -> Self {
@@ -144,13 +152,13 @@ impl<'a> Index<'a> {
             let often = lines.len() / 100 + 1;
             places.retain(|_, at| at.len() <= often);
         }
-        Self(places)
+        Self { lines: places, comparisons_left: COMPARISONS_MAX }
     }
 
     /// The longest stretch that is the same in both ranges, the first of them: where it starts in
     /// each and how long it is.
     fn longest_match(
-        &self,
+        &mut self,
         old: &[&str],
         new: &[&str],
         in_old: Range<usize>,
@@ -159,8 +167,11 @@ impl<'a> Index<'a> {
         let mut best = (in_old.start, in_new.start, 0);
         let mut lengths: VecMap<usize, usize> = VecMap::new();
         for i in in_old.clone() {
+            let candidates = self.lines.get(old[i]).map_or(&[][..], Vec::as_slice);
+            let Some(left) = self.comparisons_left.checked_sub(1 + candidates.len()) else { break };
+            self.comparisons_left = left;
             let mut next = VecMap::new();
-            for &j in self.0.get(old[i]).into_iter().flatten() {
+            for &j in candidates {
                 if j < in_new.start {
                     continue;
                 }

@@ -20,6 +20,7 @@ pub mod convert;
 pub mod cron;
 pub mod decode;
 mod deprecated;
+pub mod der;
 pub mod diff;
 pub mod discovery;
 mod duration;

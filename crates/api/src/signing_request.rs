@@ -4,9 +4,9 @@
 //! whatever the bytes are.
 
 use super::base64;
+use super::der::{self, Element, elements, tag};
 use orrery_sim::SharedSort;
 
-const SET: u8 = 0x31;
 const ALTERNATIVE_NAMES: &[u8] = &[0x55, 0x1d, 0x11];
 
 /// A request for a certificate.
@@ -24,34 +24,6 @@ pub struct SigningRequest {
     attributes: Vec<(u8, String)>,
 }
 
-/// One element: its tag, what is in it, and all of it.
-pub(super) struct Element<'a> {
-    pub tag: u8,
-    pub body: &'a [u8],
-    pub whole: &'a [u8],
-}
-
-/// The elements that follow one another in `bytes`, as far as they can be read.
-pub(super) fn elements(mut bytes: &[u8]) -> Vec<Element<'_>> {
-    let mut all = Vec::new();
-    while let [tag, first, rest @ ..] = bytes {
-        let (digits, length) = match first {
-            0..=0x7f => (0, usize::from(*first)),
-            0x81..=0x83 => {
-                let digits = usize::from(first & 0x7f);
-                let length = rest.iter().take(digits).fold(0, |sum, b| sum << 8 | usize::from(*b));
-                (digits, length)
-            }
-            _ => break,
-        };
-        let (from, to) = (2 + digits, 2 + digits + length);
-        let Some(body) = bytes.get(from..to) else { break };
-        all.push(Element { tag: *tag, body, whole: &bytes[..to] });
-        bytes = &bytes[to..];
-    }
-    all
-}
-
 impl SigningRequest {
     /// The number of the common name.
     pub const COMMON_NAME: u8 = 3;
@@ -66,18 +38,19 @@ impl SigningRequest {
 
     /// Reads the text of a request.
     pub fn parse(pem: &str) -> Option<Self> {
-        let text = pem.split_once("-----BEGIN CERTIFICATE REQUEST-----")?.1;
-        let text = text.split_once("-----END CERTIFICATE REQUEST-----")?.0;
-        let bytes = base64::decode(text.trim()).ok()?;
+        let bytes = der::from_pem("CERTIFICATE REQUEST", pem)?;
         let info = elements(elements(elements(&bytes).first()?.body).first()?.body);
         let [_, subject, key, extras @ ..] = &info[..] else { return None };
-        let mut request =
-            Self { subject: subject.whole.to_vec(), key: key.whole.to_vec(), ..Self::default() };
+        let mut request = Self {
+            subject: subject.encoded.to_vec(),
+            key: key.encoded.to_vec(),
+            ..Self::default()
+        };
         request.attributes = Self::attributes_in(subject.body);
         for extension in extras.iter().flat_map(|all| extensions(all.body)) {
             let names = Self::alternatives_in(std::slice::from_ref(&extension));
             if !names.is_empty() {
-                (request.names, request.alternatives) = (names, extension.whole.to_vec());
+                (request.names, request.alternatives) = (names, extension.encoded.to_vec());
             }
         }
         Some(request)
@@ -120,14 +93,14 @@ impl SigningRequest {
         /// Country, organization, unit, locality, province, street, postal code, name, number.
         const ORDER: [u8; 9] = [6, 10, 11, 7, 8, 9, 17, 3, 5];
         let rank = |set: &Element<'_>| {
-            let all = Self::attributes_in(set.whole);
+            let all = Self::attributes_in(set.encoded);
             let number = all.first().map(|(number, _)| *number);
             ORDER.iter().position(|known| Some(*known) == number)
         };
         let body = elements(&self.subject).first().map_or(&[][..], |name| name.body);
         let mut sets = elements(body);
         sets.shared_sort_by_key(|set| rank(set).unwrap_or(ORDER.len()));
-        let parts: Vec<u8> = sets.iter().flat_map(|set| set.whole.iter().copied()).collect();
+        let parts: Vec<u8> = sets.iter().flat_map(|set| set.encoded.iter().copied()).collect();
         // Its length is the same, so is what stands before it.
         let head = self.subject.len() - parts.len().min(self.subject.len());
         [&self.subject[..head], &parts].concat()
@@ -149,6 +122,6 @@ impl SigningRequest {
 /// and a set.
 fn extensions(attributes: &[u8]) -> Vec<Element<'_>> {
     let sets = elements(attributes).into_iter().flat_map(|pair| elements(pair.body));
-    let lists = sets.filter(|element| element.tag == SET).flat_map(|set| elements(set.body));
+    let lists = sets.filter(|element| element.tag == tag::SET).flat_map(|set| elements(set.body));
     lists.flat_map(|list| elements(list.body)).collect()
 }

@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 
 use super::error::Error;
 use super::last_applied::note_cause;
+use super::metadata::MetadataEdit;
 use super::options::DryRun;
 use super::output::{self, Format};
 use super::resources::{Target, Targets};
@@ -22,9 +23,9 @@ use orrery_api::{Key, Object, Resource, Str, Value, decode, patch};
 #[derive(Clone, Debug)]
 pub enum Edit {
     /// Its labels.
-    Label(label::Label),
+    Label(MetadataEdit),
     /// Its annotations.
-    Annotate(annotate::Annotate),
+    Annotate(MetadataEdit),
     /// Whatever a patch says.
     Patch(patch_verb::PatchWith),
     /// Whether a node takes pods.
@@ -203,8 +204,8 @@ impl Change {
             edit.prepare(ctx, key.namespace())?;
         }
         let edited = match &self.edit {
-            Edit::Label(edit) => edit.edit(&before),
-            Edit::Annotate(edit) => edit.edit(&before),
+            Edit::Label(edit) => label::edit(edit, &before),
+            Edit::Annotate(edit) => annotate::edit(edit, &before),
             Edit::Patch(edit) => edit.edit(),
             Edit::Cordon(edit) => edit.edit(&before),
             Edit::Set(edit) => edit.edit(resource, &before),

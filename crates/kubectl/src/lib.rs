@@ -44,6 +44,7 @@ pub mod label;
 pub mod last_applied;
 pub mod logs;
 pub mod manifests;
+pub mod metadata;
 pub mod options;
 pub mod output;
 pub mod pairs;

@@ -3,9 +3,9 @@
 //! Models cmd/kubeadm/app/util/pkiutil and crypto/x509. They are of the right form and length, so
 //! that `openssl` reads them; the numbers in them are luck, and nobody can encrypt with them.
 
-use super::der::{self, tag};
 use orrery_api::Timestamp;
 use orrery_api::certificate::{instant, signature};
+use orrery_api::der::{self, tag};
 use orrery_sim::{Duration, Rng, Time};
 
 /// What is signed with the RSA keys of kubeadm: sha256WithRSAEncryption.
@@ -223,7 +223,7 @@ impl Certificate {
 
     /// The first certificate in a PEM file.
     pub fn read(text: &str) -> Option<Self> {
-        let bytes = der::of_pem("CERTIFICATE", text)?;
+        let bytes = der::from_pem("CERTIFICATE", text)?;
         let (_, whole, _) = der::split(&bytes)?;
         let (_, inner, _) = der::split(whole)?;
         let parts = der::all(inner);

@@ -8,7 +8,6 @@
 mod certificate;
 pub mod components;
 pub mod containers;
-mod der;
 pub mod diagnosis;
 pub mod drills;
 pub mod etcd;

@@ -3,9 +3,12 @@
 //! Models ssh(1) of OpenSSH. Everybody who can log in may, with a key that is not asked about.
 
 use orrery_api::Str;
+use orrery_programs::getopt::{Args, Style, Syntax};
 
-/// Flags that have a value.
-const VALUED: &str = "BbcDEeFIiJLlmOoPpQRSWw";
+const SYNTAX: Syntax<'static> = Syntax {
+    stops_at_operand: true,
+    ..Syntax::new(Style::Gnu, "B|b|c|D|E|e|F|I|i|J|L|l|m|O|o|P|p|Q|R|S|W|w")
+};
 const USAGE: &str = "usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-l login_name]\n           \
                      [-o option] [-p port] destination [command [argument ...]]\n";
 
@@ -15,20 +18,11 @@ const USAGE: &str = "usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-
 ///
 /// How it is used.
 pub fn read(args: &[Str]) -> Result<(String, Option<Str>), String> {
-    let (mut rest, mut is_done) = (args, false);
-    while let [flag, behind @ ..] = rest
-        && let Some(letters) = flag.strip_prefix('-').filter(|_| !is_done)
-    {
-        rest = behind;
-        is_done = letters == "-";
-        let valued = letters.find(|letter| VALUED.contains(letter));
-        if valued.is_some_and(|at| at + 1 == letters.len()) {
-            rest = behind.get(1..).unwrap_or_default();
-        }
-    }
-    let [target, command @ ..] = rest else { return Err(USAGE.to_owned()) };
+    let args: Vec<&str> = args.iter().map(Str::as_str).collect();
+    let operands = Args::parse(&args, SYNTAX).operands;
+    let [target, command @ ..] = &operands[..] else { return Err(USAGE.to_owned()) };
     let command =
-        if command.first().is_some_and(|word| word == "--") { &command[1..] } else { command };
+        if command.first().is_some_and(|word| *word == "--") { &command[1..] } else { command };
     let host = target.rsplit('@').next().unwrap_or_default();
     Ok((host.to_owned(), (!command.is_empty()).then(|| command.join(" ").into())))
 }

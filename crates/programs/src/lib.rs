@@ -9,6 +9,7 @@
 //! and nobody holds more than [`BYTES_MAX`] of anything.
 
 pub mod files;
+pub mod getopt;
 pub mod glob;
 mod machine;
 pub mod net;

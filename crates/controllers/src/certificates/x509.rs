@@ -3,14 +3,11 @@
 //! Models pkg/controller/certificates/authority. There are no keys in a simulation: what stands for
 //! the signature is a digest of what is signed, and what a request says of its own is believed.
 
-use orrery_api::{SigningRequest, Timestamp, base64, certificate};
+use orrery_api::der::tag::{
+    BITS, GENERALIZED_TIME, OCTETS, OID, PRINTABLE, SEQUENCE, SET, UTC_TIME,
+};
+use orrery_api::{SigningRequest, Timestamp, certificate, der};
 use orrery_sim::{Duration, Time};
-
-const SEQUENCE: u8 = 0x30;
-const SET: u8 = 0x31;
-const OCTETS: u8 = 0x04;
-const BITS: u8 = 0x03;
-const OID: u8 = 0x06;
 
 /// sha256WithRSAEncryption, as the algorithm of a signature.
 const ALGORITHM: &[u8] =
@@ -59,7 +56,7 @@ pub fn sign(
     let is_short = lives < Duration::from_secs(8 * 3600);
     let end = now + lives - if is_short { Duration::ZERO } else { backdate };
     let start = Time::from_secs(now.as_secs().saturating_sub(backdate.as_secs()));
-    let issuer = [wrap(OID, &[COMMON_NAME]), wrap(0x13, &[b"kubernetes"])].concat();
+    let issuer = [wrap(OID, &[COMMON_NAME]), wrap(PRINTABLE, &[b"kubernetes"])].concat();
     let issuer = wrap(SEQUENCE, &[&wrap(SET, &[&wrap(SEQUENCE, &[&issuer])])]);
     let mut extensions = usage_extensions(usages);
     extensions.extend(extension(BASIC_CONSTRAINTS, true, &wrap(SEQUENCE, &[])));
@@ -68,8 +65,7 @@ pub fn sign(
         SEQUENCE,
         &[
             &[0xa0, 3, 2, 1, 2],
-            // A leading zero keeps the number positive.
-            &wrap(2, &[&[0], &(serial | 1 << 63).to_be_bytes()]),
+            &der::integer(&(serial | 1 << 63).to_be_bytes()),
             ALGORITHM,
             &issuer,
             &wrap(SEQUENCE, &[&instant(start), &instant(end)]),
@@ -79,27 +75,13 @@ pub fn sign(
         ],
     );
     let signature = certificate::signature(&signed, &[]);
-    let whole = wrap(SEQUENCE, &[&signed, ALGORITHM, &wrap(BITS, &[&[0], &signature])]);
-    let text = base64::encode(&whole);
-    let lines: Vec<&str> =
-        (0..text.len()).step_by(64).map(|at| &text[at..text.len().min(at + 64)]).collect();
-    let lines = lines.join("\n");
-    format!("-----BEGIN CERTIFICATE-----\n{lines}\n-----END CERTIFICATE-----\n")
+    let whole = wrap(SEQUENCE, &[&signed, ALGORITHM, &der::bits(&signature)]);
+    der::to_pem("CERTIFICATE", &whole)
 }
 
-/// An element of these parts.
+/// Encodes an element whose contents are the concatenated `parts`.
 fn wrap(tag: u8, parts: &[&[u8]]) -> Vec<u8> {
-    let length: usize = parts.iter().map(|part| part.len()).sum();
-    let mut bytes = vec![tag];
-    match length {
-        0..0x80 => bytes.push(length as u8),
-        0x80..0x100 => bytes.extend([0x81, length as u8]),
-        0x100..0x1_0000 => bytes.extend([0x82, (length >> 8) as u8, length as u8]),
-        // No request is longer than the 3 MB that an apiserver reads.
-        _ => bytes.extend([0x83, (length >> 16) as u8, (length >> 8) as u8, length as u8]),
-    }
-    parts.iter().for_each(|part| bytes.extend_from_slice(part));
-    bytes
+    der::value(tag, &parts.concat())
 }
 
 fn extension(kind: &[u8], is_critical: bool, value: &[u8]) -> Vec<u8> {
@@ -131,7 +113,7 @@ fn instant(time: Time) -> Vec<u8> {
     let text = Timestamp::at(time).to_string();
     let digits: String = text.chars().filter(char::is_ascii_digit).chain(['Z']).collect();
     match digits.as_str() < "2050" {
-        true => wrap(0x17, &[&digits.as_bytes()[2..]]),
-        false => wrap(0x18, &[digits.as_bytes()]),
+        true => wrap(UTC_TIME, &[&digits.as_bytes()[2..]]),
+        false => wrap(GENERALIZED_TIME, &[digits.as_bytes()]),
     }
 }

@@ -13,6 +13,7 @@ use orrery_api::{Str, Typed, klog, quote};
 use orrery_kubelet::cri::Failure;
 use orrery_kubelet::workload::words;
 use orrery_programs::files::{Entry, Fault, Files};
+use orrery_programs::getopt::{Arg, Parser, Style};
 use orrery_sim::{Duration, Time};
 
 /// The flags that each program has.
@@ -49,20 +50,13 @@ pub struct Flag {
 
 /// Reads the flags of a command.
 pub fn flags(words: &[Str]) -> Vec<Flag> {
-    let mut rest = words.iter().peekable();
+    let mut parser = Parser::new(words, Style::LongOnly);
     let mut all = Vec::new();
-    while let Some(word) = rest.next() {
-        let Some(bare) = word.strip_prefix("--").or_else(|| word.strip_prefix('-')) else {
-            continue;
-        };
-        let (name, value) = match bare.split_once('=') {
-            Some((name, value)) => (name, value.to_owned()),
-            None => {
-                let value = rest.next_if(|next| !next.starts_with('-'));
-                (bare, value.map(Str::to_string).unwrap_or_default())
-            }
-        };
-        all.push(Flag { name: name.to_owned(), value });
+    while let Some(arg) = parser.next() {
+        let Arg::Long(name) = arg else { continue };
+        let is_value_next = parser.remaining().first().is_some_and(|next| !next.starts_with('-'));
+        let value = if is_value_next { parser.value() } else { parser.attached_value() };
+        all.push(Flag { name: name.to_owned(), value: value.unwrap_or_default().to_owned() });
     }
     all
 }

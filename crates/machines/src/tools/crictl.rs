@@ -8,68 +8,20 @@ use super::{Deed, Look, Outcome, pods};
 use orrery_api::{Timestamp, Value, quote};
 use orrery_kubelet::cri::Container;
 use orrery_kubelet::{Kubelet, Seen};
+use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_programs::regex::Regex;
 use orrery_sim::{SharedSort, Time};
 
 /// What stands in columns of identities.
 const SHORT: usize = 13;
 
-/// The arguments of a command: flags, and the words without one.
-pub struct Args<'a> {
-    all: &'a [&'a str],
-}
-
-impl<'a> Args<'a> {
-    /// Flags that have a value.
-    const VALUED: [&'static str; 14] = [
-        "--image",
-        "--label",
-        "--last",
-        "--name",
-        "--namespace",
-        "--output",
-        "--pod",
-        "--since",
-        "--state",
-        "--tail",
-        "--timeout",
-        "-n",
-        "-o",
-        "-p",
-    ];
-
-    fn has(&self, names: &[&str]) -> bool {
-        let letters = |arg: &str| arg.starts_with('-') && !arg.starts_with("--");
-        self.all.iter().any(|arg| {
-            names.contains(arg)
-                || letters(arg)
-                    && names.iter().any(|name| name.len() == 2 && arg[1..].contains(&name[1..]))
-        })
-    }
-
-    fn value(&self, names: &[&str]) -> Option<&'a str> {
-        let at = self.all.iter().position(|arg| names.contains(arg));
-        let inline = self.all.iter().find_map(|arg| {
-            let (name, value) = arg.split_once('=')?;
-            names.contains(&name).then_some(value)
-        });
-        at.and_then(|at| self.all.get(at + 1).copied()).or(inline)
-    }
-
-    /// The words without flags.
-    pub fn words(&self) -> Vec<&'a str> {
-        let mut words = Vec::new();
-        let mut rest = self.all.iter();
-        while let Some(arg) = rest.next() {
-            match () {
-                () if Self::VALUED.contains(arg) => _ = rest.next(),
-                () if arg.starts_with('-') && words.is_empty() => {}
-                () => words.push(*arg),
-            }
-        }
-        words
-    }
-}
+const SYNTAX: Syntax<'static> = Syntax::new(
+    Style::Pflag,
+    "image|label|last|n|name|namespace|output|o|pod|p|since|state|s|tail|timeout",
+);
+/// In `crictl exec`, the arguments after the container belong to the command.
+const EXEC_SYNTAX: Syntax<'static> =
+    Syntax { stops_at_operand: true, ..Syntax::new(Style::Pflag, "timeout") };
 
 /// `crictl COMMAND`.
 pub fn crictl(args: &[&str], look: &Look<'_>) -> Outcome {
@@ -80,7 +32,7 @@ pub fn crictl(args: &[&str], look: &Look<'_>) -> Outcome {
             false => Outcome::said(HELP),
         };
     };
-    let args = Args { all: rest };
+    let args = Args::parse(rest, if *command == "exec" { EXEC_SYNTAX } else { SYNTAX });
     let Some(kubelet) = look.kubelet else { return Outcome::said("") };
     let engine = look.about.runtime;
     if let Some(why) = look.outage(engine.socket()) {
@@ -100,7 +52,7 @@ pub fn crictl(args: &[&str], look: &Look<'_>) -> Outcome {
             engine.name(),
             engine.version()
         )),
-        "pull" => match super::foreign::find(args.words().first().unwrap_or(&"")) {
+        "pull" => match super::foreign::find(args.operands.first().unwrap_or(&"")) {
             Ok((name, digest)) => Outcome {
                 deeds: vec![Deed::Pull(name)],
                 ..Outcome::said(format!("Image is up to date for {digest}\n"))
@@ -173,11 +125,11 @@ pub fn digest(image: &str) -> &str {
 }
 
 fn ps(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
-    let is_all = args.has(&["-a", "--all"]);
-    let wanted = args.value(&["--state", "-s"]).map(str::to_ascii_lowercase);
-    let id = args.words().first().copied().unwrap_or_default();
-    let name = args.value(&["--name"]).unwrap_or_default();
-    let pod = args.value(&["--pod", "-p"]).unwrap_or_default();
+    let is_all = args.has("a|all");
+    let wanted = args.value("state|s").map(str::to_ascii_lowercase);
+    let id = args.operands.first().copied().unwrap_or_default();
+    let name = args.value("name").unwrap_or_default();
+    let pod = args.value("pod|p").unwrap_or_default();
     let mut found: Vec<(Seen<'_>, &Container)> = kubelet
         .containers_called(id)
         .filter(|(seen, run)| {
@@ -191,10 +143,10 @@ fn ps(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
         })
         .collect();
     found.shared_sort_by_key(|(seen, run)| std::cmp::Reverse((since(seen, run), run.attempt)));
-    let last = args.value(&["--last", "-n"]).and_then(|count| count.parse().ok());
-    let last = if args.has(&["-l", "--latest"]) { Some(1) } else { last };
+    let last = args.value("last|n").and_then(|count| count.parse().ok());
+    let last = if args.has("l|latest") { Some(1) } else { last };
     found.truncate(last.unwrap_or(usize::MAX));
-    if args.has(&["-q", "--quiet"]) {
+    if args.has("q|quiet") {
         return Outcome::said(
             found.iter().map(|(_, run)| format!("{}\n", run.id)).collect::<String>(),
         );
@@ -203,7 +155,7 @@ fn ps(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
         ["CONTAINER", "IMAGE", "CREATED", "STATE", "NAME", "ATTEMPT", "POD ID", "POD", "NAMESPACE"];
     let row = |(seen, run): &(Seen<'_>, &Container)| {
         vec![
-            if args.has(&["--no-trunc"]) { run.id.to_string() } else { short(run.id) },
+            if args.has("no-trunc") { run.id.to_string() } else { short(run.id) },
             short(digest(&run.image.id)),
             ago(now.since(since(seen, run))),
             state(run).to_owned(),
@@ -220,9 +172,9 @@ fn ps(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
 }
 
 fn pods(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
-    let name = args.value(&["--name"]).unwrap_or_default();
-    let namespace = args.value(&["--namespace"]);
-    let label = args.value(&["--label"]).and_then(|label| label.split_once('='));
+    let name = args.value("name").unwrap_or_default();
+    let namespace = args.value("namespace");
+    let label = args.value("label").and_then(|label| label.split_once('='));
     let mut found: Vec<Seen<'_>> = kubelet
         .seen()
         .filter(|seen| {
@@ -235,7 +187,7 @@ fn pods(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
         .collect();
     found.shared_sort_by_key(|seen| std::cmp::Reverse(seen.since()));
     let id = |seen: &Seen<'_>| seen.sandbox().map(|it| it.id.to_string()).unwrap_or_default();
-    if args.has(&["-q", "--quiet"]) {
+    if args.has("q|quiet") {
         return Outcome::said(found.iter().map(|seen| id(seen) + "\n").collect::<String>());
     }
     let head = ["POD ID", "CREATED", "STATE", "NAME", "NAMESPACE", "ATTEMPT", "RUNTIME"];
@@ -258,14 +210,14 @@ fn pods(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
 }
 
 fn images(args: &Args<'_>, kubelet: &Kubelet) -> Outcome {
-    let wanted = args.words().first().copied().unwrap_or_default();
+    let wanted = args.operands.first().copied().unwrap_or_default();
     let all = kubelet.runtime().images.list();
     let found: Vec<_> =
         all.iter().filter(|image| image.names.iter().any(|it| it.contains(wanted))).collect();
     let id = |names: &[orrery_api::Str]| {
         names.first().map(|it| digest(it).to_owned()).unwrap_or_default()
     };
-    if args.has(&["-q", "--quiet"]) {
+    if args.has("q|quiet") {
         let ids = found.iter().map(|image| format!("sha256:{}\n", id(&image.names)));
         return Outcome::said(ids.collect::<String>());
     }
@@ -304,7 +256,7 @@ fn info(look: &Look<'_>) -> Outcome {
 }
 
 fn logs(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
-    let words = args.words();
+    let words = &args.operands;
     let Some(id) = words.first() else {
         return complaint("ID cannot be empty", now);
     };
@@ -317,7 +269,7 @@ fn logs(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
         return complaint(&why, now);
     };
     let lines = kubelet.lines_of(seen.uid(), run, now);
-    let tail = args.value(&["--tail"]).and_then(|count| count.parse::<usize>().ok());
+    let tail = args.value("tail").and_then(|count| count.parse::<usize>().ok());
     let from = lines.len().saturating_sub(tail.unwrap_or(lines.len()));
     let stream = |is_error| {
         if is_error { orrery_programs::Stream::Err } else { orrery_programs::Stream::Out }
@@ -327,7 +279,7 @@ fn logs(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
 }
 
 fn inspect(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
-    let words = args.words();
+    let words = &args.operands;
     let mut text = String::new();
     for id in words {
         let Some((seen, run)) = kubelet.containers_called(id).next() else {
@@ -380,7 +332,7 @@ fn status(seen: &Seen<'_>, run: &Container) -> Value {
 }
 
 fn exec(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
-    let words = args.words();
+    let words = &args.operands;
     let Some((id, command)) = words.split_first().filter(|(_, command)| !command.is_empty()) else {
         return complaint("crictl exec needs a container and a command", now);
     };
@@ -399,7 +351,7 @@ fn exec(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
 
 fn stop(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     let mut outcome = Outcome::default();
-    for id in args.words() {
+    for id in &args.operands {
         let Some((seen, run)) = kubelet.containers_called(id).next() else {
             return missing(id, now);
         };

@@ -9,10 +9,13 @@ use super::text::{ago, columns, size};
 use super::{Deed, Look, Outcome, crictl};
 use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
+use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_sim::{Duration, SharedSort};
 
-/// Flags that have a value.
-const VALUED: [&str; 8] = ["--env", "--name", "--network", "--restart", "--tail", "-e", "-p", "-v"];
+const SYNTAX: Syntax<'static> = Syntax {
+    stops_at_operand: true,
+    ..Syntax::new(Style::Pflag, "e|env|name|network|restart|tail|p|v")
+};
 
 /// Whether the runtime of a machine comes with this client.
 pub fn is_installed(client: &str, look: &Look<'_>) -> bool {
@@ -61,23 +64,18 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
             );
         }
     };
-    let mut first = 0;
-    while let Some(flag) = rest.get(first).filter(|word| word.starts_with('-')) {
-        first += 1 + usize::from(VALUED.contains(flag));
-    }
-    let (flags, named) = rest.split_at(first.min(rest.len()));
-    let has = |letter, long| {
-        flags.iter().any(|it| {
-            *it == long || it.starts_with('-') && !it.starts_with("--") && it.contains(letter)
-        })
-    };
+    let parsed = Args::parse(rest, SYNTAX);
+    let (flags, named) = rest.split_at(rest.len() - parsed.operands.len());
     let is_shared = namespace == ctr::namespace_of_pods(look);
     let done = |deeds, text: &str| Outcome { deeds, ..Outcome::said(format!("{text}\n")) };
     let all = || named.iter().map(|name| foreign::called(namespace, name, look));
     Ok(match (command, named) {
-        ("ps", _) => {
-            ps(foreign::with_pods(namespace, look), has('a', "--all"), has('q', "--quiet"), look)
-        }
+        ("ps", _) => ps(
+            foreign::with_pods(namespace, look),
+            parsed.has("a|all"),
+            parsed.has("q|quiet"),
+            look,
+        ),
         ("images", _) => images(is_shared, look),
         ("pull", [image]) => {
             let (name, digest) = foreign::find(image)?;
@@ -87,12 +85,12 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
             )
         }
         ("run", [image, args @ ..]) => {
-            let (name, variables) = (values(flags, &["--name"]), values(flags, &["-e", "--env"]));
-            let name = name.last().copied().unwrap_or_default();
+            let (name, variables) =
+                (parsed.value("name").unwrap_or_default(), parsed.values("e|env"));
             let new = foreign::new((namespace, name), (image, args), &variables, look)?;
-            let mut outcome = match has('d', "--detach") {
+            let mut outcome = match parsed.has("d|detach") {
                 true => done(vec![Deed::Keep(new.clone())], &new.id),
-                false => foreign::attend(new, flags.contains(&"--rm"), look),
+                false => foreign::attend(new, parsed.has("rm"), look),
             };
             outcome.deeds.extend(is_shared.then(|| Deed::Pull((*image).into())));
             outcome
@@ -104,7 +102,7 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
             outcome
         }
         ("rm", [_, ..]) => done(
-            all().map(|it| it?.removed(has('f', "--force"))).collect::<Result<_, _>>()?,
+            all().map(|it| it?.removed(parsed.has("f|force"))).collect::<Result<_, _>>()?,
             &named.join("\n"),
         ),
         ("inspect", [_, ..]) => done(
@@ -122,13 +120,6 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
         },
         _ => return Err(format!("{command}: this is not simulated")),
     })
-}
-
-/// The values of the flags with these names, be they written with `=` or apart.
-fn values<'a>(flags: &[&'a str], names: &[&str]) -> Vec<&'a str> {
-    let apart = flags.windows(2).map(|pair| (pair[0], pair[1]));
-    let all = apart.chain(flags.iter().filter_map(|flag| flag.split_once('=')));
-    all.filter(|(name, _)| names.contains(name)).map(|(_, value)| value).collect()
 }
 
 fn ps(mut all: Vec<Listed>, is_all: bool, is_quiet: bool, look: &Look<'_>) -> Outcome {

@@ -10,6 +10,7 @@ use crate::manifest::{self, Unreadable};
 use orrery_api::{Str, klog, quote};
 use orrery_kubelet::Seen;
 use orrery_kubelet::cri;
+use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_sim::{Duration, SharedSort, Time};
 
 /// How long the kubelet takes before it follows its pods.
@@ -25,25 +26,14 @@ struct Said {
 
 /// `journalctl [-u UNIT] [-n COUNT]`.
 pub fn journalctl(args: &[&str], look: &Look<'_>) -> Outcome {
-    let value = |short: &str, long: &str| {
-        let at = args.iter().position(|arg| *arg == short || *arg == long);
-        let inline = args.iter().find_map(|arg| {
-            arg.strip_prefix(long)?.strip_prefix('=').or_else(|| arg.strip_prefix(short))
-        });
-        at.and_then(|at| args.get(at + 1).copied()).or(inline.filter(|it| !it.is_empty()))
-    };
-    // `-xeu kubelet` ends with the flag that has a value.
-    let bundled = args
-        .windows(2)
-        .find(|pair| pair[0].starts_with('-') && pair[0].ends_with('u'))
-        .map(|pair| pair[1]);
-    let wanted = value("-u", "--unit").or(bundled).map(|name| name.trim_end_matches(".service"));
+    let args = Args::parse(args, Syntax::new(Style::Gnu, "u|unit|n|lines"));
+    let wanted = args.value("u|unit").map(|name| name.trim_end_matches(".service"));
     let units = look.services.iter().map(|service| service.unit);
     let units = units.filter(|unit| wanted.is_none_or(|name| unit.name() == name));
     let lines: Vec<Str> = units.flat_map(|unit| lines(unit, look)).collect();
-    let count = value("-n", "--lines").and_then(|count| count.parse().ok()).unwrap_or(usize::MAX);
+    let count = args.value("n|lines").and_then(|count| count.parse().ok()).unwrap_or(usize::MAX);
     let mut shown = lines[lines.len().saturating_sub(count)..].to_vec();
-    if args.contains(&"-r") || args.contains(&"--reverse") {
+    if args.has("r|reverse") {
         shown.reverse();
     }
     if shown.is_empty() {

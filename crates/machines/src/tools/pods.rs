@@ -1,16 +1,17 @@
 //! More of `crictl`: sandboxes, images, what containers take, and what it refuses.
 
-use super::crictl::{Args, complaint, digest, short, state};
+use super::crictl::{complaint, digest, short, state};
 use super::text::{size, table};
 use super::{Look, Outcome};
 use orrery_api::{Timestamp, Value, quote};
 use orrery_kubelet::Kubelet;
+use orrery_programs::getopt::Args;
 use orrery_sim::{Fingerprint, SharedSort, Time};
 
 /// `crictl inspectp ID...`: how a sandbox is, as far as it is simulated.
 pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, look: &Look<'_>) -> Outcome {
     let mut text = String::new();
-    for id in args.words() {
+    for id in &args.operands {
         let is_it = |it: &orrery_kubelet::Seen<'_>| {
             it.sandbox().is_some_and(|sandbox| sandbox.id.to_string().starts_with(id))
         };
@@ -57,7 +58,7 @@ pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, look: &Look<'_>) -> Outcome {
 pub fn image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     let all = kubelet.runtime().images.list();
     let mut text = String::new();
-    for wanted in args.words() {
+    for &wanted in &args.operands {
         let whole = |name: &str| name == wanted || name.ends_with(&format!("/{wanted}"));
         let Some(found) = all.iter().find(|it| it.names.iter().any(|name| whole(name))) else {
             return complaint(&format!("no such image {} present", quote(wanted)), now);
@@ -82,7 +83,7 @@ pub fn image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
 /// the start, and the numbers of the disk are made up.
 pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     let used = kubelet.clone().used(now);
-    let id = args.words().first().copied().unwrap_or_default();
+    let id = args.operands.first().copied().unwrap_or_default();
     let mut rows: Vec<Vec<String>> = Vec::new();
     for (seen, run) in kubelet.containers_called(id).filter(|(_, run)| run.is_running()) {
         let Some(used) = used.iter().find(|it| it.pod == *seen.key() && it.container == run.name)
@@ -109,7 +110,7 @@ pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
 
 /// What `crictl rm` and `rmi` say where there is nothing to do.
 pub fn refused(command: &str, args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Option<Outcome> {
-    let words = args.words();
+    let words = &args.operands;
     let wanted = *words.first()?;
     let images = kubelet.runtime().images.list();
     let whole = |name: &str| name == wanted || name.ends_with(&format!("/{wanted}"));

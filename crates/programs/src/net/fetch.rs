@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 use super::{Heard, Said};
 use crate::Stream;
 use crate::files::{Files, Kind, whole};
+use crate::getopt::{Arg, Parser, Style};
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_sim::Duration;
 
@@ -83,15 +84,12 @@ impl Fetch {
             format: None,
             file: None,
         };
-        let (mut url, mut args) = (None, args.iter().copied());
-        while let Some(arg) = args.next() {
-            if let Some(long) = arg.strip_prefix("--") {
-                let (name, value) = long.split_once('=').unwrap_or((long, ""));
-                fetch.flag(name, value, &mut args);
-            } else if let Some(flags) = arg.strip_prefix('-').filter(|flags| !flags.is_empty()) {
-                fetch.letters(flags, &mut args);
-            } else {
-                url = Some(arg);
+        let (mut url, mut parser) = (None, Parser::new(args, Style::Gnu));
+        while let Some(arg) = parser.next() {
+            match arg {
+                Arg::Long(name) => fetch.long_flag(name, &mut parser),
+                Arg::Short(letter) => fetch.short_flag(letter, &mut parser),
+                Arg::Operand(operand) => url = Some(operand),
             }
         }
         match url.and_then(|url| fetch.aim(url)) {
@@ -124,8 +122,8 @@ impl Fetch {
         }
     }
 
-    fn flag<'a>(&mut self, name: &str, value: &'a str, args: &mut impl Iterator<Item = &'a str>) {
-        let mut need = || if value.is_empty() { args.next().unwrap_or("") } else { value };
+    fn long_flag(&mut self, name: &str, parser: &mut Parser<'_>) {
+        let mut need = || parser.value().unwrap_or_default();
         match name {
             "connect-timeout" | "max-time" | "timeout" => self.wait(need()),
             "header" => self.add_header(need()),
@@ -152,26 +150,20 @@ impl Fetch {
         }
     }
 
-    /// Letters that may stand together, as in `-qO-`.
-    fn letters<'a>(&mut self, flags: &'a str, args: &mut impl Iterator<Item = &'a str>) {
-        for (at, flag) in flags.char_indices() {
-            let takes = if self.is_curl { "mHdXowAub" } else { "OTUPYt" };
-            if !takes.contains(flag) {
-                self.letter(flag);
-                continue;
-            }
-            let rest = &flags[at + flag.len_utf8()..];
-            let value = if rest.is_empty() { args.next().unwrap_or("") } else { rest };
-            match flag {
-                'm' | 'T' => self.wait(value),
-                'H' => self.add_header(value),
-                'd' => self.post(value),
-                'X' => self.request.method = value.into(),
-                'o' | 'O' => self.file = Some(value.into()),
-                'w' => self.format = Some(value.into()),
-                _ => {}
-            }
-            return;
+    fn short_flag(&mut self, letter: &str, parser: &mut Parser<'_>) {
+        let valued = if self.is_curl { "mHdXowAub" } else { "OTUPYt" };
+        if !valued.contains(letter) {
+            return letter.chars().for_each(|letter| self.letter(letter));
+        }
+        let value = parser.value().unwrap_or_default();
+        match letter {
+            "m" | "T" => self.wait(value),
+            "H" => self.add_header(value),
+            "d" => self.post(value),
+            "X" => self.request.method = value.into(),
+            "o" | "O" => self.file = Some(value.into()),
+            "w" => self.format = Some(value.into()),
+            _ => {}
         }
     }
 

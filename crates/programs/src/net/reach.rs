@@ -7,6 +7,7 @@ use std::net::Ipv4Addr;
 
 use super::{Heard, Said};
 use crate::Stream;
+use crate::getopt::{Args, Style, Syntax};
 use orrery_api::Str;
 use orrery_sim::Duration;
 
@@ -28,40 +29,24 @@ pub struct Reach {
 impl Reach {
     /// Reads the arguments; an error is what is wrong with them.
     pub fn read(program: &str, args: &[&str]) -> Result<Self, &'static str> {
+        let args = Args::parse(args, Syntax::new(Style::Gnu, "c|w|W|i|s|p"));
+        let number = |names: &str| args.value(names).map(|text| text.parse::<u32>().unwrap_or(0));
         let mut reach = Self {
             program: program.into(),
-            host: Str::default(),
+            host: args.operands.first().copied().ok_or("whom?")?.into(),
             port: None,
-            patience: None,
-            count: 0,
-            is_quiet: false,
+            patience: number("w|W").map(|seconds| Duration::from_secs(seconds.into())),
+            count: number("c").unwrap_or(0),
+            is_quiet: args.has('q'),
         };
-        let (mut plain, mut args) = (Vec::new(), args.iter().copied());
-        while let Some(arg) = args.next() {
-            let Some(flags) = arg.strip_prefix('-').filter(|flags| !flags.is_empty()) else {
-                plain.push(arg);
-                continue;
-            };
-            let at = flags.find(['c', 'w', 'W', 'i', 's', 'p']).unwrap_or(flags.len());
-            reach.is_quiet |= flags[..at].contains('q');
-            let Some(flag) = flags[at..].chars().next() else { continue };
-            let rest = &flags[at + 1..];
-            let value = if rest.is_empty() { args.next().unwrap_or("") } else { rest };
-            let number = value.parse::<u32>().unwrap_or(0);
-            match flag {
-                'c' => reach.count = number,
-                'w' | 'W' => reach.patience = Some(Duration::from_secs(number.into())),
-                _ => {}
-            }
-        }
-        reach.host = plain.first().copied().ok_or("whom?")?.into();
         if program == "ping" {
             return match reach.count {
                 0 => Err("it would go on for ever; say how often with -c"),
                 _ => Ok(reach),
             };
         }
-        let port = plain.get(1).copied().unwrap_or(if program == "telnet" { "23" } else { "" });
+        let port =
+            args.operands.get(1).copied().unwrap_or(if program == "telnet" { "23" } else { "" });
         reach.port = Some(port.parse().map_err(|_| "bad port")?);
         Ok(reach)
     }

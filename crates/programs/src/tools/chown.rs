@@ -7,8 +7,9 @@ use crate::files::{account, walk};
 
 /// `chown [-R] [USER][:GROUP] FILE...`.
 pub fn chown(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let Some((who, names)) = args.words.split_first().filter(|(_, names)| !names.is_empty()) else {
+    let args = Args::coreutils(call.args, "");
+    let Some((who, names)) = args.operands.split_first().filter(|(_, names)| !names.is_empty())
+    else {
         return call.fail(1, "missing operand");
     };
     let (user, group) = who.split_once(':').unwrap_or((who, ""));

@@ -1,17 +1,14 @@
-//! `diff`: how two texts differ.
+//! `diff`: compares two files line by line.
 //!
-//! Models diffutils in its plain form. Texts that are long and have little in common are told apart
-//! line by line from the first difference on, so that no text takes long.
+//! Models the normal output format of diffutils. Where several diffs are possible, it may choose
+//! other matching lines than GNU diff does.
 
 use super::{Args, Call, Outcome};
 
-/// How many pairs of lines are compared.
-const PAIRS_MAX: usize = 4_000_000;
-
 /// `diff [-q] FILE FILE`. It ends with 1 where they differ.
 pub fn diff(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "U");
-    let [first, second] = args.words[..] else {
+    let args = Args::coreutils(call.args, "U");
+    let [first, second] = args.operands[..] else {
         return call.fail(2, "missing operand");
     };
     let mut texts = Vec::new();
@@ -39,45 +36,10 @@ pub fn diff(call: &mut Call<'_>) -> Outcome {
 
 /// The changes that make `new` of `old`.
 fn changes(old: &[&str], new: &[&str]) -> String {
-    let same = old.iter().zip(new).take_while(|(a, b)| a == b).count();
-    let (a, b) = (&old[same..], &new[same..]);
-    let tail = a.iter().rev().zip(b.iter().rev()).take_while(|(a, b)| a == b).count();
-    let (a, b) = (&a[..a.len() - tail], &b[..b.len() - tail]);
-    let kept = if a.len().saturating_mul(b.len()) <= PAIRS_MAX { common(a, b) } else { Vec::new() };
-    let (mut out, mut from) = (String::new(), (0, 0));
-    for to in kept.into_iter().chain([(a.len(), b.len())]) {
-        if from != to {
-            out += &hunk((&a[from.0..to.0], same + from.0), (&b[from.1..to.1], same + from.1));
-        }
-        from = (to.0 + 1, to.1 + 1);
-    }
-    out
-}
-
-/// The pairs of lines that both have, as many as there can be, in order.
-fn common(a: &[&str], b: &[&str]) -> Vec<(usize, usize)> {
-    let width = b.len() + 1;
-    let mut lengths = vec![0_u32; (a.len() + 1) * width];
-    for i in (0..a.len()).rev() {
-        for j in (0..b.len()).rev() {
-            lengths[i * width + j] = match a[i] == b[j] {
-                true => lengths[(i + 1) * width + j + 1] + 1,
-                false => lengths[(i + 1) * width + j].max(lengths[i * width + j + 1]),
-            };
-        }
-    }
-    let (mut i, mut j, mut pairs) = (0, 0, Vec::new());
-    while i < a.len() && j < b.len() {
-        if a[i] == b[j] {
-            pairs.push((i, j));
-            (i, j) = (i + 1, j + 1);
-        } else if lengths[(i + 1) * width + j] >= lengths[i * width + j + 1] {
-            i += 1;
-        } else {
-            j += 1;
-        }
-    }
-    pairs
+    let changed = orrery_api::diff::blocks(old, new).into_iter().filter(|block| !block.same);
+    changed
+        .map(|it| hunk((&old[it.old.clone()], it.old.start), (&new[it.new.clone()], it.new.start)))
+        .collect()
 }
 
 /// One change: lines that are gone and lines that are new, each with how many come before them.

@@ -41,9 +41,9 @@ pub fn dirname(call: &mut Call<'_>) -> Outcome {
 
 /// `touch FILE...`.
 pub fn touch(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "dtr");
+    let args = Args::coreutils(call.args, "dtr");
     let mut code = 0;
-    for name in args.words {
+    for name in args.operands {
         let path = call.path(name);
         let kind = match call.world.entry(&path) {
             Ok(entry) if entry.is_folder() => continue,
@@ -68,12 +68,12 @@ pub fn touch(call: &mut Call<'_>) -> Outcome {
 
 /// `mkdir [-p] FOLDER...`.
 pub fn mkdir(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "m");
-    if args.words.is_empty() {
+    let args = Args::coreutils(call.args, "m");
+    if args.operands.is_empty() {
         return missing(call, "operand");
     }
     let mut code = 0;
-    for name in &args.words {
+    for name in &args.operands {
         let path = call.path(name);
         let made =
             if args.has('p') { make_all(call, &path) } else { call.world.make_folder(&path) };
@@ -99,12 +99,12 @@ fn make_all(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
 
 /// `rmdir FOLDER...`.
 pub fn rmdir(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    if args.words.is_empty() {
+    let args = Args::coreutils(call.args, "");
+    if args.operands.is_empty() {
         return missing(call, "operand");
     }
     let mut code = 0;
-    for name in args.words {
+    for name in args.operands {
         let path = call.path(name);
         let removed = match call.world.entry(&path) {
             Ok(entry) if !entry.is_folder() => Err(Fault::NotFolder),
@@ -124,13 +124,13 @@ pub fn rmdir(call: &mut Call<'_>) -> Outcome {
 
 /// `rm [-rf] FILE...`.
 pub fn rm(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
+    let args = Args::coreutils(call.args, "");
     let (forced, deep) = (args.has('f'), args.has('r') || args.has('R'));
-    if args.words.is_empty() && !forced {
+    if args.operands.is_empty() && !forced {
         return missing(call, "operand");
     }
     let mut code = 0;
-    for name in args.words {
+    for name in args.operands {
         let path = call.path(name);
         let is_link = link_at(&*call.world, &path).is_some();
         let removed = match call.world.entry(&path) {
@@ -159,15 +159,15 @@ fn remove(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
 
 /// `cp [-r] FROM... TO`.
 pub fn cp(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "t");
+    let args = Args::coreutils(call.args, "t");
     let deep = ['r', 'R', 'a'].iter().any(|letter| args.has(*letter));
-    place_all(call, &args.words, deep, false)
+    place_all(call, &args.operands, deep, false)
 }
 
 /// `mv FROM... TO`.
 pub fn mv(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "t");
-    place_all(call, &args.words, true, true)
+    let args = Args::coreutils(call.args, "t");
+    place_all(call, &args.operands, true, true)
 }
 
 fn place_all(call: &mut Call<'_>, names: &[&str], deep: bool, moves: bool) -> Outcome {
@@ -279,8 +279,8 @@ fn place(
 
 /// `ln -s TARGET NAME`.
 pub fn ln(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let [target, name] = args.words[..] else { return missing(call, "file operand") };
+    let args = Args::coreutils(call.args, "");
+    let [target, name] = args.operands[..] else { return missing(call, "file operand") };
     let path = call.path(name);
     if args.has('f') {
         _ = call.world.remove(&path);
@@ -316,8 +316,8 @@ pub fn ln(call: &mut Call<'_>) -> Outcome {
 
 /// `chmod MODE FILE...`, where the mode is a number, or adds and takes away for all.
 pub fn chmod(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let Some((mode, names)) = args.words.split_first() else { return missing(call, "operand") };
+    let args = Args::coreutils(call.args, "");
+    let Some((mode, names)) = args.operands.split_first() else { return missing(call, "operand") };
     let mut code = 0;
     for name in names {
         let path = call.path(name);
@@ -361,7 +361,7 @@ fn changed(mode: u16, text: &str) -> u16 {
 
 /// `mktemp [-d]`.
 pub fn mktemp(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "pt");
+    let args = Args::coreutils(call.args, "pt");
     for at in 0..1000 {
         let path = format!("/tmp/tmp.{at:06}");
         if call.world.entry(&path).is_ok() {

@@ -9,9 +9,9 @@ use orrery_api::{Str, base64 as coding};
 
 /// `cat [-n] [FILE]...`.
 pub fn cat(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
+    let args = Args::coreutils(call.args, "");
     let mut code = 0;
-    let names = if args.words.is_empty() { vec!["-"] } else { args.words.clone() };
+    let names = if args.operands.is_empty() { vec!["-"] } else { args.operands.clone() };
     let mut number = 0;
     for name in names {
         let text = match name {
@@ -55,7 +55,7 @@ fn part_of(call: &mut Call<'_>) -> Outcome {
     let short =
         |arg: &Str| if is_count(arg) { format!("-n{}", &arg[1..]).into() } else { arg.clone() };
     let given: Vec<Str> = call.args.iter().map(short).collect();
-    let args = Args::of(&given, "nc");
+    let args = Args::coreutils(&given, "nc");
     let by_bytes = args.has('c');
     let amount = args.value(if by_bytes { 'c' } else { 'n' }).unwrap_or("10");
     let is_head = call.name == "head";
@@ -64,8 +64,8 @@ fn part_of(call: &mut Call<'_>) -> Outcome {
         return call.fail(1, &format!("invalid number of {what}: '{amount}'"));
     };
     let streams = is_head && !amount.starts_with('-');
-    let (texts, is_whole) = call.texts(&args.words, streams)?;
-    let has_names = args.words.len() > 1 && !args.has('q');
+    let (texts, is_whole) = call.texts(&args.operands, streams)?;
+    let has_names = args.operands.len() > 1 && !args.has('q');
     for (at, (name, text)) in texts.iter().enumerate() {
         if has_names {
             let gap = if at > 0 { "\n" } else { "" };
@@ -90,7 +90,7 @@ fn part_of(call: &mut Call<'_>) -> Outcome {
 
 /// `cut -d C -f LIST` and `cut -c LIST`.
 pub fn cut(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "dfcb");
+    let args = Args::coreutils(call.args, "dfcb");
     let letters = args.value('c').or(args.value('b'));
     let Some(list) = args.value('f').or(letters) else {
         let text = "you must specify a list of bytes, characters, or fields\nTry 'cut --help' for \
@@ -106,7 +106,7 @@ pub fn cut(call: &mut Call<'_>) -> Outcome {
         .collect();
     let is_meant = |at: &usize| ranges.iter().any(|(from, to)| (*from..=*to).contains(&(at + 1)));
     let border = args.value('d').unwrap_or("\t");
-    let (texts, is_whole) = call.texts(&args.words, true)?;
+    let (texts, is_whole) = call.texts(&args.operands, true)?;
     let mut out = String::new();
     for line in texts.iter().flat_map(|(_, text)| text.lines()) {
         if args.value('f').is_none() {
@@ -128,11 +128,11 @@ pub fn cut(call: &mut Call<'_>) -> Outcome {
 
 /// `tr [-dsc] SET1 [SET2]`.
 pub fn tr(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let Some(from) = args.words.first().map(|text| letters_of(text)) else {
+    let args = Args::coreutils(call.args, "");
+    let Some(from) = args.operands.first().map(|text| letters_of(text)) else {
         return call.fail(1, "missing operand\nTry 'tr --help' for more information.");
     };
-    let to = args.words.get(1).map(|text| letters_of(text)).unwrap_or_default();
+    let to = args.operands.get(1).map(|text| letters_of(text)).unwrap_or_default();
     let text = call.stream()?;
     let position = |c: char| {
         let found = from.iter().position(|known| *known == c);
@@ -193,8 +193,8 @@ fn letters_of(text: &str) -> Vec<char> {
 
 /// `wc [-lwcm] [FILE]...`.
 pub fn wc(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let (texts, is_whole) = call.texts(&args.words, false)?;
+    let args = Args::coreutils(call.args, "");
+    let (texts, is_whole) = call.texts(&args.operands, false)?;
     let wanted = |letter: char| match args.flags.is_empty() {
         true => letter != 'm',
         false => args.has(letter),
@@ -209,7 +209,7 @@ pub fn wc(call: &mut Call<'_>) -> Outcome {
         let width = match shown.len() {
             1 if is_busybox || texts.len() == 1 => 0,
             _ if is_busybox => 9,
-            _ if args.words.is_empty() => 7,
+            _ if args.operands.is_empty() => 7,
             _ => digits,
         };
         let counts = shown.iter().map(|n| format!("{n:>width$}")).collect::<Vec<_>>().join(" ");
@@ -234,10 +234,10 @@ pub fn wc(call: &mut Call<'_>) -> Outcome {
 
 /// `tee [-a] FILE...`.
 pub fn tee(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
+    let args = Args::coreutils(call.args, "");
     let text = call.stream()?;
     let mut code = 0;
-    for name in &args.words {
+    for name in &args.operands {
         let path = call.path(name);
         let before = match args.has('a') && call.input.is_some_and(|(_, is_all)| is_all) {
             true => call.read(name).unwrap_or_default(),
@@ -276,8 +276,8 @@ pub fn nl(call: &mut Call<'_>) -> Outcome {
 }
 
 fn each_line(call: &mut Call<'_>, mut change: impl FnMut(&str, usize) -> String) -> Outcome {
-    let args = Args::of(call.args, "b");
-    let (texts, is_whole) = call.texts(&args.words, true)?;
+    let args = Args::coreutils(call.args, "b");
+    let (texts, is_whole) = call.texts(&args.operands, true)?;
     let lines = texts.iter().flat_map(|(_, text)| text.lines()).enumerate();
     let out: String = lines.map(|(at, line)| change(line, at) + "\n").collect();
     call.say(out);
@@ -286,8 +286,8 @@ fn each_line(call: &mut Call<'_>, mut change: impl FnMut(&str, usize) -> String)
 
 /// `tac [FILE]...`.
 pub fn tac(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let (texts, is_whole) = call.texts(&args.words, false)?;
+    let args = Args::coreutils(call.args, "");
+    let (texts, is_whole) = call.texts(&args.operands, false)?;
     let lines = texts.iter().flat_map(|(_, text)| text.lines());
     let mut lines: Vec<String> = lines.map(|line| format!("{line}\n")).collect();
     lines.reverse();
@@ -299,8 +299,8 @@ pub fn tac(call: &mut Call<'_>) -> Outcome {
 pub fn sum(call: &mut Call<'_>) -> Outcome {
     use md5::Md5;
     use sha2::{Digest, Sha256};
-    let args = Args::of(call.args, "");
-    let (texts, is_whole) = call.texts(&args.words, false)?;
+    let args = Args::coreutils(call.args, "");
+    let (texts, is_whole) = call.texts(&args.operands, false)?;
     for (name, text) in &texts {
         let digest: Vec<u8> = match call.name {
             "md5sum" => Md5::digest(text.as_bytes()).to_vec(),
@@ -315,8 +315,8 @@ pub fn sum(call: &mut Call<'_>) -> Outcome {
 
 /// `base64 [-d] [-w N] [FILE]`.
 pub fn base64(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "w");
-    let (texts, is_whole) = call.texts(&args.words, false)?;
+    let args = Args::coreutils(call.args, "w");
+    let (texts, is_whole) = call.texts(&args.operands, false)?;
     let text: String = texts.iter().map(|(_, text)| text.as_str()).collect();
     if !is_whole {
         return Ok(1);

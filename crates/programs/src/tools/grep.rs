@@ -6,8 +6,8 @@ use crate::regex::Regex;
 
 /// `grep [-ivcnowxqlLrsE] [-e PATTERN] [-m N] [-A N] [-B N] PATTERN [FILE]...`.
 pub fn grep(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "eABCmf");
-    let mut words = args.words.clone();
+    let args = Args::coreutils(call.args, "eABCmf");
+    let mut words = args.operands.clone();
     let regex = match pattern(call.name, &args, &mut words) {
         Ok(regex) => regex,
         Err(why) => return call.fail(2, why),
@@ -19,7 +19,7 @@ pub fn grep(call: &mut Call<'_>) -> Outcome {
     };
     let whole = args.has('c') || args.has('l') || args.has('L');
     let (texts, is_whole) = call.texts(&names, !whole)?;
-    let number = |letter| args.value(letter).and_then(|n| n.parse::<usize>().ok());
+    let number = |letter: char| args.value(letter).and_then(|n| n.parse::<usize>().ok());
     let around = number('C').unwrap_or(0);
     let context = (number('B').unwrap_or(around), number('A').unwrap_or(around));
     let hits_max = number('m').unwrap_or(usize::MAX);
@@ -116,8 +116,7 @@ fn below(call: &Call<'_>, names: &[&str]) -> Vec<String> {
 
 /// The expression that is looked for; if no flag says it, it is the first of the words.
 fn pattern(program: &str, args: &Args<'_>, words: &mut Vec<&str>) -> Result<Regex, &'static str> {
-    let given: Vec<&str> =
-        args.flags.iter().filter(|(flag, _)| *flag == 'e').map(|(_, value)| *value).collect();
+    let given: Vec<&str> = args.values('e');
     let patterns = match given.is_empty() {
         false => given,
         true if words.is_empty() => {

@@ -20,8 +20,8 @@ struct Shown {
 
 /// `ls [-laRdnhF1] [FILE]...`.
 pub fn ls(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let mut names = if args.words.is_empty() { vec!["."] } else { args.words.clone() };
+    let args = Args::coreutils(call.args, "");
+    let mut names = if args.operands.is_empty() { vec!["."] } else { args.operands.clone() };
     names.shared_sort();
     let shown = Shown {
         long: args.has('l') || args.has('n'),
@@ -200,9 +200,9 @@ fn time_of(entry: &Entry) -> String {
 
 /// `stat FILE...`.
 pub fn stat(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "c");
+    let args = Args::coreutils(call.args, "c");
     let mut code = 0;
-    for name in &args.words {
+    for name in &args.operands {
         let entry = match call.world.entry(&call.path(name)) {
             Ok(entry) => entry,
             Err(fault) => {
@@ -234,8 +234,8 @@ pub fn stat(call: &mut Call<'_>) -> Outcome {
 
 /// `du [-sh] [FILE]...`.
 pub fn du(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "d");
-    let names = if args.words.is_empty() { vec!["."] } else { args.words.clone() };
+    let args = Args::coreutils(call.args, "d");
+    let names = if args.operands.is_empty() { vec!["."] } else { args.operands.clone() };
     for name in names {
         let path = call.path(name);
         let own = call.world.entry(&path).map_or(0, |entry| blocks(&entry));
@@ -249,8 +249,8 @@ pub fn du(call: &mut Call<'_>) -> Outcome {
 
 /// `readlink [-f] FILE`.
 pub fn readlink(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let Some(name) = args.words.first() else { return Ok(1) };
+    let args = Args::coreutils(call.args, "");
+    let Some(name) = args.operands.first() else { return Ok(1) };
     if args.has('f') {
         return realpath(call);
     }
@@ -265,8 +265,8 @@ pub fn readlink(call: &mut Call<'_>) -> Outcome {
 
 /// `realpath FILE`.
 pub fn realpath(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    for name in args.words {
+    let args = Args::coreutils(call.args, "");
+    for name in args.operands {
         let path = call.path(name);
         if call.world.entry(&path).is_err() {
             call.blame(name, Fault::Missing);

@@ -12,7 +12,7 @@ const KERNEL: &str = "6.1.0";
 
 /// `hostname [-f] [-i] [-s]`.
 pub fn hostname(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
+    let args = Args::coreutils(call.args, "");
     let place = call.world.place();
     let text = match () {
         () if args.has('i') || args.has('I') => place.address.clone(),
@@ -58,7 +58,7 @@ pub fn whoami(call: &mut Call<'_>) -> Outcome {
 
 /// `id [-u] [-g] [-G] [-n]`.
 pub fn id(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
+    let args = Args::coreutils(call.args, "");
     let Place { user, group, groups, .. } = call.world.place().clone();
     let mut all = groups;
     if !all.contains(&group) {
@@ -180,7 +180,7 @@ pub fn arch(call: &mut Call<'_>) -> Outcome {
 
 /// `uname [-amnrs]`.
 pub fn uname(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
+    let args = Args::coreutils(call.args, "");
     let hostname = call.world.place().hostname.clone();
     let parts = [
         ('s', "Linux"),
@@ -214,8 +214,8 @@ pub fn which(call: &mut Call<'_>) -> Outcome {
 
 /// `df [-h] [PATH]...`: what holds a path, and how full it is.
 pub fn df(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "");
-    let names = if args.words.is_empty() { vec!["/"] } else { args.words.clone() };
+    let args = Args::coreutils(call.args, "");
+    let names = if args.operands.is_empty() { vec!["/"] } else { args.operands.clone() };
     let size = |kilobytes: u64| match args.has('h') {
         true if kilobytes >= 1 << 20 => {
             format!("{}.{}G", kilobytes >> 20, (kilobytes >> 10) % 1024 / 103)

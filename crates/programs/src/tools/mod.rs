@@ -22,6 +22,7 @@ mod test;
 mod time;
 
 use super::files::{Fault, Kind, whole};
+use super::getopt::Args;
 use super::shell::state::Shell;
 use super::{Flavour, Stream, World};
 use orrery_api::Str;
@@ -142,75 +143,6 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 /// The words of a text, as a shell without variables reads them.
 pub fn words_of(text: impl AsRef<str>) -> Vec<Str> {
     text.as_ref().split_whitespace().map(Str::from).collect()
-}
-
-/// Flags with one letter each that were given, their values, and the other words.
-pub struct Args<'a> {
-    pub flags: Vec<(char, &'a str)>,
-    pub words: Vec<&'a str>,
-}
-
-impl<'a> Args<'a> {
-    /// Reads words; the letters in `valued` take a value.
-    pub fn of(args: &'a [Str], valued: &str) -> Self {
-        /// Long names of flags that have a short one.
-        const LONG: [(&str, char); 12] = [
-            ("all", 'a'),
-            ("count", 'c'),
-            ("decode", 'd'),
-            ("force", 'f'),
-            ("ignore-case", 'i'),
-            ("lines", 'n'),
-            ("numeric-sort", 'n'),
-            ("parents", 'p'),
-            ("quiet", 'q'),
-            ("recursive", 'r'),
-            ("reverse", 'r'),
-            ("unique", 'u'),
-        ];
-        let mut all = Self { flags: Vec::new(), words: Vec::new() };
-        let mut rest = args.iter();
-        while let Some(arg) = rest.next() {
-            if arg == "--" {
-                all.words.extend(rest.by_ref().map(Str::as_str));
-                break;
-            }
-            if let Some(long) = arg.strip_prefix("--") {
-                let (name, value) = long.split_once('=').unwrap_or((long, ""));
-                let letter =
-                    LONG.iter().find(|(known, _)| *known == name).map(|(_, letter)| *letter);
-                all.flags.push((letter.unwrap_or('\0'), value));
-                continue;
-            }
-            let Some(letters) = arg.strip_prefix('-').filter(|letters| !letters.is_empty()) else {
-                all.words.push(arg);
-                continue;
-            };
-            for (at, letter) in letters.char_indices() {
-                if valued.contains(letter) {
-                    let behind = &letters[at + letter.len_utf8()..];
-                    let value = match behind {
-                        "" => rest.next().map_or("", Str::as_str),
-                        behind => behind,
-                    };
-                    all.flags.push((letter, value));
-                    break;
-                }
-                all.flags.push((letter, ""));
-            }
-        }
-        all
-    }
-
-    /// Whether a flag was given.
-    pub fn has(&self, letter: char) -> bool {
-        self.flags.iter().any(|(flag, _)| *flag == letter)
-    }
-
-    /// What was given with a flag, the last time.
-    pub fn value(&self, letter: char) -> Option<&'a str> {
-        self.flags.iter().rev().find(|(flag, _)| *flag == letter).map(|(_, value)| *value)
-    }
 }
 
 impl<'a> Call<'a> {

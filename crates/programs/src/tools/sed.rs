@@ -8,10 +8,9 @@ use crate::regex::Regex;
 /// `sed [-n] [-i] [-E] [-e SCRIPT] SCRIPT [FILE]...`; commands `s`, `y`, `p`, `d`, `q`, `=`, `a`,
 /// `i` and `c` with lines or patterns before them, separated by `;`.
 pub fn sed(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "ef");
-    let mut words = args.words.clone();
-    let given: Vec<&str> =
-        args.flags.iter().filter(|(flag, _)| *flag == 'e').map(|(_, value)| *value).collect();
+    let args = Args::coreutils(call.args, "ef");
+    let mut words = args.operands.clone();
+    let given: Vec<&str> = args.values('e');
     let script = match given.is_empty() {
         false => given.join("\n"),
         true if words.is_empty() => {

@@ -7,11 +7,10 @@ use orrery_sim::SharedSort;
 
 /// `sort [-rnuhVf] [-k N[,N][nr]] [-t C] [FILE]...`.
 pub fn sort(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "kto");
-    let (texts, is_whole) = call.texts(&args.words, false)?;
+    let args = Args::coreutils(call.args, "kto");
+    let (texts, is_whole) = call.texts(&args.operands, false)?;
     let mut lines: Vec<&str> = texts.iter().flat_map(|(_, text)| text.lines()).collect();
-    let keys: Vec<Key> =
-        args.flags.iter().filter_map(|(flag, value)| Key::of(*flag, value)).collect();
+    let keys: Vec<Key> = args.values('k').into_iter().filter_map(Key::of).collect();
     let border = args.value('t').filter(|border| !border.is_empty());
     let whole = Key {
         first: 0,
@@ -54,10 +53,7 @@ struct Key {
 
 impl Key {
     /// Reads `2`, `2,3` or `2nr`.
-    fn of(flag: char, text: &str) -> Option<Self> {
-        if flag != 'k' {
-            return None;
-        }
+    fn of(text: &str) -> Option<Self> {
         let (first, last) = text.split_once(',').map_or((text, None), |(a, b)| (a, Some(b)));
         let number = |text: &str| {
             let digits = text.bytes().take_while(u8::is_ascii_digit).count();
@@ -121,8 +117,8 @@ fn number(text: &str) -> f64 {
 
 /// `uniq [-cdui] [FILE]`.
 pub fn uniq(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "f");
-    let (texts, is_whole) = call.texts(&args.words, false)?;
+    let args = Args::coreutils(call.args, "f");
+    let (texts, is_whole) = call.texts(&args.operands, false)?;
     let mut groups: Vec<(&str, usize)> = Vec::new();
     for line in texts.iter().flat_map(|(_, text)| text.lines()) {
         let is_same = |last: &str| match args.has('i') {

@@ -18,7 +18,7 @@ pub fn tar(call: &mut Call<'_>) -> Outcome {
     if let Some(first) = given.first_mut().filter(|first| !first.starts_with('-')) {
         *first = format!("-{first}").into();
     }
-    let args = Args::of(&given, "fC");
+    let args = Args::coreutils(&given, "fC");
     let here = call.path(args.value('C').unwrap_or("."));
     let archive = args.value('f').filter(|name| *name != "-").map(|name| call.path(name));
     match () {
@@ -43,7 +43,7 @@ pub fn tar(call: &mut Call<'_>) -> Outcome {
 fn pack(call: &mut Call<'_>, args: &Args<'_>, here: &str, archive: Option<String>) -> Outcome {
     let (mut text, mut code, mut listed) = (String::new(), 0, String::new());
     let mut is_told = false;
-    for name in &args.words {
+    for name in &args.operands {
         let path = crate::files::whole(here, name);
         let Ok(entry) = call.world.entry(&path) else {
             let why = Fault::Missing.text();
@@ -168,7 +168,7 @@ fn unpack(call: &mut Call<'_>, args: &Args<'_>, here: &str, text: &str) -> Outco
                 .strip_prefix(word.trim_end_matches('/'))
                 .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
-        if !args.words.is_empty() && !args.words.iter().any(is_meant) {
+        if !args.operands.is_empty() && !args.operands.iter().any(is_meant) {
             continue;
         }
         if args.has('t') || args.has('v') {

@@ -7,7 +7,7 @@ use orrery_api::{Timestamp, parse_rfc3339};
 
 /// `date [-u] [-d TIME] [+FORMAT]`.
 pub fn date(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "ds");
+    let args = Args::coreutils(call.args, "ds");
     let now = Timestamp::at(call.world.now());
     let time = match args.value('d') {
         None => now,
@@ -16,7 +16,7 @@ pub fn date(call: &mut Call<'_>) -> Outcome {
             None => return call.fail(1, &format!("invalid date '{text}'")),
         },
     };
-    let format = args.words.iter().find_map(|word| word.strip_prefix('+'));
+    let format = args.operands.iter().find_map(|word| word.strip_prefix('+'));
     let usual = "%a %b %e %H:%M:%S UTC %Y";
     let format = match (format, args.has('I')) {
         (Some(format), _) => format,

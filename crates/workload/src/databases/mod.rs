@@ -4,7 +4,6 @@
 //! pod at once, and any other over the pod network; on a terminal it asks for one line after
 //! another. What a server is told is kept in its files.
 
-mod flags;
 mod mongo;
 mod mysql;
 mod postgres;

@@ -3,11 +3,11 @@
 //! Models `ping`, `use`, `insertOne`, `find`, `countDocuments` and `show dbs`. Departure: everybody
 //! is let in.
 
-use super::flags::Flags;
 use super::wire::{Query, Reply};
 use super::{Client, Database, Failure, View, make_folders};
 use orrery_api::Str;
 use orrery_programs::files::{Files, Kind};
+use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_programs::shell::Shell;
 use orrery_programs::{Stream, World};
 use orrery_sim::Fingerprint;
@@ -26,15 +26,15 @@ pub const DATABASE: Database = Database {
 const ROOT: &str = "/data/db";
 
 fn read(client: &mut Client, args: &[&str], _: &Shell) {
-    let flags = Flags::read(args, "uph", "");
+    let flags = Args::parse(args, Syntax::new(Style::Gnu, "u|username|p|h|host|port|eval"));
     client.query.database = "test".to_owned();
-    match flags.words.first().copied() {
+    match flags.operands.first().copied() {
         Some(url) if url.contains([':', '/', '.']) => client.aim(url),
         database => client.set([None, None, None, None, database]),
     }
-    client.aim(flags.flag(&["h", "host"]).unwrap_or_default());
-    client.set([None, flags.flag(&["port"]), None, None, None]);
-    if let Some(text) = flags.flag(&["eval"]) {
+    client.aim(flags.value("h|host").unwrap_or_default());
+    client.set([None, flags.value("port"), None, None, None]);
+    if let Some(text) = flags.value("eval") {
         client.tell(text);
     }
 }

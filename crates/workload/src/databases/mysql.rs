@@ -3,12 +3,12 @@
 //! Models the users that the image makes of its variables. Departure: every other user has the
 //! password of root.
 
-use super::flags::Flags;
 use super::sql::{Answer, Dialect, Session};
 use super::wire::{BARE, Query, Reply, SEEN, TYPED};
 use super::{Client, Database, Failure, View, make_folders, widths};
 use orrery_programs::Stream;
 use orrery_programs::files::Files;
+use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_programs::shell::Shell;
 
 pub const DATABASE: Database = Database {
@@ -29,15 +29,16 @@ fn is_admin(query: &Query) -> bool {
 }
 
 fn read(client: &mut Client, args: &[&str], shell: &Shell) {
-    let flags = Flags::read(args, "uhPeD", "p");
+    let syntax = Syntax::new(Style::Gnu, "u|user|h|host|P|port|e|execute|D|database");
+    let flags = Args::parse(args, Syntax { attached: "p", ..syntax });
     let [host, password] = ["MYSQL_HOST", "MYSQL_PWD"].map(|name| shell.get(name));
-    client.set([Some(&host), None, Some("root"), Some(&password), flags.words.first().copied()]);
-    let names = [["h", "host"], ["P", "port"], ["u", "user"], ["p", "password"], ["D", "database"]];
-    client.set(names.map(|names| flags.flag(&names)));
-    client.wants_password = flags.flag(&["p", "password"]) == Some("");
-    client.query.look.extend(flags.flag(&["t", "table"]).map(|_| SEEN));
-    client.query.look.extend(flags.flag(&["N", "skip-column-names"]).map(|_| BARE));
-    if let Some(text) = flags.flag(&["e", "execute"]).or(is_admin(&client.query).then_some("")) {
+    client.set([Some(&host), None, Some("root"), Some(&password), flags.operands.first().copied()]);
+    let names = ["h|host", "P|port", "u|user", "p|password", "D|database"];
+    client.set(names.map(|names| flags.value(names)));
+    client.wants_password = flags.value("p|password") == Some("");
+    client.query.look.extend(flags.value("t|table").map(|_| SEEN));
+    client.query.look.extend(flags.value("N|skip-column-names").map(|_| BARE));
+    if let Some(text) = flags.value("e|execute").or(is_admin(&client.query).then_some("")) {
         client.tell(text);
     }
 }

@@ -2,12 +2,12 @@
 //!
 //! Models the image's pg_hba.conf: clients in its pod are trusted, others need the password.
 
-use super::flags::Flags;
 use super::sql::{Answer, Dialect, Session};
 use super::wire::{BARE, Query, Reply, TYPED};
 use super::{Client, Database, Failure, View, make_folders, widths};
 use orrery_programs::Stream;
 use orrery_programs::files::Files;
+use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_programs::shell::Shell;
 
 pub const DATABASE: Database = Database {
@@ -28,23 +28,24 @@ const SOCKETS: &str = "/var/run/postgresql";
 
 fn read(client: &mut Client, args: &[&str], shell: &Shell) {
     let is_psql = client.query.program != IS_READY;
-    let flags = Flags::read(args, if is_psql { "Udhpcf" } else { "Udhpt" }, "");
+    let own = if is_psql { "c|command|f" } else { "t" };
+    let valued = format!("U|username|d|dbname|h|host|p|port|{own}");
+    let flags = Args::parse(args, Syntax::new(Style::Gnu, &valued));
     client.query.user = "root".to_owned();
     let given = ["PGHOST", "PGPORT", "PGUSER", "PGPASSWORD", "PGDATABASE"].map(|it| shell.get(it));
     client.set(given.each_ref().map(|it| Some(it.as_str())));
-    let names = [["h", "host"], ["p", "port"], ["U", "username"]];
-    let [host, port, user] = names.map(|names| flags.flag(&names));
+    let names = ["h|host", "p|port", "U|username"];
+    let [host, port, user] = names.map(|names| flags.value(names));
     client.set([host, port, user, None, None]);
-    match flags.flag(&["d", "dbname"]).or(flags.words.first().copied()) {
+    match flags.value("d|dbname").or(flags.operands.first().copied()) {
         Some(url) if url.contains("://") => client.aim(url),
         database => client.set([None, None, None, None, database]),
     }
     if client.host.starts_with('/') {
         client.host.clear();
     }
-    client.query.look.extend(flags.flag(&["t", "tuples-only"]).map(|_| BARE));
-    let commands: Vec<&str> =
-        flags.flags.iter().filter(|it| matches!(it.0, "c" | "command")).map(|it| it.1).collect();
+    client.query.look.extend(flags.value("t|tuples-only").map(|_| BARE));
+    let commands = flags.values("c|command");
     if !is_psql {
         client.tell(&address(client));
     } else if !commands.is_empty() {

@@ -2,6 +2,8 @@
 //!
 //! Models spf13/pflag: flags may stand anywhere, and unknown ones are refused.
 
+use orrery_programs::getopt::{Arg, Parser, Style};
+
 /// Flags that every command has; those that have a value end in `=`.
 const COMMON: [&str; 6] = ["help|h", "kubeconfig=", "rootfs=", "v=", "vmodule=", "dry-run"];
 
@@ -26,24 +28,24 @@ impl<'a> Arguments<'a> {
                 let (long, short) =
                     flag.trim_end_matches('=').split_once('|').unwrap_or((flag, ""));
                 if is_short {
-                    short == name || long == name
+                    short == name || long.trim_end_matches('=') == name
                 } else {
                     long.trim_end_matches('=') == name
                 }
             })
         };
-        let (mut read, mut rest) = (Self::default(), args.iter().copied());
-        while let Some(arg) = rest.next() {
-            let bare = arg.strip_prefix("--").or_else(|| arg.strip_prefix('-'));
-            let Some(bare) = bare.filter(|bare| !bare.is_empty()) else {
-                read.words.push(arg);
-                continue;
+        let (mut read, mut parser) =
+            (Self::default(), Parser::from_vec(args.to_vec(), Style::Pflag));
+        while let Some(next) = parser.next() {
+            let arg = args[args.len() - parser.remaining().len() - 1];
+            let (name, is_short) = match next {
+                Arg::Short(name) => (name, true),
+                Arg::Long(name) => (name, false),
+                Arg::Operand(operand) => {
+                    read.words.push(operand);
+                    continue;
+                }
             };
-            let (name, value) = match bare.split_once('=') {
-                Some((name, value)) => (name, Some(value)),
-                None => (bare, None),
-            };
-            let is_short = !arg.starts_with("--");
             let Some(flag) = find(name, is_short) else {
                 return Err(match is_short {
                     true => format!("unknown shorthand flag: '{name}' in {arg}"),
@@ -51,13 +53,10 @@ impl<'a> Arguments<'a> {
                 });
             };
             let long = flag.trim_end_matches('=').split('|').next().unwrap_or_default();
-            let value = match (flag.ends_with('='), value) {
-                (_, Some(value)) => value,
-                (false, None) => "true",
-                (true, None) => match rest.next() {
-                    Some(value) => value,
-                    None => return Err(format!("flag needs an argument: {arg}")),
-                },
+            let value = match flag.ends_with('=') {
+                true => parser.value().ok_or_else(|| format!("flag needs an argument: {arg}"))?,
+                false if is_short && !arg.contains(&format!("{name}=")) => "true",
+                false => parser.attached_value().unwrap_or("true"),
             };
             read.flags.push((long, value));
         }

@@ -10,10 +10,10 @@ use super::{
     unknown, warning,
 };
 use crate::certificate;
-use crate::der::{self, tag};
 use crate::kubeadm::{Authority, joined};
 use crate::tools::Unit;
 use orrery_api::bootstrap::{self, Token};
+use orrery_api::der::{self, tag};
 use orrery_api::types::Node;
 use orrery_api::{Key, Object, Resource, base64, quote};
 use orrery_programs::files::Entry;
@@ -251,7 +251,7 @@ fn signing_request(look: &Look<'_>) -> String {
     let subject = [part(10, "system:nodes"), part(3, &format!("system:node:{}", look.hostname))];
     let label = format!("kubelet of {}", look.hostname);
     let key = certificate::public_key(look.luck, &label);
-    let key = der::of_pem("PUBLIC KEY", &key).unwrap_or_default();
+    let key = der::from_pem("PUBLIC KEY", &key).unwrap_or_default();
     let inner = [der::integer(&[]), der::sequence(&subject), key, der::value(0xa0, &[])];
     let algorithm = certificate::algorithm(&certificate::SHA256_RSA);
     let whole = [der::sequence(&inner), algorithm, der::bits(&[0x80; 256])];

@@ -6,10 +6,10 @@ use sha2::{Digest, Sha256};
 
 use super::script::{ADMIN, Script, quoted};
 use super::{Arguments, Look, Outcome, WIDTH_MIN, is_answered, left, object, unanswered, unknown};
-use crate::der::{self, tag};
 use crate::kubeadm::{Authority, usual_terms};
 use crate::tools::text::columns;
 use orrery_api::bootstrap::{self, Terms, Token};
+use orrery_api::der::{self, tag};
 use orrery_api::{Resource, Timestamp, quote};
 use orrery_sim::Duration;
 
@@ -154,7 +154,7 @@ fn join_command(token: &Token, look: &Look<'_>) -> String {
 pub fn authority_hash(look: &Look<'_>) -> String {
     let own = Authority::of_cluster(look.about).own();
     let key = || {
-        let bytes = der::of_pem("CERTIFICATE", &own)?;
+        let bytes = der::from_pem("CERTIFICATE", &own)?;
         let (_, whole, _) = der::split(&bytes)?;
         let (_, inner, _) = der::split(whole)?;
         let (_, key) = *der::all(inner).get(6)?;

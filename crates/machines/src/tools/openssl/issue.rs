@@ -6,9 +6,9 @@ use super::super::{Look, Outcome};
 use super::names::Subject;
 use super::{Args, keys, text};
 use crate::certificate;
-use crate::der::{self, tag};
 use crate::{Certificate, Usage};
 use orrery_api::certificate::{instant, signature};
+use orrery_api::der::{self, tag};
 use orrery_programs::Stream;
 use orrery_sim::{Duration, Fingerprint, Time};
 
@@ -31,7 +31,7 @@ pub struct Request {
 impl Request {
     /// Reads a PEM text.
     pub fn read(text: &str) -> Option<Self> {
-        let bytes = der::of_pem(REQUEST, text)?;
+        let bytes = der::from_pem(REQUEST, text)?;
         let (_, whole, _) = der::split(&bytes)?;
         let (_, inner, _) = der::split(whole)?;
         let parts = der::all(inner);
@@ -104,11 +104,11 @@ fn configured(text: &str, key: &str) -> Option<String> {
 
 /// `openssl req`: a request, shown or made, or a certificate that signs itself.
 pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    if !args.has("-new") && !args.has("-x509") && args.value("-newkey").is_none() {
+    if !args.has("new") && !args.has("x509") && args.value("newkey").is_none() {
         return show(args, look);
     }
-    let config = args.value("-config").and_then(|name| look.read(name));
-    let given = args.value("-subj").map(Subject::parse);
+    let config = args.value("config").and_then(|name| look.read(name));
+    let given = args.value("subj").map(Subject::parse);
     let subject = match given {
         Some(Err(why)) => return Outcome::failed(1, why),
         Some(Ok(subject)) => subject,
@@ -118,7 +118,7 @@ pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         }
     };
     let mut made = Vec::new();
-    let key = match args.value("-key") {
+    let key = match args.value("key") {
         Some(name) => match look.read(name) {
             Some(text) => text.to_string(),
             None => {
@@ -128,7 +128,7 @@ pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
             }
         },
         None => {
-            let name = args.value("-keyout").unwrap_or("privkey.pem");
+            let name = args.value("keyout").unwrap_or("privkey.pem");
             let text = keys::fresh(look, name);
             let path = orrery_programs::files::whole(look.here, name);
             made.push(super::super::Deed::Write(path, text.clone().into()));
@@ -138,13 +138,13 @@ pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let Some(key) = keys::public(&key) else {
         return Outcome::failed(1, "Could not read private key\n");
     };
-    let added = args.value("-addext").and_then(|text| text.split_once('='));
+    let added = args.value("addext").and_then(|text| text.split_once('='));
     let added = added.filter(|(name, _)| *name == "subjectAltName").map(|(_, names)| names.into());
     let names: Option<String> =
         added.or_else(|| configured(config.as_deref().unwrap_or_default(), "subjectAltName"));
     let extensions = names.iter().map(|names| alternatives(names)).collect();
     let request = Request { subject, key, extensions };
-    let text = match args.has("-x509") {
+    let text = match args.has("x509") {
         false => request.to_pem(),
         true => {
             let issue = Issue { usage: Usage::Authority, ..Issue::of(&request, look, args) };
@@ -152,13 +152,13 @@ pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
             issue.sign(&request, &own, &request.key)
         }
     };
-    let mut outcome = args.write(look, "-out", text);
+    let mut outcome = super::write_output(args, look, text);
     outcome.deeds.splice(0..0, made);
     outcome
 }
 
 fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let (file, text) = args.input(look);
+    let (file, text) = super::read_input(args, look);
     let request = text.as_ref().and_then(|text| Request::read(text));
     let Some((text, request)) = text.zip(request) else {
         return Outcome::failed(
@@ -169,20 +169,20 @@ fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         );
     };
     let mut outcome = Outcome::default();
-    if args.has("-verify") {
+    if args.has("verify") {
         let said = "Certificate request self-signature verify OK\n".to_owned();
         outcome.said.push((Stream::Err, said));
     }
     let mut out = String::new();
-    if args.has("-text") {
+    if args.has("text") {
         let modulus = modulus_of(&request.key).unwrap_or_default();
         let signature = seal_of(REQUEST, &text).unwrap_or_default();
         out += &text::request(&request.subject, &modulus, &request.extensions, &signature);
     }
-    if args.has("-subject") {
+    if args.has("subject") {
         out += &format!("subject={}\n", request.subject);
     }
-    if !args.has("-noout") {
+    if !args.has("noout") {
         out += &text;
     }
     outcome.said.push((Stream::Out, out));
@@ -200,7 +200,7 @@ struct Issue {
 
 impl Issue {
     fn of(request: &Request, look: &Look<'_>, args: &Args<'_>) -> Self {
-        let days = args.value("-days").and_then(|days| days.parse().ok()).unwrap_or(30_u64);
+        let days = args.value("days").and_then(|days| days.parse().ok()).unwrap_or(30_u64);
         let mut serial = Fingerprint::new();
         serial.bytes(&request.key);
         serial.u64(look.now.as_micros());
@@ -254,7 +254,7 @@ pub fn modulus_of(public: &[u8]) -> Option<Vec<u8>> {
 
 /// The signature under a certificate or a request.
 pub fn seal_of(kind: &str, text: &str) -> Option<Vec<u8>> {
-    let bytes = der::of_pem(kind, text)?;
+    let bytes = der::from_pem(kind, text)?;
     let (_, whole, _) = der::split(&bytes)?;
     der::all(whole).get(2)?.1.get(1..).map(<[u8]>::to_vec)
 }
@@ -268,9 +268,9 @@ pub fn known_as(key: &[u8], look: &Look<'_>) -> Vec<u8> {
 
 /// `openssl x509 -req` and `openssl ca`: signs a request with the key of an authority.
 pub fn sign(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let is_ca = args.has("-keyfile");
-    let (ca, ca_key) = if is_ca { ("-cert", "-keyfile") } else { ("-CA", "-CAkey") };
-    let (file, text) = args.input(look);
+    let is_ca = args.has("keyfile");
+    let (ca, ca_key) = if is_ca { ("cert", "keyfile") } else { ("CA", "CAkey") };
+    let (file, text) = super::read_input(args, look);
     let Some(request) = text.and_then(|text| Request::read(&text)) else {
         return Outcome::failed(
             1,
@@ -278,7 +278,7 @@ pub fn sign(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         );
     };
     let file = |flag: &str| args.value(flag).and_then(|name| look.read(name));
-    let own = args.value("-signkey").or(args.value("-key")).and_then(|name| look.read(name));
+    let own = args.value("signkey").or(args.value("key")).and_then(|name| look.read(name));
     let (issuer, key) = match (file(ca), file(ca_key).or(own)) {
         (Some(authority), Some(key)) => {
             let subject = subject_of(&authority).unwrap_or_default();
@@ -300,30 +300,30 @@ pub fn sign(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         }
     };
     let mut issue = Issue::of(&request, look, args);
-    if !is_ca && !args.has("-copy_extensions") {
+    if !is_ca && !args.has("copy_extensions") {
         issue.extensions.clear();
     }
-    let extensions = file("-extfile");
+    let extensions = file("extfile");
     if let Some(names) = extensions.and_then(|text| configured(&text, "subjectAltName")) {
         issue.extensions.push(alternatives(&names));
     }
     let time = |flag: &str| args.value(flag).and_then(|text| instant(text.as_bytes()));
-    issue.not_before = time("-startdate").unwrap_or(issue.not_before);
-    issue.not_after = time("-enddate").unwrap_or(issue.not_after);
+    issue.not_before = time("startdate").unwrap_or(issue.not_before);
+    issue.not_after = time("enddate").unwrap_or(issue.not_after);
     let pem = issue.sign(&request, &issuer, &known_as(&key, look));
     let said = match is_ca {
         true => format!(
             "Using configuration from {}\nCheck that the request matches the signature\nSignature \
              ok\nThe Subject's Distinguished Name is as follows\n{}\nWrite out database with 1 new \
              entries\nDatabase updated\n",
-            args.value("-config").unwrap_or("/usr/lib/ssl/openssl.cnf"),
+            args.value("config").unwrap_or("/usr/lib/ssl/openssl.cnf"),
             request.subject
         ),
         false => {
             format!("Certificate request self-signature ok\nsubject={}\n", request.subject)
         }
     };
-    let mut outcome = args.write(look, "-out", pem);
+    let mut outcome = super::write_output(args, look, pem);
     outcome.said.insert(0, (Stream::Err, said));
     outcome
 }
@@ -331,7 +331,7 @@ pub fn sign(args: &Args<'_>, look: &Look<'_>) -> Outcome {
 /// The parts of a certificate: its subject is the sixth, its key the seventh, and extensions are
 /// the last, if it has any.
 pub fn part_of(text: &str, at: usize) -> Option<Vec<u8>> {
-    let bytes = der::of_pem("CERTIFICATE", text)?;
+    let bytes = der::from_pem("CERTIFICATE", text)?;
     let (_, whole, _) = der::split(&bytes)?;
     let (_, inner, _) = der::split(whole)?;
     der::all(inner).get(at).map(|(tag, body)| der::value(*tag, body))
@@ -368,10 +368,10 @@ const BAD_SIGNATURE: [&str; 4] = [
 
 /// `openssl verify -CAfile AUTHORITY CERTIFICATE...`.
 pub fn verify(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let authority = args.value("-CAfile").and_then(|name| look.read(name)).unwrap_or_default();
+    let authority = args.value("CAfile").and_then(|name| look.read(name)).unwrap_or_default();
     let (name, key) = (subject_of(&authority), public_in(&authority).unwrap_or_default());
     let mut outcome = Outcome::default();
-    for file in args.words() {
+    for file in &args.operands {
         let Some(text) = look.read(file) else {
             let why =
                 format!("Could not open file or uri for loading certificate file from {file}\n");
@@ -403,7 +403,7 @@ pub fn verify(args: &Args<'_>, look: &Look<'_>) -> Outcome {
 }
 
 fn is_signed_by(text: &str, by: &[u8]) -> bool {
-    let Some(bytes) = der::of_pem("CERTIFICATE", text) else { return false };
+    let Some(bytes) = der::from_pem("CERTIFICATE", text) else { return false };
     let Some((_, whole, _)) = der::split(&bytes) else { return false };
     match der::all(whole)[..] {
         [(tag, inner), _, (_, sealed)] => {

@@ -1,19 +1,19 @@
 //! Keys: made, shown, and known by their public number.
 
-use super::super::{Deed, Look, Outcome};
+use super::super::{Look, Outcome};
 use super::Args;
 use crate::certificate;
-use crate::der::{self, tag};
+use orrery_api::der::{self, tag};
 
 const OPENSSL: &str = "PRIVATE KEY";
 const TRADITIONAL: &str = "RSA PRIVATE KEY";
 
 /// The public number of a key that a PEM text holds.
 pub fn modulus(text: &str) -> Option<Vec<u8>> {
-    let inner = match der::of_pem(TRADITIONAL, text) {
+    let inner = match der::from_pem(TRADITIONAL, text) {
         Some(bytes) => bytes,
         None => {
-            let bytes = der::of_pem(OPENSSL, text)?;
+            let bytes = der::from_pem(OPENSSL, text)?;
             let (_, parts, _) = der::split(&bytes)?;
             der::all(parts).get(2)?.1.to_vec()
         }
@@ -25,7 +25,8 @@ pub fn modulus(text: &str) -> Option<Vec<u8>> {
 /// A new key, as OpenSSL 3 writes it. No two are the same.
 pub fn fresh(look: &Look<'_>, name: &str) -> String {
     let label = format!("{name} on {} at {}", look.hostname, look.now.as_micros());
-    let inner = der::of_pem(TRADITIONAL, &certificate::key(look.luck, &label)).unwrap_or_default();
+    let inner =
+        der::from_pem(TRADITIONAL, &certificate::key(look.luck, &label)).unwrap_or_default();
     let parts = [
         der::integer(&[]),
         certificate::algorithm(&certificate::RSA),
@@ -42,17 +43,17 @@ pub fn public(text: &str) -> Option<Vec<u8>> {
 
 /// `openssl genrsa [-out FILE] [BITS]` and `openssl genpkey -algorithm RSA`.
 pub fn make(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let name = args.value("-out");
+    let name = args.value("out");
     let text = fresh(look, name.unwrap_or_default());
     match name {
-        Some(_) => args.write(look, "-out", text),
+        Some(_) => super::write_output(args, look, text),
         None => Outcome::said(text),
     }
 }
 
 /// `openssl rsa` and `openssl pkey`: shows a key.
 pub fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let (file, text) = args.input(look);
+    let (file, text) = super::read_input(args, look);
     let Some(text) = text else {
         return Outcome::failed(1, format!("Could not read private key from {file}\n"));
     };
@@ -60,33 +61,20 @@ pub fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         return Outcome::failed(1, format!("Could not find private key from {file}\n"));
     };
     let mut out = String::new();
-    if args.has("-modulus") {
+    if args.has("modulus") {
         out += &format!("Modulus={}\n", super::hex(&number).to_uppercase().trim_start_matches('0'));
     }
-    if args.has("-check") {
+    if args.has("check") {
         out += "RSA key ok\n";
     }
-    if !args.has("-noout") {
-        out += &match args.has("-pubout") {
+    if !args.has("noout") {
+        out += &match args.has("pubout") {
             true => der::to_pem("PUBLIC KEY", &certificate::public(&number)),
             false => text.to_string(),
         };
     }
-    match args.value("-out") {
-        Some(_) => args.write(look, "-out", out),
+    match args.value("out") {
+        Some(_) => super::write_output(args, look, out),
         None => Outcome::said(out),
-    }
-}
-
-impl Args<'_> {
-    /// Writes what was made to the file that a flag names, or prints it.
-    pub fn write(&self, look: &Look<'_>, flag: &str, text: String) -> Outcome {
-        match self.value(flag) {
-            Some(name) => {
-                let path = orrery_programs::files::whole(look.here, name);
-                Outcome::does(Deed::Write(path, text.into()))
-            }
-            None => Outcome::said(text),
-        }
     }
 }

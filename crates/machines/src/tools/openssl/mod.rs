@@ -12,84 +12,38 @@ use std::fmt::Write as _;
 
 use super::{Look, Outcome};
 use crate::Certificate;
-use crate::der;
+use orrery_api::der;
 use orrery_api::{Str, Timestamp};
 use orrery_programs::Stream;
+use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_sim::Time;
 
-/// The arguments of a command.
-struct Args<'a>(&'a [&'a str]);
+const SYNTAX: Syntax<'static> = Syntax {
+    switches: "CAcreateserial|batch|check|dates|enddate|fingerprint|hash|issuer|modulus|new|\
+        nodes|noenc|noout|notext|pubkey|pubout|purpose|req|serial|sha1|sha256|sha384|\
+        sha512|showcerts|startdate|subject|subject_hash|text|traditional|utf8|verbose|\
+        verify|x509|x509toreq",
+    ..Syntax::new(Style::LongOnly, "*")
+};
 
-impl<'a> Args<'a> {
-    /// Flags without a value.
-    const SWITCHES: [&'static str; 34] = [
-        "-CAcreateserial",
-        "-batch",
-        "-check",
-        "-dates",
-        "-enddate",
-        "-fingerprint",
-        "-hash",
-        "-issuer",
-        "-modulus",
-        "-new",
-        "-nodes",
-        "-noenc",
-        "-noout",
-        "-notext",
-        "-pubkey",
-        "-pubout",
-        "-purpose",
-        "-req",
-        "-serial",
-        "-sha1",
-        "-sha256",
-        "-sha384",
-        "-sha512",
-        "-showcerts",
-        "-startdate",
-        "-subject",
-        "-subject_hash",
-        "-text",
-        "-traditional",
-        "-utf8",
-        "-verbose",
-        "-verify",
-        "-x509",
-        "-x509toreq",
-    ];
+/// Returns the name and text of the `-in` file, or else of stdin.
+fn read_input<'a>(args: &Args<'a>, look: &Look<'_>) -> (&'a str, Option<Str>) {
+    let name = args.value("in").unwrap_or("<stdin>");
+    let text = match name {
+        "<stdin>" | "-" | "/dev/stdin" => look.input.map(Str::from),
+        name => look.read(name),
+    };
+    (name, text)
+}
 
-    fn has(&self, flag: &str) -> bool {
-        self.0.contains(&flag)
-    }
-
-    fn value(&self, flag: &str) -> Option<&'a str> {
-        let at = self.0.iter().position(|arg| *arg == flag)?;
-        self.0.get(at + 1).copied()
-    }
-
-    /// The words that belong to no flag.
-    fn words(&self) -> Vec<&'a str> {
-        let mut words = Vec::new();
-        let mut rest = self.0.iter();
-        while let Some(arg) = rest.next() {
-            match () {
-                () if Self::SWITCHES.contains(arg) => {}
-                () if arg.starts_with('-') => _ = rest.next(),
-                () => words.push(*arg),
-            }
+/// Writes `text` to the `-out` file, or else to stdout.
+fn write_output(args: &Args<'_>, look: &Look<'_>, text: String) -> Outcome {
+    match args.value("out") {
+        Some(name) => {
+            let path = orrery_programs::files::whole(look.here, name);
+            Outcome::does(super::Deed::Write(path, text.into()))
         }
-        words
-    }
-
-    /// The file that is read, and its text; without one it is what is piped in.
-    fn input(&self, look: &Look<'_>) -> (&'a str, Option<Str>) {
-        let name = self.value("-in").unwrap_or("<stdin>");
-        let text = match name {
-            "<stdin>" | "-" | "/dev/stdin" => look.input.map(Str::from),
-            name => look.read(name),
-        };
-        (name, text)
+        None => Outcome::said(text),
     }
 }
 
@@ -117,9 +71,9 @@ pub fn openssl(args: &[&str], look: &Look<'_>) -> Outcome {
     let Some((command, args)) = args.split_first() else {
         return Outcome::failed(1, "openssl: name a command, such as x509\n");
     };
-    let args = Args(args);
+    let args = Args::parse(args, SYNTAX);
     match *command {
-        "ca" | "x509" if args.has("-req") || *command == "ca" => issue::sign(&args, look),
+        "ca" | "x509" if args.has("req") || *command == "ca" => issue::sign(&args, look),
         "genpkey" | "genrsa" => keys::make(&args, look),
         "pkey" | "rsa" => keys::show(&args, look),
         "req" => issue::req(&args, look),
@@ -141,8 +95,7 @@ fn connect(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         ("2380", "/etc/kubernetes/pki/etcd/peer.crt"),
         ("10250", "/var/lib/kubelet/pki/kubelet.crt"),
     ];
-    let (host, port) =
-        args.value("-connect").and_then(|to| to.rsplit_once(':')).unwrap_or_default();
+    let (host, port) = args.value("connect").and_then(|to| to.rsplit_once(':')).unwrap_or_default();
     let is_here =
         [look.ip.as_str(), look.hostname.as_str(), "localhost", "127.0.0.1"].contains(&host);
     let file = SERVERS.iter().find(|(own, _)| is_here && *own == port).map(|(_, file)| *file);
@@ -159,7 +112,7 @@ fn connect(args: &Args<'_>, look: &Look<'_>) -> Outcome {
 
 /// `openssl x509`: shows a certificate.
 fn x509(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let (file, text) = args.input(look);
+    let (file, text) = read_input(args, look);
     let Some(text) = text else {
         return Outcome::failed(
             1,
@@ -179,22 +132,22 @@ fn x509(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let issuer = issue::issuer_of(&text).unwrap_or_default();
     let (begins, ends) = (date(*not_before), date(*not_after));
     let mut out = String::new();
-    for arg in args.0 {
-        out += &match *arg {
-            "-subject" => format!("subject={subject}\n"),
-            "-issuer" => format!("issuer={issuer}\n"),
-            "-startdate" => format!("notBefore={begins}\n"),
-            "-enddate" => format!("notAfter={ends}\n"),
-            "-dates" => format!("notBefore={begins}\nnotAfter={ends}\n"),
-            "-text" => text::whole(&text, &certificate),
-            "-modulus" => {
+    for (flag, _) in &args.flags {
+        out += &match *flag {
+            "subject" => format!("subject={subject}\n"),
+            "issuer" => format!("issuer={issuer}\n"),
+            "startdate" => format!("notBefore={begins}\n"),
+            "enddate" => format!("notAfter={ends}\n"),
+            "dates" => format!("notBefore={begins}\nnotAfter={ends}\n"),
+            "text" => text::whole(&text, &certificate),
+            "modulus" => {
                 let key = issue::public_in(&text).unwrap_or_default();
                 let number = issue::modulus_of(&key).unwrap_or_default();
                 let digits = hex(&number).to_uppercase();
                 format!("Modulus={}\n", digits.trim_start_matches('0'))
             }
-            "-pubkey" => der::to_pem("PUBLIC KEY", &issue::public_in(&text).unwrap_or_default()),
-            "-serial" => {
+            "pubkey" => der::to_pem("PUBLIC KEY", &issue::public_in(&text).unwrap_or_default()),
+            "serial" => {
                 let serial = issue::serial_of(&text).unwrap_or_default();
                 format!("serial={}\n", hex(&serial).to_uppercase())
             }
@@ -202,17 +155,17 @@ fn x509(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         };
     }
     let mut outcome = Outcome::default();
-    match args.value("-ext").map(|wanted| text::some(&text, wanted)) {
+    match args.value("ext").map(|wanted| text::some(&text, wanted)) {
         Some(Some(found)) => out += &found,
         Some(None) => outcome.said.push((Stream::Err, "No extensions in certificate\n".into())),
         None => {}
     }
-    if let Some(seconds) = args.value("-checkend").and_then(|text| text.parse::<u64>().ok()) {
+    if let Some(seconds) = args.value("checkend").and_then(|text| text.parse::<u64>().ok()) {
         let ends = *not_after <= look.now + orrery_sim::Duration::from_secs(seconds);
         let said = if ends { "Certificate will expire\n" } else { "Certificate will not expire\n" };
         return Outcome { code: i32::from(ends), ..Outcome::said(out + said) };
     }
-    if !args.has("-noout") {
+    if !args.has("noout") {
         out += &text;
     }
     outcome.said.push((Stream::Out, out));

@@ -1,6 +1,6 @@
 //! Names in certificates, with their parts in the order in which somebody has written them.
 
-use crate::der::{self, tag};
+use orrery_api::der::{self, tag};
 
 /// The parts of a name that people write, by their numbers in X.520.
 const KINDS: [(&str, u8); 8] = [

@@ -7,7 +7,8 @@ use std::fmt::Write as _;
 
 use super::names::Subject;
 use super::{date, issue};
-use crate::{Certificate, der};
+use crate::Certificate;
+use orrery_api::der;
 
 /// An extension as it is printed.
 struct Extension {

@@ -12,8 +12,8 @@ use super::{Args, Call, Outcome};
 
 /// `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE]...`.
 pub fn awk(call: &mut Call<'_>) -> Outcome {
-    let args = Args::of(call.args, "Fvf");
-    let mut words = args.words.clone();
+    let args = Args::coreutils(call.args, "Fvf");
+    let mut words = args.operands.clone();
     let file;
     let source = match args.value('f') {
         Some(name) => match call.read(name) {
@@ -39,7 +39,7 @@ pub fn awk(call: &mut Call<'_>) -> Outcome {
     if let Some(border) = args.value('F') {
         run.set("FS", &border.replace("\\t", "\t"));
     }
-    for (_, value) in args.flags.iter().filter(|(flag, _)| *flag == 'v') {
+    for value in args.values('v') {
         if let Some((name, value)) = value.split_once('=') {
             run.set(name, value);
         }

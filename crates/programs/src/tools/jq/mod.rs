@@ -31,8 +31,8 @@ pub fn jq(call: &mut Call<'_>) -> Outcome {
             _ => given.push(arg.clone()),
         }
     }
-    let args = Args::of(&given, "");
-    let mut words = args.words.clone();
+    let args = Args::coreutils(&given, "");
+    let mut words = args.operands.clone();
     let source = if words.is_empty() { "." } else { words.remove(0) };
     let filter = match parse::parse(source) {
         Ok(filter) => filter,

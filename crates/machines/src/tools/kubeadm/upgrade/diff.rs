@@ -26,20 +26,9 @@ pub fn run(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     Ok(Outcome::said(out))
 }
 
-/// How two texts with as many lines differ.
+/// Formats a unified diff of a manifest, without context lines.
 fn between(path: &str, old: &str, new: &str) -> String {
-    let pairs: Vec<(usize, (&str, &str))> =
-        (1..).zip(old.lines().zip(new.lines())).filter(|(_, (old, new))| old != new).collect();
-    let mut out = String::new();
-    let mut rest = &pairs[..];
-    while let Some((first, _)) = rest.first() {
-        let count = (*first..).zip(rest).take_while(|(at, (line, _))| at == line).count();
-        let place = if count == 1 { first.to_string() } else { format!("{first},{count}") };
-        out += &format!("@@ -{place} +{place} @@\n");
-        rest[..count].iter().for_each(|(_, (old, _))| out += &format!("-{old}\n"));
-        rest[..count].iter().for_each(|(_, (_, new))| out += &format!("+{new}\n"));
-        rest = &rest[count..];
-    }
+    let out = orrery_api::diff::unified_with_context(old, new, 0);
     if out.is_empty() { out } else { format!("--- {path}\n+++ new manifest\n{out}") }
 }
 
