@@ -66,3 +66,29 @@ fn moments_are_found_by_their_times_where_events_are_counted_otherwise() {
     assert_eq!(opened.done().len(), session.done().len());
     assert!(opened.is_at_head());
 }
+
+#[test]
+fn new_keywords_mean_the_same_as_the_old_ones() {
+    let script = "nodes 2\nnode extra rented=no\nbegan 5s\nworsen node-1 node-2 loss=10%\n\
+                  mend node-1 node-2 anyway\nmend all\ntold 0 6s First\naside <<EOF\nwait 1s\nEOF\n\
+                  words en <<EOF\n# Title\n\n## First\n\nText.\nEOF\n";
+    let aliases = [
+        ("rented", "provisioned"),
+        ("began", "started"),
+        ("worsen", "degrade"),
+        ("mend", "heal"),
+        ("anyway", "optional"),
+        ("told", "beat-at"),
+        ("aside", "stash"),
+        ("words", "text"),
+    ];
+    let parse = |text: &str| {
+        let (script, errors) = orrery::scenario::Script::parse(text);
+        assert_eq!(errors, [], "{text}");
+        let actions: Vec<_> = script.steps.iter().map(|step| &step.action).collect();
+        format!("{:?}", (&script.config, actions, &script.beats, &script.desk))
+    };
+    for (old, new) in aliases {
+        assert_eq!(parse(&script.replace(old, new)), parse(script), "{new}");
+    }
+}

@@ -72,7 +72,7 @@ pub fn run(args: &[Str], cloud: &mut Cloud, now: Time) -> Said {
         ["disks"] => Said::Table(disks(cloud)),
         ["bill"] => Said::Table(bill::rows(cloud, now)),
         ["add", name] => deed(Deed::Add, name),
-        ["stranger", name] => deed(Deed::AddStranger, name),
+        ["unmanaged" | "stranger", name] => deed(Deed::AddStranger, name),
         ["start", name] => deed(Deed::Start, name),
         ["stop", name] => deed(Deed::Stop, name),
         ["delete", name] => deed(Deed::Delete, name),

@@ -33,7 +33,7 @@ pub fn read(
             // Routes are made every ten seconds.
             Ok(Some(vec![Action::Wait(Duration::from_secs(10))]))
         }
-        "add" | "stranger" => {
+        "add" | "unmanaged" | "stranger" => {
             setup.keep_spare(escape::plain(words.need("the name of the machine")?.text));
             Ok(None)
         }

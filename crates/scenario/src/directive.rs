@@ -37,7 +37,8 @@ pub fn command(
     name: Word<'_>,
     words: &mut Words<'_>,
 ) -> Result<Command, Problem> {
-    let anyway = !matches!(name.text, "type" | "send") && words.cut_last("anyway");
+    let anyway = !matches!(name.text, "type" | "send")
+        && (words.cut_last("optional") || words.cut_last("anyway"));
     let command = Hands { config, places, anyway }.command(name, words)?;
     words.end()?;
     Ok(command)
@@ -113,7 +114,7 @@ impl Hands<'_> {
                 }
             }
             "cut" => self.cut(words)?,
-            "worsen" => self.worsen(words)?,
+            "degrade" | "worsen" => self.worsen(words)?,
             "partition" => self.partition(words)?,
             "etcd" => Command::Member { host: self.host(words)?, deed: member_deed(words)? },
             "timers" => match words.need("align or spread")? {
@@ -133,11 +134,11 @@ impl Hands<'_> {
             "send" => outside::input(words)?,
             "hang-up" => Command::HangUp { line: words.need("the number of a line")?.number()? },
             "isolate" => Command::Isolate { host: self.host(words)? },
-            "mend" if words.clone().next().is_some_and(|word| word.text == "all") => {
+            "heal" | "mend" if words.clone().next().is_some_and(|word| word.text == "all") => {
                 words.next();
                 Command::MendAll
             }
-            "mend" => Command::Mend { a: self.host(words)?, b: self.host(words)? },
+            "heal" | "mend" => Command::Mend { a: self.host(words)?, b: self.host(words)? },
             _ => return Err(name.problem(format!("no such directive; there are {DIRECTIVES}"))),
         })
     }

@@ -241,11 +241,13 @@ impl Reader {
                 let undone = undone(words)?;
                 Action::Stand { branch, moment, undone, record: record(words)? }
             }
-            "beat" | "told" | "show" | "goal" | "words" => self.tell(name, words, lines)?,
+            "beat" | "beat-at" | "told" | "show" | "goal" | "text" | "words" => {
+                self.tell(name, words, lines)?
+            }
             "back" if words.clone().next().is_some_and(|word| word.text == "to") => {
                 self.back_to(words)?
             }
-            "select" | "typing" | "draft" | "aside" => self.lay(name, words, lines)?,
+            "select" | "typing" | "draft" | "stash" | "aside" => self.lay(name, words, lines)?,
             _ => {
                 let config = &self.setup.config;
                 let places = self.places.get_or_insert_with(|| Places::new(config));
@@ -269,7 +271,7 @@ impl Reader {
                 // What it comes to is known when it has been read.
                 Action::Beat(Vec::new())
             }
-            "told" => {
+            "beat-at" | "told" => {
                 let branch = self.branch(words)?;
                 let moment =
                     words.need("a time since the start")?.moment(self.setup.config.start)?;

@@ -87,7 +87,7 @@ impl Setup {
                 Ok(())
             }),
             "cluster" => self.cluster(words),
-            "began" => words.need("when it was switched on").and_then(|word| {
+            "started" | "began" => words.need("when it was switched on").and_then(|word| {
                 self.config.start = Time::from_micros(word.micros()?);
                 match self.config.start.as_secs() {
                     0..=SECONDS_MAX => Ok(()),
@@ -479,7 +479,7 @@ fn amount(machine: &mut Machine, word: Word<'_>) -> Result<(), Problem> {
         machine.pods = pods.number()?;
     } else if let Some(joined) = word.after("joined=") {
         machine.has_joined = is_yes(joined)?;
-    } else if let Some(rented) = word.after("rented=") {
+    } else if let Some(rented) = word.after("provisioned=").or_else(|| word.after("rented=")) {
         machine.is_spare = !is_yes(rented)?;
     } else if let Some(name) = word.after("runtime=") {
         let found = Engine::ALL.into_iter().find(|engine| engine.name() == name.text);
