@@ -8,10 +8,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::console::{Stopwatch, run};
-use crate::files::remove_directory;
+use crate::files::{at, remove_directory};
 use crate::modules::Profile;
 use crate::tools::Bindgen;
-use crate::{Result, install, page, size, tools, unknown};
+use crate::{Result, install, javascript, page, size, tools, unknown};
 
 /// The longest all wasm tests together may take in the browser.
 const WASM_TESTS_SECONDS_MAX: &str = "300";
@@ -93,6 +93,7 @@ fn timed(title: &str, work: impl FnOnce() -> Result<()>) -> Result<String> {
 
 fn lint(_filter: &[String]) -> Result<()> {
     cargo("fmt --all --check")?;
+    javascript::check()?;
     tools::wasm_target()?;
     // The page and its tests mean something in wasm only, everything else natively only.
     cargo("clippy --all-targets -- --deny warnings")?;
@@ -109,7 +110,7 @@ fn lint(_filter: &[String]) -> Result<()> {
 fn native(filter: &[String]) -> Result<()> {
     run(tools::cargo().args(["test", "--no-fail-fast", "--"]).args(filter))?;
     let mut table = tools::cargo();
-    run(table.args(["test", "--package", "schema", "--"]).args(filter))
+    run(table.args(["test", "--package", "schema", "--package", "xtask", "--"]).args(filter))
 }
 
 fn wasm(filter: &[String]) -> Result<()> {
@@ -139,8 +140,7 @@ fn e2e(filter: &[String]) -> Result<()> {
         name.ends_with(".spec.mjs")
             && (filter.is_empty() || filter.iter().any(|part| name.contains(part)))
     };
-    let entries =
-        fs::read_dir(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    let entries = fs::read_dir(&folder).map_err(at(&folder))?;
     let mut specs: Vec<PathBuf> =
         entries.flatten().map(|entry| entry.path()).filter(wanted).collect();
     specs.sort();
@@ -171,6 +171,6 @@ fn capabilities(chromium: &Path) -> Result<PathBuf> {
         "{{\"goog:chromeOptions\": {{\"binary\": {:?}, \"args\": {CHROMIUM_FLAGS:?}}}}}",
         chromium.to_string_lossy()
     );
-    fs::write(&file, json).map_err(|error| format!("{}: {error}", file.display()))?;
+    fs::write(&file, json).map_err(at(&file))?;
     Ok(file)
 }

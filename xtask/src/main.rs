@@ -17,6 +17,7 @@ mod checks;
 mod console;
 mod files;
 mod install;
+mod javascript;
 mod modules;
 mod page;
 mod serve;
@@ -40,6 +41,7 @@ cargo xtask COMMAND
                           (what follows -- goes to that step's own runner, as a filter)
   bench [NAME...] [--browser]
                           measure natively, or in a headless browser
+  picture                 take the screenshots of the README again
   schema                  write the field table of the API anew from the recorded OpenAPI document
 
 serve and build need Rust alone; with Node.js 20 or newer the page gets its code editor.
@@ -60,6 +62,7 @@ fn main() -> ExitCode {
         "package" => page::package(rest),
         "test" => checks::run_steps(rest),
         "bench" => bench::run_benches(rest),
+        "picture" => page::picture(rest),
         "schema" => write_schema(rest),
         "editor" => page::editor(rest),
         "engine" => page::engine(rest),

@@ -48,6 +48,15 @@ pub fn package(args: &[String]) -> Result<()> {
     })
 }
 
+/// Runs `cargo xtask picture`: builds the page and takes the README's screenshots.
+pub fn picture(args: &[String]) -> Result<()> {
+    if let Some(argument) = args.first() {
+        return Err(unknown("picture", argument));
+    }
+    build_page(Profile::Release, &dist())?;
+    run(tools::browser_script()?.arg("tests/e2e/picture.mjs"))
+}
+
 /// `cargo xtask editor`, which Trunk runs before it builds the page.
 pub fn editor(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {

@@ -203,7 +203,7 @@ pub fn npm_packages(folder: &str) -> Result<()> {
             "--no-audit",
             "--no-fund",
         ]))?;
-        fs::write(&stamp, &lock).map_err(|error| format!("{}: {error}", stamp.display()))
+        fs::write(&stamp, &lock).map_err(crate::files::at(&stamp))
     })
 }
 
@@ -270,7 +270,7 @@ fn cache_dir() -> Result<PathBuf> {
 /// The version of a package in Cargo.lock.
 fn locked_version(package: &str) -> Result<String> {
     let path = root().join("Cargo.lock");
-    let lock = fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;
+    let lock = fs::read_to_string(&path).map_err(crate::files::at(&path))?;
     let mut lines = lock.lines();
     let name_line = format!("name = \"{package}\"");
     lines
