@@ -1,5 +1,6 @@
 //! Test fixtures: YAML and JSON as values, and the recorded conformance cases.
 
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use orrery_api::{Resource, Value};
@@ -10,15 +11,21 @@ pub fn recordings(kind: &str) -> PathBuf {
     named(kind).unwrap_or_else(|| checkout().join("tests/recordings").join(kind))
 }
 
-/// Test data that others wrote and that is therefore no part of the repository: in the folder
-/// `$ORRERY_CONFORMANCE`, by default in `../shared/conformance`. `tests/recordings/outside.sha256`
-/// names the files. Without them their tests are left out, which is said, except in CI.
+/// Returns the directory of third-party test data, which is not part of the repository.
+///
+/// It is below `$ORRERY_CONFORMANCE`, by default `../shared/conformance`;
+/// `tests/recordings/outside.sha256` lists its files. Without it, the calling test is reported as
+/// skipped, unless CI asked for the data by setting the variable.
 pub fn outside(kind: &str) -> Option<PathBuf> {
     let beside = checkout().join("../shared/conformance").join(kind);
     let found = named(kind).or_else(|| Some(beside).filter(|folder| folder.is_dir()));
     if found.is_none() {
-        assert!(std::env::var_os("CI").is_none(), "CI needs {kind}: set ORRERY_CONFORMANCE");
-        println!("left out: no {kind} here; set ORRERY_CONFORMANCE to the folder that has it");
+        let is_set = |name: &str| std::env::var_os(name).is_some();
+        assert!(!(is_set("CI") && is_set("ORRERY_CONFORMANCE")), "ORRERY_CONFORMANCE lacks {kind}");
+        let thread = std::thread::current();
+        let test = thread.name().unwrap_or("a test");
+        // The test harness would hide the output of `eprintln!` for a test that passes.
+        _ = writeln!(std::io::stderr(), "skipped: {test} needs {kind}/ in $ORRERY_CONFORMANCE");
     }
     found
 }
