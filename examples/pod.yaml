@@ -2,10 +2,10 @@ apiVersion: v1
 kind: Pod
 metadata:
   name : myapp-pod
-  labels : # 넣고 싶은 만큼 넣으면 됨
+  labels : # selectors match these key-value pairs
     app : myapp
     type : front-end
 spec: 
-  containers: # List
+  containers: # one entry per container
     - name: nginx-container
       image: nginx 

@@ -6,7 +6,7 @@ metadata:
     app: myapp
     type: front-end
 spec:
-  template: # 추가 요소
+  template: # every replica is created from this pod template
     containers:
       - name: rc-container
         image: nginx:latest
