@@ -50,6 +50,7 @@
 
 pub mod api;
 pub mod cluster;
+pub mod scenario;
 #[cfg(feature = "serve")]
 pub mod serve;
 #[doc(hidden)]
@@ -85,8 +86,6 @@ pub use orrery_network as network;
 pub use orrery_programs as programs;
 #[doc(inline)]
 pub use orrery_proxy as proxy;
-#[doc(inline)]
-pub use orrery_scenario as scenario;
 #[doc(inline)]
 pub use orrery_scheduler as scheduler;
 #[doc(inline)]

@@ -1,32 +1,17 @@
-//! What recordings of the real kubectl say, compared with what ours prints.
+//! Plays transcripts recorded on real clusters and compares the output of every command.
 //!
-//! `tests/known_failures` lists what differs still; an entry that has come right must go.
+//! `tests/known_failures` pins the commands that still differ.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
-use orrery::scenario::{self, Script};
+use orrery::api::diff;
+use orrery::scenario::{self, Action, Script, Transcript, normalise};
 
+use super::known_failures::{self, Differences};
 use super::player::{played, run};
 use orrery::sim::SharedSort;
 use orrery_testkit::recordings;
-
-/// The commands that are known to differ: of each case, their numbers with the reasons.
-fn known_failures() -> BTreeMap<String, BTreeMap<usize, String>> {
-    let text = include_str!("../known_failures");
-    let mut known: BTreeMap<String, BTreeMap<usize, String>> = BTreeMap::new();
-    let is_ours =
-        |line: &&str| !line.is_empty() && !line.starts_with('#') && !line.starts_with("manifest:");
-    for line in text.lines().filter(is_ours) {
-        let mut words = line.splitn(3, ' ');
-        let mut word = || words.next().unwrap_or_else(|| panic!("CASE COMMAND REASON: {line}"));
-        let (case, command, reason) = (word(), word(), word());
-        let command = command.parse().unwrap_or_else(|_| panic!("no number: {line}"));
-        known.entry(case.to_owned()).or_default().insert(command, reason.to_owned());
-    }
-    known
-}
 
 #[test]
 fn recorded_commands_print_what_they_printed() {
@@ -116,10 +101,9 @@ fn files(kind: &str) -> Vec<PathBuf> {
     files
 }
 
-/// Plays all recordings of a folder; how many of their lines are equal.
+/// Plays all recordings of a directory and returns the number of matching lines.
 fn compare(kind: &str) -> usize {
-    let (known, mut equal) = (known_failures(), 0);
-    let mut wrong = Vec::new();
+    let (mut found, mut cases, mut equal) = (Differences::new(), Vec::new(), 0);
     for file in files(kind) {
         let name = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
         let name = if kind == "kubectl" { name } else { format!("{kind}/{name}") };
@@ -128,16 +112,24 @@ fn compare(kind: &str) -> usize {
         assert_eq!(problems, [], "{name}");
         let transcript = scenario::run(&script);
         equal += transcript.lines().0;
-        let none = BTreeMap::new();
-        let known = known.get(&name).unwrap_or(&none);
-        let found: BTreeMap<usize, String> = transcript.differences().collect();
-        let new = found.iter().filter(|(command, _)| !known.contains_key(command));
-        wrong.extend(new.map(|(command, text)| format!("{name} {command}, {text}")));
-        let gone = known.keys().filter(|command| !found.contains_key(command));
-        wrong.extend(gone.map(|command| {
-            format!("{name} {command} is as recorded now: take it out of tests/known_failures")
-        }));
+        for (command, summary) in transcript.differences() {
+            let difference = output_diff(&transcript, command).unwrap_or(summary);
+            found.insert(format!("{name} {command}"), difference);
+        }
+        cases.push(name);
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    known_failures::check(|case| cases.iter().any(|played| played == case), found);
     equal
+}
+
+/// Diffs the recorded and actual output of a command, counted from 1, if they differ.
+fn output_diff(transcript: &Transcript, command: usize) -> Option<String> {
+    let steps = transcript.script.steps.iter().zip(&transcript.played);
+    let mut commands = steps.filter_map(|(step, played)| match &step.action {
+        Action::Run { expected, .. } if step.line > 0 => Some((expected, &played.output)),
+        _ => None,
+    });
+    let (expected, output) = commands.nth(command.checked_sub(1)?)?;
+    let [expected, output] = [expected.as_ref()?, output.as_ref()?].map(|text| normalise(text));
+    Some(diff::unified_with_context(&expected, &output, 0)).filter(|diff| !diff.is_empty())
 }

@@ -11,6 +11,7 @@ mod etcd_simulation;
 mod faults;
 mod fuzz;
 mod installed_simulation;
+mod known_failures;
 mod manifest;
 mod manifest_conformance;
 mod network_conformance;

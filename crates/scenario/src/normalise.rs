@@ -15,10 +15,10 @@ const RANDOM_MARK: &str = "XXXXX";
 
 /// How many of the lines that were expected an output has, and how many there were.
 pub fn common_lines(expected: &str, output: &str) -> (usize, usize) {
-    let (expected, output) = (normalise(expected), normalise(output));
+    let (expected, output) = (masked(expected, Mask::Elapsed), masked(output, Mask::Elapsed));
     let mut found: Vec<&str> = output.lines().collect();
     let has = |line: &str| {
-        let at = found.iter().position(|other| *other == line);
+        let at = found.iter().position(|other| line_matches(line, other));
         at.map(|at| found.swap_remove(at)).is_some()
     };
     let wanted = expected.lines().filter(|line| !line.is_empty());
@@ -30,8 +30,40 @@ pub fn common_lines(expected: &str, output: &str) -> (usize, usize) {
 /// made one, rows of tables and of events and variables sorted, and what a `port-forward` in the
 /// background says behind the rest.
 pub fn normalise(output: &str) -> String {
+    masked(output, Mask::All)
+}
+
+/// Which durations are replaced by `AGE`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mask {
+    All,
+    /// Configured durations, such as a toleration's `300s`, stay.
+    Elapsed,
+}
+
+/// Compares two masked lines. A recorded `AGE` also matches a configured duration.
+fn line_matches(expected: &str, found: &str) -> bool {
+    expected == found || expected.contains("AGE") && expected == line_of(found, Mask::All)
+}
+
+/// Returns whether a duration (or CPU quantity) that follows `prefix` on its line is configured.
+fn is_configured(prefix: &str) -> bool {
+    const PHRASES: [&str; 6] =
+        ["op=Exists for", "NoExecute for", "up to", "retry after", "timeout reached:", "Duration:"];
+    /// YAML keys whose values are measured.
+    const MEASURED: [&str; 2] = ["averageValue", "window"];
+    let prefix = prefix.trim();
+    let key = prefix.trim_start_matches("- ").strip_suffix(':').unwrap_or_default();
+    let is_yaml_key = key.starts_with(|c: char| c.is_ascii_lowercase()) && !key.contains(' ');
+    PHRASES.iter().any(|phrase| prefix.ends_with(phrase))
+        || is_yaml_key && !MEASURED.contains(&key)
+        // The row of allocated resources in `kubectl describe node`.
+        || prefix.starts_with("cpu  ") || prefix == "cpu"
+}
+
+fn masked(output: &str, mask: Mask) -> String {
     let lines = output.lines().filter(|line| !is_job(line));
-    let mut lines: Vec<String> = lines.map(|line| spaces(&line_of(line))).collect();
+    let mut lines: Vec<String> = lines.map(|line| spaces(&line_of(line, mask))).collect();
     lines.shared_sort_by_key(|line| line.starts_with("Handling connection for "));
     sort_logs(&mut lines);
     sort_tables(&mut lines);
@@ -46,24 +78,26 @@ pub fn normalise(output: &str) -> String {
 /// The first line in which two outputs differ once they are normalised: what was expected there and
 /// what was found, `None` where one of them has ended. `None` altogether when they are equal.
 pub fn first_difference(expected: &str, found: &str) -> Option<(Option<String>, Option<String>)> {
-    let (expected, found) = (normalise(expected), normalise(found));
+    let (expected, found) = (masked(expected, Mask::Elapsed), masked(found, Mask::Elapsed));
     let (mut a, mut b) = (expected.lines(), found.lines());
     loop {
         match (a.next(), b.next()) {
             (None, None) => return None,
-            (a, b) if a == b => {}
+            (Some(a), Some(b)) if line_matches(a, b) => {}
             (a, b) => return Some((a.map(Into::into), b.map(Into::into))),
         }
     }
 }
 
 /// One line with everything replaced that differs from run to run.
-fn line_of(line: &str) -> String {
+fn line_of(line: &str, mask: Mask) -> String {
     let mut out = String::with_capacity(line.len());
     let mut at = 0;
     while let Some(c) = line[at..].chars().next() {
         let before = line[..at].chars().next_back();
-        match replacement(&line[at..], before) {
+        let is_kept =
+            |word: &str| word == "AGE" && mask == Mask::Elapsed && is_configured(&line[..at]);
+        match replacement(&line[at..], before).filter(|(_, word)| !is_kept(word)) {
             Some((len, word)) => {
                 out.push_str(word);
                 at += len;
@@ -351,6 +385,17 @@ mod tests {
         check("web  1 (7s ago)  2m", "web  1 (AGE ago)  AGE");
         check("  3s (x5 over 2m11s)  kubelet", "  AGE (x5 over AGE)  kubelet");
         check("f(7s) (8s", "f(7s) (8s");
+    }
+
+    #[test]
+    fn configured_durations_are_compared() {
+        let toleration = |duration: &str| format!("  not-ready:NoExecute op=Exists for {duration}");
+        assert!(first_difference(&toleration("300s"), &toleration("30s")).is_some());
+        assert_eq!(common_lines(&toleration("300s"), &toleration("30s")), (0, 1));
+        assert_eq!(first_difference(&toleration("300s"), &toleration("300s")), None);
+        assert_eq!(first_difference(&toleration("AGE"), &toleration("30s")), None);
+        assert!(first_difference("      cpu: 100m", "      cpu: 200m").is_some());
+        assert_eq!(first_difference("window: 10s\nweb   5m", "window: 12s\nweb   7s"), None);
     }
 
     #[test]

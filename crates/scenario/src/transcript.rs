@@ -54,6 +54,11 @@ impl Verdict {
 }
 
 impl Transcript {
+    /// Counts the commands in the script, including those whose output is not compared.
+    pub fn commands(&self) -> usize {
+        self.steps().filter(|(step, _)| matches!(step.action, Action::Run { .. })).count()
+    }
+
     /// How many commands were as expected, and of how many something was expected.
     pub fn score(&self) -> (usize, usize) {
         let commands =

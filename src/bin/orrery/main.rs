@@ -20,7 +20,6 @@ use orrery::cluster::Config;
 use orrery::cluster::portable::Export;
 use orrery::etcd::raft::conform::{self, Suite};
 use orrery::manifest;
-use orrery::scenario::link::Unreadable;
 use orrery::scenario::{self, ManifestVerdict, Manifests, Runner, Script, Transcript};
 use orrery::sim::SharedSort;
 
@@ -126,11 +125,7 @@ fn link(files: &[String]) -> Outcome {
 fn open(links: &[String]) -> Outcome {
     let [link] = links else { return Err("usage: orrery open LINK".to_owned()) };
     let hash = link.split_once('#').map_or(link.as_str(), |(_, hash)| hash);
-    let read = scenario::link::read(hash).map_err(|why| match why {
-        Unreadable::Newer(form) => format!("a newer version wrote this link, in the form {form}"),
-        Unreadable::Damaged => "this is no link, or a damaged one".to_owned(),
-        Unreadable::TooLong => "there is more in this link than a script may have".to_owned(),
-    })?;
+    let read = scenario::link::read(hash).map_err(|error| error.to_string())?;
     print!("{}", read.text);
     if !read.is_whole {
         eprintln!("the end of this link is missing");
@@ -149,15 +144,19 @@ fn conform(args: &[String]) -> Outcome {
     for path in paths {
         files.extend(files_below(Path::new(path), "case")?);
     }
-    let (mut matched, mut compared, mut well, mut lines) = (0, 0, true, (0, 0));
+    let (mut recorded, mut compared, mut matched) = (0, 0, 0);
+    let (mut well, mut lines) = (true, (0, 0));
     for file in &files {
         let transcript = scenario::run(&read(file)?);
+        recorded += transcript.commands();
         let score = transcript.score();
         (matched, compared) = (matched + score.0, compared + score.1);
         let of_file = transcript.lines();
         lines = (lines.0 + of_file.0, lines.1 + of_file.1);
         well &= tell(file, &transcript, shown_max);
     }
+    // A command is not compared if its output differed between two runs of the real software.
+    println!("commands: {recorded} recorded, {compared} compared, {matched} equal");
     println!("{matched} of {compared} commands, {} of {} lines", lines.0, lines.1);
     Ok(well)
 }

@@ -10,48 +10,6 @@ use orrery_controllers as controllers;
 use orrery_dns::{Answer, Corefile, KUBEADM, Kind, Question, Resolver, Server, View, tools};
 use orrery_sim::SharedSort;
 
-/// What the cluster of the recordings held beside the objects that were applied.
-const CLUSTER: &str = "
-apiVersion: v1
-kind: Service
-metadata: {name: kubernetes}
-spec: {clusterIP: 10.96.0.1, ports: [{name: https, port: 443}]}
----
-apiVersion: v1
-kind: Service
-metadata: {name: kube-dns, namespace: kube-system}
-spec:
-  clusterIP: 10.96.0.10
-  selector: {k8s-app: kube-dns}
-  ports:
-  - {name: dns, port: 53, protocol: UDP}
-  - {name: dns-tcp, port: 53}
-  - {name: metrics, port: 9153}
----
-{apiVersion: v1, kind: Namespace, metadata: {name: default}}
----
-{apiVersion: v1, kind: Namespace, metadata: {name: kube-system}}
----
-{apiVersion: v1, kind: Namespace, metadata: {name: kube-public}}
----
-{apiVersion: v1, kind: Namespace, metadata: {name: kube-node-lease}}
-";
-/// What the pods of the recordings were given: their manifests do not say it. The second says
-/// whether the pod was ready.
-const PODS: [(&str, [u8; 4], bool); 7] = [
-    ("web-0", [10, 244, 1, 5], true),
-    ("web-1", [10, 244, 1, 6], true),
-    ("web-2", [10, 244, 2, 7], true),
-    ("db-0", [10, 244, 1, 20], true),
-    ("db-1", [10, 244, 2, 21], true),
-    ("slow-0", [10, 244, 1, 30], false),
-    ("coredns-1", [10, 244, 0, 2], true),
-];
-const RESOLV_CONF: &str = "search prod.svc.cluster.local svc.cluster.local cluster.local
-nameserver 10.96.0.10
-options ndots:5
-";
-
 /// How many of the recorded texts ours are equal to.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Lookups {
@@ -68,8 +26,7 @@ pub struct Lookups {
 /// Compares recorded lookups with ours.
 pub fn lookups(files: Files) -> Result<Lookups, String> {
     let recorded = files("answers.txt").ok_or("there is no answers.txt")?;
-    let corefile = files("Corefile").unwrap_or_else(|| KUBEADM.to_owned());
-    let cluster = Cluster::new(&files("objects.yaml").unwrap_or_default(), &corefile)?;
+    let cluster = Cluster::new(files)?;
     let mut score = Lookups::default();
     for block in recorded.split("## ").filter(|block| !block.trim().is_empty()) {
         let (head, text) = block.split_once('\n').unwrap_or((block, ""));
@@ -95,31 +52,40 @@ struct Cluster {
     services: Collection,
     slices: Collection,
     namespaces: Collection,
+    /// The address of the DNS server's pod.
+    own: Ipv4Addr,
+    resolver: Resolver,
 }
 
 impl Cluster {
-    fn new(manifests: &str, corefile: &str) -> Result<Self, String> {
-        let all: Vec<Object> = objects(CLUSTER).into_iter().chain(objects(manifests)).collect();
+    fn new(files: Files) -> Result<Self, String> {
+        let text = |name: &str| files(name).unwrap_or_default();
+        let corefile = files("Corefile").unwrap_or_else(|| KUBEADM.to_owned());
+        let table = text("pods.txt");
+        let rows: Vec<Vec<&str>> = table.lines().map(|line| line.split(' ').collect()).collect();
+        let own = rows.last().and_then(|row| row.get(1)?.parse().ok());
+        let all = [objects(&text("cluster.yaml")), objects(&text("objects.yaml"))].concat();
         let of = |resource| all.iter().filter(move |object| object.resource() == resource);
-        let pods: Vec<Object> = of(Resource::PODS).map(run).collect();
+        let pods: Vec<Object> = of(Resource::PODS).map(|pod| run(pod, &rows)).collect();
         let slices = of(Resource::SERVICES).flat_map(|service| slices(service, &pods));
         Ok(Self {
-            server: Server::new(Corefile::parse(corefile)?),
+            server: Server::new(Corefile::parse(&corefile)?),
             services: of(Resource::SERVICES).cloned().collect(),
             slices: slices.collect(),
             namespaces: of(Resource::NAMESPACES).cloned().collect(),
+            own: own.unwrap_or(Ipv4Addr::UNSPECIFIED),
+            resolver: Resolver::parse(&text("resolv.conf")),
         })
     }
 
     fn answer(&self, question: &Question) -> Answer {
-        let own = Ipv4Addr::from(PODS[6].1);
+        let own = self.own;
         let Self { services, slices, namespaces, .. } = self;
         self.server.answer(question, View { services, slices, namespaces, own, serial: 0 })
     }
 
     /// Runs a recorded command line; `None` if it is none that asks for names.
     fn run(&self, line: &str) -> Option<String> {
-        let resolver = Resolver::parse(RESOLV_CONF);
         let mut words = line.split_whitespace();
         let mut name = words.next()?;
         let is_busybox = name == "busybox";
@@ -127,7 +93,7 @@ impl Cluster {
             name = words.next()?;
         }
         let args: Vec<&str> = words.collect();
-        let call = tools::Call { args: &args, resolver: &resolver };
+        let call = tools::Call { args: &args, resolver: &self.resolver };
         let ask = &mut |question: &Question| Some(self.answer(question));
         let (text, exit) = match name {
             "nslookup" if is_busybox => tools::nslookup_of_busybox(call, ask),
@@ -142,16 +108,16 @@ impl Cluster {
 }
 
 /// A pod as it ran.
-fn run(pod: &Object) -> Object {
-    let known = PODS.iter().find(|(name, ..)| *name == pod.name());
+fn run(pod: &Object, rows: &[Vec<&str>]) -> Object {
+    let known = rows.iter().find(|row| row.len() == 3 && row[0] == pod.name());
     let mut value = pod.to_value();
     let ip = match value.at("status").at("podIP").text() {
-        "" => known.map(|(_, ip, _)| Ipv4Addr::from(*ip).to_string()),
+        "" => known.map(|row| row[1].to_owned()),
         ip => Some(ip.to_owned()),
     };
     let ips = ip.into_iter().map(|ip| Value::map([("ip", ip.into())])).collect();
     *value.entry_path(&["status", "podIPs"]) = ips;
-    let is_ready = known.is_none_or(|(.., is_ready)| *is_ready);
+    let is_ready = known.is_none_or(|row| row[2] == "true");
     let ready =
         [("type", "Ready".into()), ("status", if is_ready { "True" } else { "False" }.into())];
     *value.entry_path(&["status", "conditions"]) = vec![Value::map(ready)].into();
