@@ -64,6 +64,12 @@ impl<'a> Parser<'a> {
         })
     }
 
+    /// Returns whether the next argument is a flag. A negative number is not.
+    fn is_flag_next(&self) -> bool {
+        let name = self.remaining().first().and_then(|next| next.strip_prefix('-'));
+        name.is_some_and(|name| name.starts_with(char::is_alphabetic))
+    }
+
     /// Returns the arguments that have not been read yet.
     pub fn remaining(&self) -> &[&'a str] {
         &self.args[self.next..]
@@ -99,7 +105,8 @@ impl<'a> Iterator for Parser<'a> {
 #[derive(Clone, Copy, Debug)]
 pub struct Syntax<'s> {
     pub style: Style,
-    /// Flags with a value, attached or in the next argument. `*` stands for all but `switches`.
+    /// Flags with a value, attached or in the next argument. `*` stands for every flag that
+    /// is not followed by another flag.
     pub valued: &'s str,
     /// The exceptions to `*`.
     pub switches: &'s str,
@@ -171,7 +178,7 @@ impl<'a> Args<'a> {
                 }
             };
             let is_valued = match syntax.valued {
-                "*" => !Names::matches(syntax.switches, name),
+                "*" => !Names::matches(syntax.switches, name) && !parser.is_flag_next(),
                 valued => Names::matches(valued, name),
             };
             let value = match is_valued {
@@ -246,6 +253,7 @@ mod tests {
     fn openssl_flags_have_values_unless_listed() {
         let openssl = Syntax { switches: "noout", ..Syntax::new(Style::LongOnly, "*") };
         check("-in a.crt -noout b", openssl, &[("in", "a.crt"), ("noout", "")], &["b"]);
+        check("-enddate -days -1", openssl, &[("enddate", ""), ("days", "-1")], &[]);
     }
 
     #[test]

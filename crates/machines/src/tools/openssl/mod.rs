@@ -19,9 +19,9 @@ use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_sim::Time;
 
 const SYNTAX: Syntax<'static> = Syntax {
-    switches: "CAcreateserial|batch|check|dates|enddate|fingerprint|hash|issuer|modulus|new|\
+    switches: "CAcreateserial|batch|check|dates|fingerprint|hash|issuer|modulus|new|\
         nodes|noenc|noout|notext|pubkey|pubout|purpose|req|serial|sha1|sha256|sha384|\
-        sha512|showcerts|startdate|subject|subject_hash|text|traditional|utf8|verbose|\
+        sha512|showcerts|subject|subject_hash|text|traditional|utf8|verbose|\
         verify|x509|x509toreq",
     ..Syntax::new(Style::LongOnly, "*")
 };
