@@ -81,3 +81,14 @@ fn hosts_of_the_library_have_the_examples() {
     assert!(relay.changes().contains(&Change::Examples(library::examples())));
     assert_eq!(library::first().name, "deployment.yaml");
 }
+
+#[test]
+fn errors_work_with_the_question_mark_operator() {
+    fn open(link: &str) -> Result<Vec<u8>, Box<dyn std::error::Error>> {
+        let script = orrery::scenario::link::read(link)?.text;
+        Ok(orrery::api::base64::decode(&script)?)
+    }
+    assert_eq!(open("no link").unwrap_err().to_string(), "this is not a link, or it is damaged");
+    let error = open(&orrery::scenario::link::write("AAAA!")).unwrap_err();
+    assert_eq!(error.to_string(), "illegal base64 data at input byte 4");
+}

@@ -120,3 +120,5 @@ impl fmt::Display for BackupError {
         }
     }
 }
+
+impl std::error::Error for BackupError {}

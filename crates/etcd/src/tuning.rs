@@ -157,6 +157,8 @@ impl fmt::Display for TuningError {
     }
 }
 
+impl std::error::Error for TuningError {}
+
 #[cfg(test)]
 mod tests {
     use super::*;

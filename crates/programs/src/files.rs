@@ -50,6 +50,14 @@ pub enum Fault {
     Circle,
 }
 
+impl std::fmt::Display for Fault {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.text())
+    }
+}
+
+impl std::error::Error for Fault {}
+
 impl Fault {
     /// In the words of the C library.
     pub fn text(self) -> &'static str {

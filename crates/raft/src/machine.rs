@@ -319,3 +319,5 @@ impl fmt::Display for StepError {
         })
     }
 }
+
+impl std::error::Error for StepError {}

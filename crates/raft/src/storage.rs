@@ -232,6 +232,8 @@ impl fmt::Display for StorageError {
     }
 }
 
+impl std::error::Error for StorageError {}
+
 #[cfg(test)]
 mod tests {
     use super::super::Bytes;

@@ -203,6 +203,8 @@ impl std::fmt::Display for Problem {
     }
 }
 
+impl std::error::Error for Problem {}
+
 impl Action {
     /// Whether it does nothing to the cluster: words, or a file that can be written down before the
     /// machines are.

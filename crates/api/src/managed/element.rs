@@ -26,6 +26,14 @@ pub enum Element {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Malformed;
 
+impl std::fmt::Display for Malformed {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("malformed path element in managedFields")
+    }
+}
+
+impl std::error::Error for Malformed {}
+
 impl Element {
     /// Reads an element; `None` if it is of a sort that nobody knows yet.
     pub fn parse(text: &str) -> Result<Option<Self>, Malformed> {

@@ -16,6 +16,7 @@ mod shape;
 mod versions;
 mod walk;
 
+pub use element::{Element, Malformed};
 pub use merge::overlaid;
 pub use set::FieldSet;
 pub use versions::Versions;

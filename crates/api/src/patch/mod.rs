@@ -56,6 +56,8 @@ impl fmt::Display for PatchError {
     }
 }
 
+impl std::error::Error for PatchError {}
+
 /// A value as Go's `%v` prints it: `map[a:1 b:[x y]]`. Complaints about a whole patch show it so.
 pub fn printed(value: &Value) -> String {
     match value {

@@ -45,6 +45,8 @@ impl std::fmt::Display for RangeError {
     }
 }
 
+impl std::error::Error for RangeError {}
+
 impl<V: StoredValue> Store<V> {
     /// An empty store, which is at revision 1.
     pub fn new() -> Self {

@@ -140,6 +140,8 @@ impl std::fmt::Display for TxnError {
     }
 }
 
+impl std::error::Error for TxnError {}
+
 impl<V> Op<V> {
     /// The key it writes, if it writes one.
     pub const fn written(&self) -> Option<&Key> {

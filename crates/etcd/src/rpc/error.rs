@@ -131,3 +131,5 @@ impl fmt::Display for Error {
         write!(f, "etcdserver: {text}")
     }
 }
+
+impl std::error::Error for Error {}

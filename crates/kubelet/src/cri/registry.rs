@@ -36,6 +36,14 @@ pub struct PullError(
     pub Str,
 );
 
+impl std::fmt::Display for PullError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for PullError {}
+
 /// Asks the registry for the image of this name.
 pub fn resolve(reference: &Reference) -> Result<Image, PullError> {
     let known = Known::find(reference);

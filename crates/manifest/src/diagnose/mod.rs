@@ -257,3 +257,5 @@ impl fmt::Display for Diagnostic {
         self.hint.iter().try_for_each(|hint| write!(f, " ({hint})"))
     }
 }
+
+impl std::error::Error for Diagnostic {}

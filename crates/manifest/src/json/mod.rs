@@ -29,6 +29,8 @@ impl fmt::Display for JsonError {
     }
 }
 
+impl std::error::Error for JsonError {}
+
 type Result<T> = std::result::Result<T, JsonError>;
 
 /// How deep values may nest; Go stops at 10,000.

@@ -55,6 +55,14 @@ pub struct SyntaxError {
     pub problem: String,
 }
 
+impl std::fmt::Display for SyntaxError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for SyntaxError {}
+
 /// Reads the manifests of `text`. The first error ends reading, as it does for kubectl; the
 /// documents before it are there.
 pub fn read(text: &str) -> (Vec<Document>, Option<SyntaxError>) {

@@ -41,6 +41,8 @@ impl fmt::Display for ChangeError {
     }
 }
 
+impl std::error::Error for ChangeError {}
+
 /// A configuration about to change, with what is known of its members.
 #[derive(Clone, Debug)]
 pub struct Changer {

@@ -48,6 +48,20 @@ pub enum Unreadable {
     TooLong,
 }
 
+impl std::fmt::Display for Unreadable {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Newer(format) => {
+                write!(f, "this link has the format {format} of a newer version")
+            }
+            Self::Damaged => f.write_str("this is not a link, or it is damaged"),
+            Self::TooLong => f.write_str("the script in this link exceeds the size limit"),
+        }
+    }
+}
+
+impl std::error::Error for Unreadable {}
+
 /// Writes a script as the hash of an address, without `#`.
 pub fn write(script: &str) -> String {
     const USUAL: i32 = 0;

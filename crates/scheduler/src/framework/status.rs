@@ -32,6 +32,14 @@ pub struct Status {
     more: Vec<Str>,
 }
 
+impl std::fmt::Display for Status {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.message())
+    }
+}
+
+impl std::error::Error for Status {}
+
 /// The nodes a pod was refused on and why: what a failed cycle leaves behind.
 #[derive(Clone, Debug, Default)]
 pub struct Diagnosis {
