@@ -1,69 +1,64 @@
-//! The load balancer before the apiservers: one address for all of them, and only for those that
-//! are well.
+//! The control-plane load balancer: one address that routes to the healthy apiservers.
 //!
-//! Models an HAProxy as kubeadm's guide to highly available clusters sets it up: connections stay
-//! where they began, new ones go round among the backends that passed their checks, and one that
-//! cannot be made is tried once more elsewhere (`retries 1`, `option redispatch`).
+//! Models HAProxy as configured in kubeadm's high availability guide: established connections keep
+//! their backend, new ones go round-robin to backends that pass their health checks, and a failed
+//! connection is retried once on another backend (`retries 1`, `option redispatch`).
 
 use orrery_sim::{Address, Duration, Fingerprint, Outbox, VecMap};
 
-/// How often a backend is checked.
+/// The health check interval.
 const INTERVAL: Duration = Duration::from_secs(2);
-/// Checks in a row that must fail before a backend is taken out …
+/// Consecutive failed checks before a backend is marked down.
 const FALL: u8 = 2;
-/// … and pass before it is taken in.
+/// Consecutive passed checks before a backend is marked up.
 const RISE: u8 = 2;
-/// How often a connection is tried.
+/// Maximum number of attempts per connection.
 const TRIES: usize = 2;
-/// How long one that is not answered is waited for (`timeout connect`).
+/// The timeout of a connection attempt (`timeout connect`).
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What comes to the load balancer.
+/// An input to the load balancer.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// It starts.
     Start,
-    /// A backend has answered its check.
+    /// A backend's health check response.
     Probed(Address, bool),
-    /// A backend could not be reached.
+    /// A failure to reach a backend.
     Unreachable(Address),
-    /// It is time to check.
+    /// The health check timer fired.
     Check,
 }
 
-/// A check, sent to a backend.
+/// A health check request to a backend.
 #[derive(Clone, Copy, Debug)]
 pub struct Probe;
 
-/// It is time to check.
+/// The health check timer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Check;
 
-/// What becomes of an attempt to connect to a backend.
+/// The result of an attempt to connect to a backend.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Attempt {
-    /// It listens.
     Connected,
-    /// Its host says that nobody listens.
+    /// The host is reachable, but the port is closed.
     Refused,
-    /// Nothing comes back.
+    /// No response.
     Silent,
 }
 
-/// What the load balancer has to tell.
+/// A change in a backend's health.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Record {
-    /// A backend.
     pub backend: Address,
-    /// Whether it is taken in, or out.
+    /// Whether the backend was marked up or down.
     pub up: bool,
 }
 
-/// The load balancer.
 #[derive(Clone, Debug)]
 pub struct LoadBalancer {
     backends: Vec<Backend>,
-    /// Where each client's connection goes.
+    /// The backend index of each client's connection.
     connections: VecMap<Address, usize>,
     next: usize,
 }
@@ -72,21 +67,20 @@ pub struct LoadBalancer {
 struct Backend {
     address: Address,
     up: bool,
-    /// Checks in a row that say otherwise.
+    /// Consecutive check results that contradict `up`.
     against: u8,
-    /// Whether the last check is still unanswered.
+    /// Whether the last check still awaits a response.
     asked: bool,
 }
 
 impl LoadBalancer {
-    /// A load balancer before `backends`, of which none has passed a check.
+    /// Creates a load balancer with all `backends` marked down.
     pub fn new(backends: impl IntoIterator<Item = Address>) -> Self {
         let backend = |address| Backend { address, up: false, against: 0, asked: false };
         let backends = backends.into_iter().map(backend).collect();
         Self { backends, connections: VecMap::new(), next: 0 }
     }
 
-    /// Takes an input in.
     pub fn handle(&mut self, input: &Input, out: &mut Outbox<Probe, Check, Record>) {
         match input {
             Input::Start | Input::Check => self.check(out),
@@ -95,8 +89,8 @@ impl LoadBalancer {
         }
     }
 
-    /// The backend that a client's connection goes to, made now if there is none, and how long that
-    /// takes; the error is how long it takes to find that no backend can be reached.
+    /// Returns the backend for a client's connection, connecting if necessary, and the time that
+    /// took. The error is the time spent finding that no backend is reachable.
     pub fn route(
         &mut self,
         client: Address,
@@ -124,12 +118,12 @@ impl LoadBalancer {
         Err(waited)
     }
 
-    /// A client's connection is gone; its next goes wherever it is well.
+    /// Drops a client's connection; its next one may go to any healthy backend.
     pub fn disconnected(&mut self, client: Address) {
         self.connections.remove(&client);
     }
 
-    /// The backends, and whether each is well.
+    /// Returns each backend and whether it is up.
     pub fn backends(&self) -> impl Iterator<Item = (Address, bool)> {
         self.backends.iter().map(|backend| (backend.address, backend.up))
     }
@@ -163,7 +157,6 @@ impl LoadBalancer {
 }
 
 impl Record {
-    /// Adds the record to a hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         hash.u64(u64::from(self.backend.host.0) << 1 | u64::from(self.up));
     }
@@ -192,7 +185,7 @@ mod tests {
         for backend in [a, b, a, b] {
             judge(&mut balancer, backend, true);
         }
-        assert_eq!(route(&mut balancer, 9), None, "silence between checks counts against them");
+        assert_eq!(route(&mut balancer, 9), None, "unanswered checks count as failures");
         for _ in 0..2 {
             balancer.handle(&Input::Probed(a, true), &mut out);
             balancer.handle(&Input::Probed(b, true), &mut out);

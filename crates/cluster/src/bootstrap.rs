@@ -1,6 +1,6 @@
-//! A new cluster: who is there, how they are set up, and in what order they start.
+//! Cluster bootstrap: creates the hosts, configures each component and orders their startup.
 //!
-//! Models what `kubeadm init` and `kubeadm join` leave behind.
+//! Models the state after `kubeadm init` and `kubeadm join`.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -35,7 +35,7 @@ use orrery_terminal::Terminal;
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 
 impl Cluster {
-    /// The machines of `config`, switched on.
+    /// Creates the machines of `config` and powers them on.
     pub fn new(config: Config, sink: &mut impl Sink) -> Self {
         let places = Places::new(&config);
         let rng = Rng::new(config.seed);
@@ -95,7 +95,7 @@ impl Cluster {
         cluster
     }
 
-    /// Has everything start, each in its time: machines are not switched on in one instant.
+    /// Schedules every component's start, with jitter because machines do not boot simultaneously.
     fn switch_on(&mut self, sink: &mut impl Sink) {
         let mut luck = self.rng.split("switching on");
         let mut later =
@@ -119,7 +119,8 @@ impl Cluster {
                 && !is_spare(&config, &places, *host)
         };
         for host in places.hosts().filter(is_node) {
-            // After what it finds running on a master, so that it need not start that itself.
+            // The kubelet starts after the control plane, so it finds those processes running and
+            // does not start them itself.
             at(Component::Kubelet(host), later(1400));
         }
         if config.style == Style::Bare {
@@ -136,13 +137,14 @@ impl Cluster {
     }
 }
 
-/// What is beneath each member of etcd. A spare machine is for one that joins.
+/// Returns the initial host state of each etcd member. Members on spare machines join the existing
+/// cluster.
 fn stores(config: &Config) -> Vec<StoreHost> {
     let store = |at| StoreHost { joins: at >= config.founders(), ..StoreHost::default() };
     (0..config.masters).map(store).collect()
 }
 
-/// What the person's machine knows of the others.
+/// Returns the host names and addresses known to the user's machine.
 fn hosts_file(places: &Places) -> terminal::Hosts {
     let host = |host| (places.name(host).clone(), places.ip(host).clone(), host);
     let members = (0..places.masters()).map(|at| places.ip(places.master(at)).clone());
@@ -153,7 +155,7 @@ fn hosts_file(places: &Places) -> terminal::Hosts {
     }
 }
 
-/// Whether a host has a kubelet of its own.
+/// Returns whether a host has a full kubelet, as opposed to a stand-in or none.
 pub fn has_kubelet(config: &Config, places: &Places, host: HostId) -> bool {
     let worker = !places.is_master(host) && host.0 < places.balancer().0;
     match config.style {
@@ -163,45 +165,45 @@ pub fn has_kubelet(config: &Config, places: &Places, host: HostId) -> bool {
     }
 }
 
-/// Whether a host has been a node from the start, and does not wait for `kubeadm join`.
+/// Returns whether a host starts out joined, without needing `kubeadm join`.
 pub fn has_joined(config: &Config, places: &Places, host: HostId) -> bool {
     config.installer != Installer::Nobody
         && worker(config, places, host)
             .is_none_or(|worker| worker.has_joined || config.style != Style::Kubeadm)
 }
 
-/// Whether nobody has rented the machine of a host when the cluster begins.
+/// Returns whether a host is a cloud instance that is not provisioned initially.
 pub fn is_spare(config: &Config, places: &Places, host: HostId) -> bool {
     config.ground != Ground::Own
         && worker(config, places, host).is_some_and(|worker| worker.is_spare)
 }
 
-/// How many bytes the disk of a host holds.
+/// Returns the size of a host's disk in bytes.
 pub fn disk(config: &Config, places: &Places, host: HostId) -> u64 {
     let size =
         worker(config, places, host).map_or(Machine::new("").disk, |worker| worker.disk.clone());
     Quantity::parse(&size).map_or(0, |size| size.value().unsigned_abs())
 }
 
-/// What runs the containers of a host.
+/// Returns a host's container runtime.
 pub fn engine(config: &Config, places: &Places, host: HostId) -> Engine {
     worker(config, places, host).map(|worker| worker.runtime).unwrap_or_default()
 }
 
-/// The worker that is a host, if it is one.
+/// Returns the worker configuration of a host, if it is a worker.
 fn worker<'a>(config: &'a Config, places: &Places, host: HostId) -> Option<&'a Machine> {
     let at = usize::from(host.0).checked_sub(usize::from(places.masters()))?;
     config.workers.get(at)
 }
 
-/// Where everybody reaches the API. With several masters it is the load balancer, as kubeadm is
-/// told to have it.
+/// Returns the control-plane endpoint URL. With several masters this is the load balancer, as
+/// configured for kubeadm.
 fn server(places: &Places) -> String {
     let host = if places.masters() > 1 { places.balancer() } else { places.master(0) };
     format!("https://{}:{}", places.ip(host), port::APISERVER)
 }
 
-/// What a machine is, as its files tell.
+/// Returns the description from which a machine's files are generated.
 pub fn about(config: &Config, places: &Places, host: HostId) -> About {
     let masters: Vec<HostId> = (0..places.masters()).map(|at| places.master(at)).collect();
     About {
@@ -225,14 +227,15 @@ pub fn about(config: &Config, places: &Places, host: HostId) -> About {
     }
 }
 
-/// How a member of etcd is set up.
+/// Returns the settings of an etcd member.
 pub fn etcd(config: &Config) -> etcd::Settings {
     let costs = config.costs.etcd.clone();
-    // kubeadm has members compare themselves with the others when they start.
+    // kubeadm enables the initial corruption check, in which a starting member compares its data
+    // with its peers.
     etcd::Settings { costs, initial_corrupt_check: true, ..etcd::Settings::default() }
 }
 
-/// How the apiserver of a master is set up.
+/// Returns the settings of a master's apiserver.
 pub fn apiserver(config: &Config, places: &Places, at: u8) -> apiserver::Settings {
     let advertised = (0..config.masters).map(|at| places.ip(places.master(at)).clone()).collect();
     let costs = config.costs.apiserver.clone();
@@ -256,17 +259,17 @@ pub fn apiserver(config: &Config, places: &Places, at: u8) -> apiserver::Setting
     apiserver::Settings { host, costs, nodes, neighbours: neighbours.into(), addons, ..own }
 }
 
-/// How the scheduler of a master is set up.
+/// Returns the configuration of a master's scheduler.
 pub fn scheduler(config: &Config, places: &Places, at: u8) -> scheduler::Config {
     let host = places.name(places.master(at)).clone();
     let costs = config.costs.scheduler.clone();
     scheduler::Config { costs, ..scheduler::Config::on(host) }
 }
 
-/// How a controller manager is set up.
+/// Returns the configuration of a controller manager.
 pub fn controllers(config: &Config) -> controllers::Config {
     controllers::Config {
-        // A bare cluster's stand-ins know their pod networks by themselves.
+        // The stand-in kubelets of a bare cluster pick their own pod CIDRs.
         node_cidrs: (config.style == Style::Kubeadm || config.ground != Ground::Own)
             .then(|| Str::new_static("10.244")),
         costs: config.costs.controllers.clone(),
@@ -274,7 +277,7 @@ pub fn controllers(config: &Config) -> controllers::Config {
     }
 }
 
-/// How the kubelet of a host is set up.
+/// Returns the configuration of a host's kubelet.
 pub fn kubelet(config: &Config, places: &Places, host: HostId) -> kubelet::Config {
     let master = places.is_master(host);
     let machine = match master {
@@ -310,7 +313,7 @@ pub fn kubelet(config: &Config, places: &Places, host: HostId) -> kubelet::Confi
     }
 }
 
-/// What the kube-proxy of a host knows of it.
+/// Returns the node information for a host's kube-proxy.
 pub fn proxied(places: &Places, host: HostId) -> proxy::Node {
     proxy::Node {
         name: places.name(host).clone(),
@@ -321,8 +324,7 @@ pub fn proxied(places: &Places, host: HostId) -> proxy::Node {
     }
 }
 
-/// The container runtime of a machine as its installation leaves it: kubeadm pulls what its control
-/// plane needs before it begins.
+/// Returns a machine's container runtime as installed. kubeadm pre-pulls the control-plane images.
 pub fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
     let mut runtime = Runtime::new(config.pod_network);
     if !config.static_pods.is_empty() {
@@ -333,13 +335,13 @@ pub fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
     if !cluster.has_network {
         runtime.plugins = Plugins::Missing;
     } else if cluster.ground != Ground::Own {
-        // The cloud routes between pods, so no agent has to start.
+        // The cloud routes pod traffic, so no network agent has to start.
         runtime.set_up_network(cluster.start);
     }
     runtime
 }
 
-/// The nodes of a bare cluster.
+/// Returns the node profiles of a bare cluster.
 pub fn profiles(config: &Config, places: &Places) -> Vec<Profile> {
     let workers = config.workers.iter().zip(places.workers()).zip(1..);
     let profile = |((machine, host), number): ((&Machine, HostId), u32)| Profile {

@@ -1,7 +1,7 @@
-//! The cloud in which the machines of a cluster stand, if they do: who is rented, who asks the
-//! cloud for something, and what a person does to it.
+//! Cloud provider integration: instance lifecycle, cloud API requests from add-ons, and the `cloud`
+//! command.
 //!
-//! The cloud itself is [`orrery_cloud`]. Invariant: a cluster on machines of its own has none.
+//! The cloud itself is [`orrery_cloud`]. Invariant: an on-premises cluster has no cloud.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -21,25 +21,24 @@ use orrery_programs::Stream;
 use orrery_sim::{Causes, Duration, HostId, RecordId, VecSet};
 use orrery_terminal::Upshot;
 
-/// How long a new machine takes until its kubelet runs: it boots, and `kubeadm join` runs.
+/// The time from provisioning a machine to its kubelet starting: boot plus `kubeadm join`.
 const JOIN: Duration = Duration::from_millis(8800);
-/// How long the command takes.
+/// The run time of the `cloud` command.
 const TOOL: Duration = Duration::from_millis(5);
-/// The zones of the cloud.
 const ZONES: [&str; 2] = ["zone-a", "zone-b"];
 
-/// A cloud, and which machines of a cluster it has.
+/// A cloud and the state of the cluster's machines in it.
 #[derive(Clone, Debug, Default)]
 pub struct Tenancy {
     cloud: Cloud,
-    /// Machines that nobody has rented yet, or that have been given back.
+    /// Machines that are not provisioned yet or have been terminated.
     absent: VecSet<HostId>,
-    /// The programs that the provider runs beside the control plane.
+    /// The programs that the provider runs alongside the control plane.
     managed: VecSet<&'static str>,
 }
 
 impl Tenancy {
-    /// What a cluster has in its cloud when it begins.
+    /// Returns the initial cloud state, or `None` for an on-premises cluster.
     pub fn begin(config: &Config, places: &Places) -> Option<Arc<Self>> {
         if config.ground == Ground::Own {
             return None;
@@ -61,12 +60,12 @@ impl Tenancy {
     }
 }
 
-/// What is rented for a host.
+/// Returns the instance specification for a host.
 fn rented(config: &Config, places: &Places, host: HostId) -> Rented {
     let kubelet = bootstrap::kubelet(config, places, host);
     let cpus = kubelet.capacity.get("cpu").map_or(1, Quantity::value);
     let worker = host.0.checked_sub(places.masters().into());
-    // Masters have their own part of the addresses.
+    // Masters use a separate range of external addresses.
     let (number, last) = worker.map_or((host.0, 201 + host.0), |worker| (worker, 1 + worker));
     Rented {
         cpus: cpus.try_into().unwrap_or(1),
@@ -82,35 +81,36 @@ fn rented(config: &Config, places: &Places, host: HostId) -> Rented {
 }
 
 impl Cluster {
-    /// The cloud beneath the cluster, if there is one.
+    /// Returns the cloud that hosts the cluster, if any.
     pub fn cloud(&self) -> Option<&Cloud> {
         self.tenancy.as_deref().map(|tenancy| &tenancy.cloud)
     }
 
-    /// Whether there is such a machine: one that may be rented is not there before.
+    /// Returns whether a host's machine exists. A cloud instance exists only while it is
+    /// provisioned.
     pub fn is_there(&self, host: HostId) -> bool {
         self.tenancy.as_ref().is_none_or(|tenancy| !tenancy.absent.contains(&host))
     }
 
-    /// Whether a host belongs on a map: its machine is there, or its Node still is.
+    /// Returns whether to display a host: its machine exists, or its Node object still does.
     pub fn is_shown(&self, host: HostId) -> bool {
         let has_node =
             || self.collection(Resource::NODES)?.get(&Key::new("", self.places.name(host)));
         self.is_there(host) || has_node().is_some()
     }
 
-    /// Whether the provider runs this program beside the control plane.
+    /// Returns whether the provider runs this program alongside the control plane.
     pub fn is_managed(&self, program: &str) -> bool {
         self.tenancy.as_ref().is_some_and(|tenancy| tenancy.managed.contains(program))
     }
 
-    /// Whether programs of the provider run beside the control plane of a host.
+    /// Returns whether provider-managed programs run on a host.
     pub(super) fn is_managed_at(&self, host: HostId) -> bool {
         let is_managed = self.tenancy.as_ref().is_some_and(|tenancy| !tenancy.managed.is_empty());
         is_managed && host == self.places.master(0)
     }
 
-    /// The machine of a rented host has been switched on or off, by whomever.
+    /// Updates the power state of a host's cloud instance, whatever caused the change.
     pub(super) fn switch_instance(&mut self, host: HostId, on: bool) {
         let (name, now) = (self.places.name(host).clone(), self.now);
         if let Some(tenancy) = &mut self.tenancy {
@@ -118,7 +118,7 @@ impl Cluster {
         }
     }
 
-    /// Places an order of a program on a host with the cloud.
+    /// Submits an add-on's request to the cloud and schedules the response.
     pub(super) fn place_order(
         &mut self,
         host: HostId,
@@ -129,11 +129,11 @@ impl Cluster {
         let (now, at) = (self.now, self.now + order.takes());
         let delivered = match (&mut self.tenancy, &order) {
             (Some(tenancy), _) => Arc::make_mut(tenancy).cloud.deliver(order.clone(), now),
-            // A driver has disks of its own.
+            // A storage driver manages its own disks, so it needs no cloud.
             (None, Order::Disk(_) | Order::Enlarge(..) | Order::DeleteDisk(_)) => {
                 Ok(Delivery::Done)
             }
-            (None, _) => Err(Str::new_static("this cluster is in no cloud")),
+            (None, _) => Err(Str::new_static("this cluster has no cloud provider")),
         };
         if let Ok(delivery) = &delivered {
             self.follow_order(&order, delivery, record, sink);
@@ -146,7 +146,7 @@ impl Cluster {
         self.queue.push(at, Event::Timer(process, timer, record));
     }
 
-    /// What an order that was carried out does to machines and to data.
+    /// Applies a completed cloud request to machines and volume data.
     fn follow_order(
         &mut self,
         order: &Order,
@@ -175,7 +175,7 @@ impl Cluster {
         }
     }
 
-    /// The machines behind a balancer of the cloud that pass its health check.
+    /// Returns the backends of a cloud load balancer that pass its health check.
     pub fn healthy_behind(&self, balancer: &Balancer) -> Vec<HostId> {
         let hosts = balancer.wanted.nodes.iter().filter_map(|name| self.places.host(name));
         let answers = |host: &HostId| {
@@ -190,14 +190,14 @@ impl Cluster {
         hosts.filter(answers).collect()
     }
 
-    /// The machine to which the balancer at this address leads a connection that begins now.
+    /// Picks the backend for a new connection to the cloud load balancer at `ip`.
     pub(super) fn balanced(&self, ip: Ipv4Addr) -> Option<HostId> {
         let healthy = self.healthy_behind(self.cloud()?.balancer_at(ip)?);
         let mut luck = self.rng.split(&format!("balancing at {}", self.position));
         healthy.get(luck.below(healthy.len().max(1) as u64) as usize).copied()
     }
 
-    /// Starts the provider's programs, where they are to run.
+    /// Starts the provider-managed programs, if they run on this host.
     pub(super) fn begin_manager(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let tenancy = self.tenancy.clone().filter(|_| self.is_managed_at(host));
         for program in tenancy.iter().flat_map(|tenancy| &tenancy.managed) {
@@ -205,7 +205,7 @@ impl Cluster {
         }
     }
 
-    /// `cloud …`, as typed in the person's terminal.
+    /// Runs `cloud …` from the user's terminal.
     pub(super) fn use_cloud(
         &mut self,
         args: &[Str],
@@ -218,7 +218,7 @@ impl Cluster {
             (Upshot::Done(vec![(Stream::Err, text)], 1), TOOL)
         };
         let Some(tenancy) = &mut self.tenancy else {
-            return failed("this cluster stands on machines of its own, in no cloud");
+            return failed("this cluster runs on premises and has no cloud provider");
         };
         match tool::run(args, &mut Arc::make_mut(tenancy).cloud, self.now) {
             Said::Table(rows) => done(columns(&rows, 0)),
@@ -265,14 +265,14 @@ impl Cluster {
         }
     }
 
-    /// The host of a machine that is rented.
+    /// Returns the host of a provisioned instance.
     fn rented(&self, name: &str) -> Result<HostId, String> {
         let is_rented = self.cloud().is_some_and(|cloud| cloud.instance(name).is_some());
         let host = self.places.host(name).filter(|_| is_rented);
         host.ok_or_else(|| format!("there is no instance \"{name}\""))
     }
 
-    /// A machine comes: one of the cloud, or one that the cloud does not know.
+    /// Adds a machine: a cloud instance, or an unmanaged machine unknown to the cloud.
     fn add(
         &mut self,
         name: &Str,
@@ -289,8 +289,8 @@ impl Cluster {
             let free = self.tenancy.iter().flat_map(|tenancy| &tenancy.absent);
             let free: Vec<&str> = free.map(|host| places.name(*host).as_str()).collect();
             return Err(match free[..] {
-                [] => "quota exceeded: no more machines can be rented".to_owned(),
-                _ => format!("no quota for \"{name}\"; free are: {}", free.join(", ")),
+                [] => "quota exceeded: no more instances can be created".to_owned(),
+                _ => format!("no quota for \"{name}\"; available: {}", free.join(", ")),
             });
         };
         match tenancy.cloud.failure(Calls::Instances) {
@@ -302,7 +302,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// A new machine is switched on, and joins the cluster.
+    /// Powers on a new machine and schedules its kubelet to join the cluster.
     fn boot(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         if let Some(tenancy) = &mut self.tenancy {
             Arc::make_mut(tenancy).absent.remove(&host);
@@ -312,7 +312,7 @@ impl Cluster {
         self.queue.push(self.now + JOIN, Event::Start(Component::Kubelet(host)));
     }
 
-    /// A machine goes back to the cloud, with all that was on it.
+    /// Terminates an instance and discards all its data.
     fn give_back(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         self.power_off(host, record, sink);
         let (name, now) = (self.places.name(host), self.now);
@@ -326,7 +326,7 @@ impl Cluster {
         Arc::make_mut(&mut self.terminal).forget(host);
     }
 
-    /// The provider runs one of its programs, or does so no longer.
+    /// Starts or stops a provider-managed program.
     fn manage(&mut self, program: &'static str, on: bool, record: RecordId, sink: &mut impl Sink) {
         let Some(tenancy) = self.tenancy.as_mut().map(Arc::make_mut) else { return };
         let is_new =
@@ -345,7 +345,7 @@ impl Cluster {
     }
 }
 
-/// A program as the provider runs it: in no pod of the cluster.
+/// Returns the context of a provider-managed program, which runs outside any pod of the cluster.
 fn managed(program: &str) -> Place {
     let container = Value::map([
         ("args", vec!["--allocate-node-cidrs=true".into()].into()),

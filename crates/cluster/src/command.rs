@@ -1,4 +1,4 @@
-//! What a person can do. Everything is here, so that a log of commands says it all.
+//! User commands. Every user action is a [`Command`], so a command log fully describes a run.
 
 use std::fmt;
 use std::sync::Arc;
@@ -10,163 +10,158 @@ use super::place::Component;
 use orrery_api::HttpRequest;
 use orrery_etcd::Tuning;
 
-/// Something a person does to the cluster.
+/// A user action on the cluster.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Command {
-    /// Types a line into the terminal.
+    /// Enters a line in the terminal.
     Type {
-        /// The line.
         line: String,
     },
-    /// Puts a file where the terminal finds it.
+    /// Writes a file that the terminal can read.
     Write {
-        /// Its name.
+        /// The file name.
         name: String,
-        /// What is in it.
+        /// The file contents.
         text: String,
     },
-    /// Interrupts what runs in the terminal.
+    /// Interrupts the terminal's running command (Ctrl-C).
     Interrupt,
-    /// Pulls the plug of a host.
+    /// Cuts a host's power.
     PowerOff {
-        /// Its name.
+        /// The host name.
         host: String,
     },
-    /// Puts it in again.
+    /// Restores a host's power.
     PowerOn {
-        /// Its name.
+        /// The host name.
         host: String,
     },
     /// Stops one process.
     Stop {
-        /// Which.
         component: Component,
     },
-    /// Starts it again.
+    /// Starts one process.
     Start {
-        /// Which.
         component: Component,
     },
-    /// Cuts the cable between two hosts.
+    /// Cuts the link between two hosts.
     Cut {
-        /// One.
+        /// The first host's name.
         a: String,
-        /// The other.
+        /// The second host's name.
         b: String,
     },
-    /// Cuts it in one direction.
+    /// Cuts a link in one direction.
     CutOneWay {
-        /// Nothing comes from here …
+        /// The sending host's name.
         from: String,
-        /// … to here.
+        /// The receiving host's name.
         to: String,
     },
-    /// Makes a cable worse. A cable is as bad as all that was done to it together, until it is
-    /// mended.
+    /// Degrades a link with packet loss and delay. Degradations accumulate until the link is
+    /// restored.
     Worsen {
-        /// One end.
+        /// The first host's name.
         a: String,
-        /// The other.
+        /// The second host's name.
         b: String,
-        /// How many packets in a million are lost.
+        /// Packets lost per million.
         loss_per_million: u32,
-        /// How much longer packets take, in microseconds.
+        /// The added latency, in microseconds.
         delay_micros: u64,
-        /// And up to how much more, in microseconds.
+        /// The maximum random latency on top of that, in microseconds.
         jitter_micros: u64,
     },
-    /// Cuts every cable between hosts of different groups, and mends what is cut between those of
-    /// one.
+    /// Cuts every link between hosts of different groups and restores cut links within a group.
     Partition {
-        /// The names of the hosts of each group.
+        /// The host names in each group.
         groups: Vec<Vec<String>>,
     },
-    /// Mends it.
+    /// Restores the link between two hosts.
     Mend {
-        /// One.
+        /// The first host's name.
         a: String,
-        /// The other.
+        /// The second host's name.
         b: String,
     },
     /// Cuts a host off from all others.
     Isolate {
-        /// Its name.
+        /// The host name.
         host: String,
     },
-    /// Mends every cable.
+    /// Restores every link.
     MendAll,
-    /// Does something to the member of etcd on a master.
+    /// Applies an action to the etcd member on a master.
     Member {
-        /// The name of the master.
+        /// The master's name.
         host: String,
-        /// What.
+        /// The action to apply.
         deed: MemberDeed,
     },
-    /// Sets the election timers of all members that run: to go off at once, which splits the vote,
-    /// or each after another.
+    /// Sets the election timers of all running members, either to fire together, which splits the
+    /// vote, or staggered.
     Timers {
-        /// At once.
+        /// Whether the timers fire together.
         aligned: bool,
     },
-    /// Has all members of etcd run with other flags, at once and after every start. Flags that
-    /// cannot work change nothing.
+    /// Changes the flags of all etcd members, immediately and for every later start. Invalid flags
+    /// are ignored.
     Tune {
-        /// The flags.
+        /// The new flags.
         tuning: Tuning,
     },
-    /// Puts a data directory that was restored with etcdutl in the place of every member's own, and
-    /// starts the control plane anew.
+    /// Replaces every member's data directory with one restored by etcdutl, and restarts the
+    /// control plane.
     Restore {
-        /// The name of the directory.
+        /// The name of the restored directory.
         directory: String,
     },
-    /// Does something to one message between members of etcd that is on its way or held.
+    /// Applies an action to one in-flight or held message between etcd members.
     Message {
-        /// Its number in the queue.
+        /// The message's queue sequence number.
         number: u64,
-        /// What.
+        /// The action to apply.
         deed: MessageDeed,
     },
-    /// Breaks a machine for a person to mend, or ends that.
+    /// Starts, reveals or ends a troubleshooting drill.
     Drill {
-        /// What is done.
+        /// The action to apply.
         deed: super::DrillDeed,
     },
-    /// Ends the containers of running pods.
+    /// Terminates the containers of running pods.
     Finish {
-        /// How the names of the pods begin.
+        /// The pod name prefix.
         prefix: String,
-        /// With which exit code.
+        /// The exit code.
         code: i32,
     },
-    /// Has a program outside the simulation ask the API something.
+    /// Sends an API request from a client outside the simulation.
     Http {
-        /// Over which line.
+        /// The connection ID.
         line: u16,
-        /// Under which number.
+        /// The request ID.
         number: u32,
-        /// As whom its connection is known.
+        /// The user that the connection is authenticated as.
         user: String,
-        /// What it asks.
         request: Arc<HttpRequest>,
     },
-    /// Has a program outside say more on what it asked, as a message over a WebSocket.
+    /// Sends more input for an external client's request, as a WebSocket message.
     Input {
-        /// Over which line.
+        /// The connection ID.
         line: u16,
-        /// Under which number it asked.
+        /// The request ID.
         number: u32,
-        /// The channel, and what is said on it.
+        /// The channel followed by its data.
         text: String,
     },
-    /// Has a program outside hang up.
+    /// Closes an external client's connection.
     HangUp {
-        /// Its line.
+        /// The connection ID.
         line: u16,
     },
 }
 
-/// Writes what a shell on the machines would be told.
+/// Formats the command as a shell-like line.
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

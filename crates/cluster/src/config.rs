@@ -1,4 +1,5 @@
-//! What a cluster is made of. From this, a seed and the commands given, everything follows.
+//! Cluster configuration. Together with its seed and the commands issued, it determines the entire
+//! run.
 
 use std::sync::Arc;
 
@@ -13,118 +14,111 @@ use orrery_network as network;
 use orrery_scheduler as scheduler;
 use orrery_sim::Time;
 
-/// What a cluster is made of.
+/// The hosts, installation and timing of a cluster.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// Where all luck comes from.
+    /// The seed for all randomness.
     pub seed: u64,
-    /// When the simulation starts.
+    /// The simulated start time.
     pub start: Time,
-    /// How many masters there are: 1, 3 or 5; where etcd is alone, up to 9.
+    /// The number of masters: 1, 3 or 5, or up to 9 in an etcd-only cluster.
     pub masters: u8,
-    /// Their names; the usual ones where there are none.
+    /// The master names; empty for the defaults.
     pub named: Vec<Str>,
-    /// How many of these, the last ones, have no member of etcd yet: machines kept for members that
-    /// are added.
+    /// The number of masters, counted from the end, that have no etcd member yet and are reserved
+    /// for added members.
     pub spares: u8,
-    /// The workers.
     pub workers: Vec<Machine>,
-    /// The images that every node has from the start.
+    /// The images preloaded on every node.
     pub images: Vec<Str>,
-    /// Whether CoreDNS is installed, as kubeadm does it.
+    /// Whether CoreDNS is installed, as kubeadm does.
     pub has_dns: bool,
-    /// Whether a plugin connects the pods; without one, nodes are not ready until it is installed.
+    /// Whether a CNI plugin is installed. Without one, nodes stay NotReady.
     pub has_network: bool,
-    /// The version of Kubernetes that kubeadm installed, such as `1.36.2`.
+    /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
-    /// On whose machines it stands.
+    /// The infrastructure: on premises or in a cloud.
     pub ground: Ground,
-    /// Who has put Kubernetes on them.
+    /// The method used to install Kubernetes.
     pub installer: Installer,
-    /// How much of the cluster is represented in itself.
+    /// The level of detail of the control plane and the kubelets.
     pub style: Style,
-    /// How long everything takes, room by room.
+    /// The simulated latencies of each component.
     pub costs: Costs,
 }
 
-/// The images that the machines had which were broken and mended.
+/// The images on the machines where the drills were recorded.
 const DRILLED: [&str; 3] = [
     "busybox:1.37",
     "registry.k8s.io/coredns/coredns:v1.14.2",
     "registry.k8s.io/kube-proxy:v1.36.2",
 ];
 
-/// How much of a cluster is represented in itself.
+/// The level of detail of a cluster's control plane and kubelets.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Style {
-    /// As kubeadm makes it: masters are nodes, their components are static pods, and every node has
-    /// a whole kubelet.
+    /// A kubeadm cluster: masters are nodes, the control plane runs as static pods, and every node
+    /// has a full kubelet.
     Kubeadm,
-    /// The control plane does all the work and is not represented; the kubelets are stand-ins.
+    /// The control plane runs but has no Nodes or pods of its own; the kubelets are stand-ins.
     Bare,
-    /// The control plane as in [`Style::Bare`], with whole kubelets.
+    /// The control plane of [`Style::Bare`] with full kubelets.
     BareControlPlane,
-    /// etcd alone: nobody writes but the person.
+    /// etcd only; the user is the only client.
     Etcd,
 }
 
-/// On whose machines a cluster stands.
+/// The infrastructure that a cluster runs on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Ground {
-    /// On the person's own.
+    /// The user's own machines, on premises.
     Own,
-    /// On machines that are rented in a cloud.
+    /// Cloud instances.
     Cloud,
-    /// The same, and the provider runs cloud-controller-manager beside the control plane.
+    /// Cloud instances, with cloud-controller-manager run by the provider alongside the control
+    /// plane.
     Managed,
 }
 
-/// A worker.
+/// A worker machine.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Machine {
-    /// Its name.
     pub name: Str,
-    /// Its address; empty for the usual one.
+    /// The IP address; empty for the default.
     pub ip: Str,
-    /// Its processors, such as `4`.
+    /// The CPU capacity, such as `4`.
     pub cpu: Str,
-    /// Its memory, such as `8Gi`.
+    /// The memory capacity, such as `8Gi`.
     pub memory: Str,
-    /// How much room its disk has for pods, such as `100Gi`.
+    /// The ephemeral storage capacity, such as `100Gi`.
     pub disk: Str,
-    /// How many pods it takes.
+    /// Maximum number of pods.
     pub pods: u32,
-    /// Whether it has joined the cluster from the start, and does not wait for `kubeadm join`.
+    /// Whether the machine starts out joined, without needing `kubeadm join`.
     pub has_joined: bool,
-    /// Whether nobody has rented it yet, in a cloud.
+    /// Whether the machine is a cloud instance that is not provisioned yet.
     pub is_spare: bool,
-    /// What runs its containers.
+    /// The container runtime.
     pub runtime: Engine,
-    /// Labels beside those every node has.
+    /// Labels in addition to the default node labels.
     pub labels: Vec<(Str, Str)>,
-    /// Taints: key, value and effect.
+    /// Taints as key, value and effect.
     pub taints: Vec<(Str, Str, Str)>,
 }
 
-/// How long everything takes, room by room.
+/// The simulated latencies of each component.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Costs {
-    /// The wires.
     pub network: network::Costs,
-    /// The store.
     pub etcd: etcd::Costs,
-    /// The apiservers.
     pub apiserver: apiserver::Costs,
-    /// The scheduler.
     pub scheduler: scheduler::Costs,
-    /// The controllers.
     pub controllers: controllers::Costs,
-    /// The kubelets.
     pub kubelet: kubelet::Costs,
 }
 
 impl Machine {
-    /// A worker with 4 processors and 8 GiB.
+    /// Creates a worker with 4 CPUs and 8 GiB of memory.
     pub fn new(name: impl Into<Str>) -> Self {
         Self {
             name: name.into(),
@@ -143,7 +137,7 @@ impl Machine {
 }
 
 impl Config {
-    /// The playground's own: 3 masters and 3 workers, as kubeadm makes them.
+    /// Returns the playground's default: a kubeadm cluster with 3 masters and 3 workers.
     pub fn teaching(seed: u64) -> Self {
         let small =
             |name: String| Machine { cpu: "2".into(), memory: "4Gi".into(), ..Machine::new(name) };
@@ -151,14 +145,14 @@ impl Config {
         Self { workers, ..Self::new(seed, 3, Style::Kubeadm) }
     }
 
-    /// A bare cluster of one master and `workers` workers, as the recordings have it.
+    /// Returns a bare cluster with one master and `workers` workers, as used for the recordings.
     pub fn bare(seed: u64, workers: usize) -> Self {
         let workers = (1..=workers).map(|n| Machine::new(format!("node-{n}"))).collect();
         Self { workers, ..Self::new(seed, 1, Style::Bare) }
     }
 
-    /// The cluster on which pods of real programs were recorded: a worker with the images they
-    /// need, and a control plane that is no node.
+    /// Returns the cluster on which pods running real programs were recorded: one worker with the
+    /// images they need, and a control plane that is not a node.
     pub fn real(seed: u64) -> Self {
         let worker = Machine { cpu: "2".into(), memory: "24Gi".into(), ..Machine::new("node-1") };
         Self {
@@ -170,35 +164,35 @@ impl Config {
         }
     }
 
-    /// Three machines that wait for `kubeadm init`, `kubeadm join` and a pod network.
+    /// Returns three machines that still need `kubeadm init`, `kubeadm join` and a pod network.
     pub fn empty(seed: u64) -> Self {
         let mut config = Self::teaching(seed);
         config.workers.truncate(2);
         Self { masters: 1, has_network: false, installer: Installer::Nobody, ..config }
     }
 
-    /// A cluster that was installed by hand: its control plane is services, on machines that are no
-    /// nodes.
+    /// Returns a manually installed cluster: the control plane runs as systemd services on machines
+    /// that are not nodes.
     pub fn hard_way(seed: u64) -> Self {
         Self { style: Style::BareControlPlane, installer: Installer::Hand, ..Self::teaching(seed) }
     }
 
-    /// The cluster on which machines were broken and mended for the recordings.
+    /// Returns the cluster on which the troubleshooting drills were recorded.
     pub fn drill(seed: u64) -> Self {
         let (cpu, memory, ip) = ("2".into(), "24Gi".into(), "192.168.1.21".into());
         let worker = Machine { cpu, memory, ip, ..Machine::new("worker-1") };
         Self {
             named: vec!["master-1".into()],
             workers: vec![worker],
-            // All that they needed was there.
+            // The recorded machines already had every image they needed.
             images: DRILLED.map(Str::new_static).into(),
-            // When they were installed: 2026-12-23T17:02:20Z.
+            // The recorded machines were installed at 2026-12-23T17:02:20Z.
             start: Time::from_secs(1_798_045_340),
             ..Self::new(seed, 1, Style::Kubeadm)
         }
     }
 
-    /// A cluster without workers.
+    /// Creates a configuration without workers.
     pub fn new(seed: u64, masters: u8, style: Style) -> Self {
         // 2026-01-05T09:00:00Z, a Monday morning.
         let start = Time::from_secs(1_767_603_600);
@@ -221,13 +215,13 @@ impl Config {
         }
     }
 
-    /// Members of etcd without Kubernetes: `founders` of them, and machines for `spares` more.
+    /// Returns an etcd-only cluster with `founders` initial members and machines for `spares` more.
     pub fn etcd(seed: u64, founders: u8, spares: u8) -> Self {
         Self { spares, ..Self::new(seed, founders + spares, Style::Etcd) }
     }
 
-    /// The cloud has a machine of this name to rent out, as large as the first worker, unless there
-    /// is such a machine.
+    /// Adds an unprovisioned cloud instance, sized like the first worker, unless a machine with
+    /// this name exists.
     pub fn keep_spare(&mut self, name: Str) {
         if self.workers.iter().all(|worker| worker.name != name)
             && !self.master_names().contains(&name)
@@ -238,7 +232,7 @@ impl Config {
         }
     }
 
-    /// How many masters have a member of etcd from the start.
+    /// Returns the number of masters that have an etcd member from the start.
     pub fn founders(&self) -> u8 {
         if self.installer == Installer::Nobody {
             return 1;
@@ -246,7 +240,6 @@ impl Config {
         self.masters.saturating_sub(self.spares).max(1)
     }
 
-    /// The names of the masters.
     pub fn master_names(&self) -> Arc<[Str]> {
         if self.named.len() == usize::from(self.masters) {
             return self.named.clone().into();

@@ -1,8 +1,8 @@
-//! What the files of the machines say, put into effect.
+//! Host configuration: applies changes in a machine's files to its kubelet and control plane.
 //!
-//! Models the kubelet's watch of its folder of static pods, and the container runtime that starts
-//! and ends the control plane. Invariant: a
-//! machine that nobody has logged in to has the files of kubeadm, and they are well.
+//! Models the kubelet's watch of the static pod directory, and the container runtime starting and
+//! stopping the control plane. Invariant: a machine that no user has logged in to has kubeadm's
+//! files, and they are valid.
 
 use super::place::Component;
 use super::static_pods::PROCESSES;
@@ -23,37 +23,37 @@ use orrery_sim::{Address, HostId, RecordId, Time, VecMap};
 use orrery_terminal::Files;
 use std::sync::Arc;
 
-/// What has been read of the files of a machine.
+/// The configuration loaded from a machine's files, and the state of its services.
 #[derive(Clone, Debug, Default)]
 pub struct Heeded {
-    /// The version of its files then.
+    /// The file system version when it was last read.
     version: u64,
-    /// The folder of static pods that its kubelet reads.
+    /// The static pod directory that the kubelet watches.
     folder: Str,
-    /// What was in it.
+    /// The manifests last read from that directory.
     manifests: Vec<(Str, Str, Time)>,
-    /// How the pod network is configured.
+    /// The CNI configuration.
     plugins: Plugins,
-    /// What systemd has read of its unit files.
+    /// The unit files as last loaded by systemd.
     pub units: Units,
-    /// Why services do not run although they should.
+    /// The services that failed to start, and why.
     pub troubles: VecMap<Unit, Trouble>,
-    /// When services were started or stopped last.
+    /// The time each service was last started or stopped.
     pub switched: VecMap<Unit, Time>,
-    /// The file that its API server writes its audit log to.
+    /// The path of the apiserver's audit log.
     pub audit_log: Option<Str>,
-    /// Since when its container runtime does not run, if it does not.
+    /// The time the container runtime stopped; `None` while it is running.
     pub runtime_stopped: Option<Time>,
-    /// Whether that runs without serving the CRI.
+    /// Whether the container runtime runs without serving the CRI.
     pub lacks_cri: bool,
-    /// The containers that people have made past Kubernetes.
+    /// Containers that the user created outside Kubernetes.
     pub containers: Vec<Foreign>,
-    /// The certificate that its API server shows.
+    /// The apiserver's serving certificate.
     certificate: Option<Arc<Certificate>>,
 }
 
 impl Heeded {
-    /// The files of a machine to which somebody logs in for the first time.
+    /// Loads the state of a machine on first login.
     pub fn new(files: &Files) -> Self {
         Self {
             folder: Str::new_static(machines::MANIFESTS),
@@ -65,19 +65,19 @@ impl Heeded {
         }
     }
 
-    /// The folder of static pods that its kubelet reads.
+    /// Returns the static pod directory that the kubelet watches.
     pub fn folder(&self) -> &str {
         &self.folder
     }
 
-    /// How the pod network is configured.
+    /// Returns the CNI configuration.
     pub fn plugins(&self) -> &Plugins {
         &self.plugins
     }
 }
 
 impl Cluster {
-    /// Looks whether somebody who has logged in has changed files.
+    /// Applies file changes on every machine whose file system has been created.
     pub(super) fn heed_files(&mut self, record: RecordId, sink: &mut impl Sink) {
         for host in self.heeded.keys().copied().collect::<Vec<_>>() {
             if self.heed_files_of(host, record, sink) {
@@ -86,7 +86,7 @@ impl Cluster {
         }
     }
 
-    /// Puts into effect what is new in the files of a machine; whether anything is.
+    /// Applies changes in a machine's files. Returns whether there were any.
     pub(super) fn heed_files_of(
         &mut self,
         host: HostId,
@@ -124,20 +124,20 @@ impl Cluster {
         true
     }
 
-    /// Whether a master's API server shows a certificate that no component believes.
+    /// Returns whether a master's apiserver serves a certificate that components reject.
     pub(super) fn is_distrusted(&self, host: HostId) -> bool {
         let shown = self.heeded.get(&host).and_then(|heeded| heeded.certificate.as_deref());
         shown.is_some_and(|it| !it.is_sound || !(it.not_before..=it.not_after).contains(&self.now))
     }
 
-    /// The static pods of a machine whose files somebody may have changed.
+    /// Reads a machine's static pods from its possibly edited files.
     pub(super) fn manifests(&self, host: HostId) -> List<Typed<Pod>> {
         let folder = self.heeded.get(&host).map_or(machines::MANIFESTS, |heeded| &heeded.folder);
         let known = self.terminal.host(host);
         known.into_iter().flat_map(|known| manifest::in_folder(folder, &known.files).0).collect()
     }
 
-    /// Does what a kubelet has asked for: starts and ends processes of the control plane.
+    /// Starts and stops control-plane processes as requested by a kubelet.
     pub(super) fn carry_processes(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let at = usize::from(host.0);
         if !self.kubelets[at].get().is_some_and(Kubelet::has_asked) {
@@ -160,11 +160,11 @@ impl Cluster {
         }
     }
 
-    /// Starts a program of the control plane as the files of its machine say.
+    /// Starts a control-plane program as configured in its machine's files.
     ///
     /// # Errors
     ///
-    /// How it ends instead.
+    /// Returns the program's exit status and output if it fails to start.
     pub(super) fn start_program(
         &mut self,
         component: Component,
@@ -189,8 +189,8 @@ impl Cluster {
         Ok(())
     }
 
-    /// Makes what a manifest mounts and is not there: the runtime makes folders of it, whatever was
-    /// meant.
+    /// Creates a manifest's missing hostPath mounts. The runtime always creates directories, even
+    /// if a file was intended.
     fn mount_folders(&mut self, host: HostId, name: &str) {
         let Some(pod) = self.launch(host, name).map(|(launch, _)| launch.pod) else { return };
         let Some(files) = Arc::make_mut(&mut self.terminal).files_of(host) else { return };
@@ -203,7 +203,7 @@ impl Cluster {
         }
     }
 
-    /// Why a process of the control plane would end that is started now.
+    /// Returns the failure that a control-plane process would exit with if it started now.
     fn refusal(&self, host: HostId, name: &str) -> Option<Failure> {
         let (launch, files) = self.launch(host, name)?;
         let wrong = || self.tuned(host).filter(|_| name == "etcd")?.check().err();
@@ -213,8 +213,8 @@ impl Cluster {
         failure.or_else(|| wrong().map(|why| components::unverified(&why.to_string())))
     }
 
-    /// What a kubelet finds that starts now on a machine whose files somebody may have changed: its
-    /// settings, if not those of kubeadm. An error is that it ends again.
+    /// Loads the settings of a starting kubelet from its machine's possibly edited files. `None`
+    /// means kubeadm's defaults, and an error means that the kubelet exits.
     pub(super) fn read_configuration(
         &mut self,
         host: HostId,
@@ -236,14 +236,15 @@ impl Cluster {
         started.map(Some).map_err(drop)
     }
 
-    /// Where programs of a master look for the API server: at their own, unless they are told
-    /// otherwise.
+    /// Returns the apiserver address for a master's component: the local apiserver, unless
+    /// `kubeconfig` overrides it.
     pub(super) fn server_of_master(&self, at: u8, kubeconfig: &str) -> Address {
         let own = self.places.address(Component::Apiserver(at));
         self.server_told(self.places.master(at), kubeconfig).unwrap_or(own)
     }
 
-    /// Where a kubeconfig of a machine has the API server, if not where kubeadm has put it.
+    /// Returns the apiserver address in a machine's kubeconfig, if it differs from what kubeadm
+    /// wrote.
     pub(super) fn server_told(&self, host: HostId, kubeconfig: &str) -> Option<Address> {
         let files = &self.terminal.host(host)?.files;
         let (name, port) = machines::kubelet::server(kubeconfig, files)?;
@@ -252,12 +253,12 @@ impl Cluster {
         }
         let is_it = |host: &HostId| *self.places.ip(*host) == *name;
         let found = self.places.host(&name).or_else(|| self.places.hosts().find(is_it));
-        // Nobody listens where nobody is.
+        // An unknown host maps to a closed port.
         Some(found.map_or(Address::new(self.places.balancer(), 1), |to| Address::new(to, port)))
     }
 
-    /// The components that begin by themselves when a machine is switched on; the others wait until
-    /// its kubelet starts their containers.
+    /// Returns whether a component starts by itself at boot. Otherwise it waits for the kubelet to
+    /// start its container.
     pub(super) fn begins_alone(&mut self, host: HostId, component: Component) -> bool {
         let is_untouched = self.terminal.host(host).is_none()
             && bootstrap::has_joined(&self.config, &self.places, host);
@@ -286,11 +287,11 @@ mod tests {
             assert_eq!(machines::network::plugins(&disk), expected);
         };
         let write = |text: &'static str| {
-            move |disk: &mut Files| disk.put(FILE, text.into()).expect("there is room")
+            move |disk: &mut Files| disk.put(FILE, text.into()).expect("disk has space")
         };
         let fail = |why: &str| Plugins::Fail(format!("type={why}").into());
         check(&|_| {}, Plugins::Work);
-        check(&|disk| disk.remove(FILE).expect("it is there"), Plugins::Missing);
+        check(&|disk| disk.remove(FILE).expect("file exists"), Plugins::Missing);
         check(&write("{plugins: [}"), Plugins::Missing);
         check(
             &write(r#"{"plugins": [{"type": "brigde"}]}"#),
@@ -301,7 +302,7 @@ mod tests {
         check(
             &|disk| {
                 write(r#"{"plugins": [{"type": "flannel"}]}"#)(disk);
-                disk.put("/opt/cni/bin/flannel", "".into()).expect("there is room");
+                disk.put("/opt/cni/bin/flannel", "".into()).expect("disk has space");
             },
             fail(
                 "\"flannel\" failed (add): loadFlannelSubnetEnv failed: open /run/flannel/subnet.env: \
@@ -316,7 +317,7 @@ mod tests {
         let disk = Files::of(files(&about), ROOT_HOME, ROOT);
         for (name, text) in manifests(&about) {
             let check = |text: &str, disk: &Files| {
-                let pod = manifest::read(text).expect("it is a pod");
+                let pod = manifest::read(text).expect("valid pod");
                 components::start(name, &pod, disk, about.installed)
             };
             assert_eq!(check(&text, &disk), Ok(()), "{name}");

@@ -1,60 +1,58 @@
-//! What a person can do to one member of etcd, or to one message between members.
+//! Fault injection actions for one etcd member, or one message between members.
 //!
-//! Models the faults by which simulators of consensus are judged. Invariant: every deed can be
-//! logged and replayed; one that does not fit what it finds does nothing.
+//! Models the standard faults of consensus simulators. Invariant: every action can be logged and
+//! replayed; one that does not apply to the current state is a no-op.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// Something done to a member of etcd.
+/// An action on an etcd member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum MemberDeed {
-    /// Its process is stopped where it stands.
+    /// Suspends the process.
     Pause,
-    /// And goes on.
+    /// Resumes a suspended process.
     Resume,
-    /// Its election timer goes off now.
+    /// Fires the election timer now.
     TimeOut,
-    /// Its machine fails for a moment: what it had not synced is lost.
+    /// Crashes the machine briefly; unsynced writes are lost.
     Crash,
-    /// Its disk takes this much longer to sync, in microseconds.
+    /// Adds latency to disk syncs.
     SlowDisk {
-        /// How much longer; 0 as usual.
+        /// The added latency in microseconds; 0 restores normal speed.
         micros: u64,
     },
-    /// Its disk is full, or is no longer.
+    /// Fills or frees the disk.
     FullDisk {
-        /// Whether it is.
         is_full: bool,
     },
-    /// Its disk alters a value.
+    /// Corrupts a value on disk.
     CorruptData,
-    /// Its disk alters its snapshot, so that it cannot start again.
+    /// Corrupts the snapshot on disk, so the member cannot restart.
     CorruptSnapshot,
-    /// Its process ends and its data directory is emptied.
+    /// Stops the process and empties its data directory.
     Wipe,
 }
 
-/// Something done to a message.
+/// An action on a message between etcd members.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum MessageDeed {
-    /// It arrives now.
+    /// Delivers the message now.
     Deliver,
-    /// It is kept until it is delivered or dropped.
+    /// Holds the message until it is delivered or dropped.
     Hold,
-    /// It is lost.
     Drop,
-    /// It arrives twice.
+    /// Delivers the message twice.
     Duplicate,
-    /// It arrives so much later, in microseconds.
+    /// Postpones delivery.
     Delay {
-        /// How much later.
+        /// The added delay in microseconds.
         micros: u64,
     },
 }
 
-/// Writes it as a script has it.
+/// Formats the action in script syntax.
 impl fmt::Display for MemberDeed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
@@ -72,7 +70,7 @@ impl fmt::Display for MemberDeed {
     }
 }
 
-/// Writes it as a script has it.
+/// Formats the action in script syntax.
 impl fmt::Display for MessageDeed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
@@ -85,7 +83,7 @@ impl fmt::Display for MessageDeed {
     }
 }
 
-/// A duration in microseconds, in milliseconds if it is a whole number of them.
+/// A duration in microseconds, displayed in milliseconds when that is exact.
 struct Micros(u64);
 
 impl fmt::Display for Micros {

@@ -1,4 +1,4 @@
-//! One event at a time: who gets it, and what becomes of what they want done.
+//! The event loop: dispatches one event at a time to its component.
 
 use super::event::{Event, Payload, Process, Timer};
 use super::place::{Component, port};
@@ -17,7 +17,7 @@ use orrery_sim::{Address, Causes, RecordId, Time};
 use orrery_terminal as terminal;
 
 impl Cluster {
-    /// Handles the next event, if there is one that happens not after `until`.
+    /// Handles the next event if it is due at or before `until`. Returns whether there was one.
     pub fn step(&mut self, until: Time, sink: &mut impl Sink) -> bool {
         if self.queue.next_time().is_none_or(|next| next > until) {
             return false;
@@ -64,15 +64,16 @@ impl Cluster {
         }
     }
 
-    /// The process at `from` tells beside its work how it is: who can answer is well.
+    /// Responds to a health probe for the process at `from`, which counts as healthy whenever it
+    /// can respond.
     fn tell_health(&mut self, from: Address, to: Address, cause: RecordId, sink: &mut impl Sink) {
         let (sent, via, payload) = (self.now, Transport::Stream, Payload::Probed(true));
         let answer = Packet { from, to, via, through: None, sent, cause, payload };
         self.transmit(sent, answer, sink);
     }
 
-    /// Hands a packet to whoever listens where it arrived.
-    // long: one arm a kind of packet and receiver.
+    /// Delivers a packet to the component listening at its destination.
+    // long: one arm per payload kind and receiver.
     fn receive(&mut self, packet: Packet<Payload>, record: RecordId, sink: &mut impl Sink) {
         let Some(component) = self.places.component(packet.to) else { return };
         let from = packet.from;
@@ -159,7 +160,7 @@ impl Cluster {
             (Component::Outside, Payload::ToClient(message)) => {
                 self.hear_outside(packet.to, message);
             }
-            // Nobody sends anything else anywhere.
+            // No component sends any other combination.
             _ => {}
         }
     }
@@ -209,7 +210,7 @@ impl Cluster {
         }
     }
 
-    /// One end of a stream will learn at `at` that it broke; once, however many packets show it.
+    /// Schedules a broken-stream notification for one end at `at`, unless one is already pending.
     pub(super) fn break_stream(&mut self, at: Time, broken: Broken, cause: RecordId) {
         if !self.breaking.contains(&broken) {
             self.breaking.push(broken);
@@ -217,7 +218,7 @@ impl Cluster {
         }
     }
 
-    /// One end of a stream learns that it broke.
+    /// Notifies one end of a stream that it broke.
     fn on_broken(&mut self, broken: Broken, cause: RecordId, sink: &mut impl Sink) {
         let Broken { end, peer } = broken;
         self.breaking.retain(|pending| *pending != broken);

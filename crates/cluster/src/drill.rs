@@ -1,7 +1,8 @@
-//! Drills: a machine is broken, and the person is not told how.
+//! Troubleshooting drills: inject a hidden fault into a machine for the user to find.
 //!
-//! Invariant: the fault is drawn from the seed and the moment, so a link replays it and does not
-//! give it away. Whether it is mended is read off the machine, whichever way the person took.
+//! Invariant: the fault is derived from the seed and the current moment, so a link replays it
+//! without revealing it. Whether it is fixed is determined from the machine's state, however the
+//! user fixed it.
 
 use std::fmt;
 use std::str::FromStr;
@@ -17,43 +18,42 @@ use orrery_machines::drills::{DRILLS, Drill};
 use orrery_machines::tools::{Deed, Outcome};
 use orrery_sim::{HostId, RecordId};
 
-/// What a person does about drills.
+/// A user action on a drill.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum DrillDeed {
-    /// Has a fault drawn by lot.
+    /// Injects a random fault.
     Any,
-    /// Has the fault of this name befall the first machine that it can.
+    /// Injects the named fault into the first eligible machine.
     Named(String),
-    /// Is told what is wrong.
+    /// Reveals the fault.
     Reveal,
-    /// Ends the drill; a fault that is still there is undone.
+    /// Ends the drill, reverting the fault if it is still present.
     Undo,
 }
 
-/// A drill that is under way.
+/// A drill in progress.
 #[derive(Clone, Debug)]
 pub struct Exercise {
-    /// The machine that was broken.
+    /// The machine with the fault.
     pub host: HostId,
 
-    /// Whether the person has asked what is wrong.
+    /// Whether the user has revealed the fault.
     pub is_revealed: bool,
     undoing: Vec<Deed>,
 }
 
 impl Cluster {
-    /// The drill that is under way.
+    /// Returns the drill in progress.
     pub fn exercise(&self) -> Option<&Exercise> {
         self.exercise.as_deref()
     }
 
-    /// What is wrong with a machine. One that nobody has touched is well.
+    /// Diagnoses a machine. An untouched machine has no findings.
     pub fn findings(&self, host: HostId) -> Vec<Finding> {
         self.look_into(host, diagnosis::examine).unwrap_or_default()
     }
 
-    /// Whether nothing is wrong with a machine, all that should run there does, and its node is
-    /// ready.
+    /// Returns whether a machine has no faults, runs all its processes, and its node is ready.
     pub fn is_well(&self, host: HostId) -> bool {
         let node = || {
             self.collection(Resource::NODES)?
@@ -95,7 +95,7 @@ impl Cluster {
         }
     }
 
-    /// One of the machines that a fault can befall.
+    /// Picks a machine that is eligible for a fault.
     fn victim(&self, drill: &Drill, lot: usize) -> Option<HostId> {
         let is_by_hand = drill.is_for_masters() && self.config.installer == Installer::Hand;
         let fits = |host: &HostId| {

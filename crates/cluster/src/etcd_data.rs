@@ -1,8 +1,9 @@
-//! Which data a member of etcd starts with, where its manifest and the files of its machine say so.
+//! etcd data directories: selects the data a member starts with, from its manifest and its
+//! machine's files.
 //!
-//! Models what comes of pointing the manifest of etcd at another folder: a copy that was restored,
-//! an empty one, or the old one again. Invariant: a machine that nobody has logged in to has one
-//! database, and it is the one that its member knows.
+//! Models pointing the etcd manifest at another directory: a restored snapshot, an empty one, or
+//! the old one again. Invariant: a machine that no user has logged in to has exactly one database,
+//! the one its member uses.
 
 use std::sync::Arc;
 
@@ -15,16 +16,17 @@ use orrery_machines::components;
 use orrery_machines::etcd::{Held, folder, held, write};
 use orrery_sim::{RecordId, VecMap};
 
-/// Databases that members have run with and that lie on their machines still.
+/// Databases that members used earlier and that are still on disk, keyed by master and database
+/// number.
 pub type Left = VecMap<(u8, u16), Arc<Disk<Stored>>>;
 
 impl Cluster {
-    /// The member on a master is about to start: gives it the data that its manifest names. Says
-    /// whether that is other data than it had before.
+    /// Switches a master's etcd member, before it starts, to the data directory in its manifest.
+    /// Returns whether the data changed.
     ///
     /// # Errors
     ///
-    /// How it ends instead.
+    /// Returns the member's exit status and output if it cannot start.
     pub(super) fn change_data(&mut self, at: u8) -> Result<bool, Failure> {
         let host = self.places.master(at);
         let Some((launch, files)) = self.launch(host, "etcd") else { return Ok(false) };
@@ -34,7 +36,7 @@ impl Cluster {
         if found == Held::Database(before) {
             return Ok(false);
         }
-        // Members that hold different histories do not talk to one another.
+        // Members with different histories refuse to talk to each other.
         let others = (0..self.places.masters()).filter(|other| *other != at);
         if others.map(Component::Etcd).any(|other| self.is_running(other)) {
             return Err(components::unverified("cluster ID mismatch"));
@@ -70,8 +72,8 @@ impl Cluster {
         Ok(true)
     }
 
-    /// A member has started with other data: an API server that remembers another history answers
-    /// nothing until its kubelet has given it up.
+    /// Restarts the apiservers after etcd starts with different data. An apiserver that cached the
+    /// old history stops responding until its kubelet kills it.
     pub(super) fn forget_history(&mut self, record: RecordId, sink: &mut impl Sink) {
         for at in 0..self.places.masters() {
             let component = Component::Apiserver(at);
@@ -102,7 +104,7 @@ mod tests {
             write("/a", number, &mut files);
             assert_eq!(held("/a", &files), Held::Database(number));
         }
-        files.put("/b/member/snap/db", "a copy".into()).expect("there is room");
+        files.put("/b/member/snap/db", "a copy".into()).expect("disk has space");
         assert_eq!(held("/b", &files), Held::Copy);
     }
 }

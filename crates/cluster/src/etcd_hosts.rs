@@ -1,8 +1,8 @@
-//! The members of etcd and the machines beneath them: how they start, join, and are restored.
+//! etcd member lifecycle on the masters: starting, joining and restoring.
 //!
-//! Models what kubeadm writes into the manifest of etcd (names, URLs, `--initial-cluster`), and
-//! what a person does on a master by hand. Invariant: a data directory belongs to one member of one
-//! cluster; one that was emptied joins only as the member that was added for it.
+//! Models what kubeadm writes into the etcd manifest (names, URLs, `--initial-cluster`) and manual
+//! operations on a master. Invariant: a data directory belongs to one member of one cluster; after
+//! it is emptied, etcd can join only as the member that was added for it.
 
 use std::sync::Arc;
 
@@ -14,27 +14,27 @@ use orrery_apiserver::Stored;
 use orrery_etcd::{self as etcd, Disk, Identity, Member, MemberInfo};
 use orrery_sim::{Address, Duration, Fingerprint, HostId, RecordId, Rng};
 
-/// What is beneath a member of etcd.
+/// The state of an etcd member's host and disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct StoreHost {
-    /// Whether the member starts with `--initial-cluster-state=existing`: its data directory was
-    /// emptied after its cluster had been founded.
+    /// Whether the member starts with `--initial-cluster-state=existing`, because its data
+    /// directory was emptied after the cluster was bootstrapped.
     pub joins: bool,
-    /// How much longer than usual its disk takes to sync.
+    /// The added latency of a disk sync.
     pub sync_more: Duration,
-    /// Whether its disk is full.
+    /// Whether the disk is full.
     pub is_full: bool,
-    /// The number of the database that it runs with, of those on its machine.
+    /// The number of the active database among those on the machine.
     pub database: u16,
-    /// Whether its machine has just failed, so that what was not synced is lost.
+    /// Whether the machine just crashed, so that unsynced writes are lost.
     pub loses_unsynced: bool,
 }
 
-/// The members that one is told of when it starts.
+/// The member list that a member starts with (`--initial-cluster`).
 type Known = Arc<[Arc<MemberInfo>]>;
 
 impl Cluster {
-    /// Starts the member of etcd on a master, if it can be told who it is.
+    /// Starts the etcd member on a master, unless it has to join and no member was added for it.
     pub(super) fn start_etcd(&mut self, at: u8, rng: Rng, record: RecordId, sink: &mut impl Sink) {
         let n = usize::from(at);
         let (disk, known) = match self.disks[n].take() {
@@ -62,23 +62,23 @@ impl Cluster {
         }
     }
 
-    /// Whether a master's data directory was emptied and no member has been added for it: etcd does
-    /// not find itself among the members it is told of, and ends at once.
+    /// Returns whether a master's data directory was emptied and no member was added for it. etcd
+    /// then does not find itself in the member list and exits immediately.
     pub(super) fn is_nobody(&self, component: Component) -> bool {
         let Component::Etcd(at) = component else { return false };
         let n = usize::from(at);
         self.stores[n].joins && self.disks[n].is_none() && self.joining(at).is_none()
     }
 
-    /// Ends the process of a member.
+    /// Stops a member's process and keeps its data directory.
     pub(super) fn stop_etcd(&mut self, at: u8, loses_unsynced: bool) {
         let member = self.etcd[usize::from(at)].stop();
         let disk = member.map(|member| Box::new(member.stop(loses_unsynced)));
         self.disks[usize::from(at)] = disk;
     }
 
-    /// The identity of the member on a master: that of kubeadm's only one is such as etcd makes of
-    /// its URL. Several are to be told apart with ease, and have small numbers.
+    /// Returns the ID of a master's member. The only member of a kubeadm cluster gets a hash of its
+    /// peer URL, as in etcd. Otherwise IDs are small numbers, which are easier to distinguish.
     pub(super) fn member_id(&self, at: u8) -> u64 {
         match self.config.style {
             Style::Kubeadm if self.config.masters == 1 => {
@@ -88,7 +88,7 @@ impl Cluster {
         }
     }
 
-    /// Those who found the cluster: one on each master that is no spare.
+    /// Returns the initial members: one on each master that is not a spare.
     pub(super) fn founders(&self) -> Known {
         let founder = |at| {
             Arc::new(MemberInfo {
@@ -103,8 +103,8 @@ impl Cluster {
         (0..self.config.founders()).map(founder).collect()
     }
 
-    /// The disk of a member that joins, and the members it will find, if one has been added for
-    /// this master. Stands for the request that a starting etcd sends to those it was told of.
+    /// Returns the initial disk and member list of a joining member, if one was added for this
+    /// master. Replaces the request that a starting etcd sends to its peers.
     fn joining(&self, at: u8) -> Option<(Disk<Stored>, Known)> {
         let own = Address::new(self.places.master(at), port::ETCD_PEER);
         let running = self.etcd.iter().filter_map(|slot| slot.get());
@@ -120,7 +120,7 @@ impl Cluster {
         format!("https://{}:{port}", self.places.ip(self.places.master(at))).into()
     }
 
-    /// The master whose member of etcd has this id, if it runs or has run.
+    /// Returns the master whose etcd member, running or stopped, has this ID.
     pub fn master_of(&self, member: u64) -> Option<u8> {
         let runs = |n: usize| self.etcd[n].get().is_some_and(|m| m.node().id() == member);
         let ran = |n: usize| self.disks[n].as_ref().is_some_and(|disk| disk.id() == member);
@@ -128,7 +128,8 @@ impl Cluster {
         u8::try_from(at).ok()
     }
 
-    /// What would end what a person did to members of etcd and their disks, host by host.
+    /// Returns, per host, the actions that would undo the faults injected into etcd members and
+    /// their disks.
     pub fn troubled(&self) -> impl Iterator<Item = (HostId, MemberDeed)> {
         (0..self.places.masters()).flat_map(move |at| {
             let StoreHost { sync_more, is_full, .. } = self.stores[usize::from(at)];
@@ -142,7 +143,7 @@ impl Cluster {
         })
     }
 
-    /// Whether a component is a member of etcd that is paused.
+    /// Returns whether a component is a paused etcd member.
     pub fn is_paused(&self, component: Component) -> bool {
         match component {
             Component::Etcd(at) => self.etcd[usize::from(at)].get().is_some_and(Member::is_paused),

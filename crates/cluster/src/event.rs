@@ -1,4 +1,4 @@
-//! What can happen in a cluster, and what travels through it.
+//! Simulation events, packet payloads and timers.
 
 use std::sync::Arc;
 
@@ -17,83 +17,77 @@ use orrery_scheduler as scheduler;
 use orrery_sim::{Address, HostId, RecordId};
 use orrery_terminal as terminal;
 
-/// Something that will happen.
+/// A scheduled event.
 #[derive(Clone, Debug)]
 pub enum Event {
     /// A packet arrives.
     Packet(Box<Packet<Payload>>),
-    /// A timer goes off; the record is of what set it.
+    /// A timer fires; the record ID is the cause that set it.
     Timer(Process, Timer, RecordId),
-    /// One end of a stream learns that it broke; the record is of what broke it.
+    /// One end of a stream is notified that it broke; the record ID is the cause.
     Broken(Broken, RecordId),
-    /// A request that waited for its turn leaves: by its sender and number.
+    /// A throttled request, identified by sender and request ID, may be sent.
     Turn(Address, u32),
-    /// Both ends of a stream that is stuck give it up, if it still is.
+    /// A stalled stream times out at both ends, if it is still stalled.
     GiveUp(Address, Address),
     /// A process starts.
     Start(Component),
-    /// A service that has ended is started again, if it still should run.
+    /// systemd restarts a failed service, if it should still run.
     Retry(HostId, Unit, RecordId),
 }
 
-/// A component from one start to its next end: timers of an earlier life mean nothing to a later.
+/// One run of a component, from start to stop. Timers from an earlier run are ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Process {
-    /// The component.
     pub component: Component,
-    /// How often it has been started.
+    /// The number of times the component has been started.
     pub incarnation: u16,
 }
 
-/// What a packet carries.
+/// The contents of a packet.
 #[derive(Clone, Debug)]
 pub enum Payload {
-    /// Between members of etcd.
+    /// A message between etcd members.
     Peer(Box<etcd::Peer<Stored>>),
-    /// From an apiserver or another client to a member of etcd, or from that to its leader.
+    /// A request from an apiserver or another client to an etcd member, or from a member to its
+    /// leader.
     StoreRequest(u32, Arc<rpc::Request<Stored>>),
-    /// Back.
+    /// The response to a `StoreRequest`.
     StoreResponse(u32, Box<rpc::Response<Stored>>),
-    /// A client of a member of etcd has lost interest in a request or a watch.
+    /// An etcd client's cancellation of a request or watch.
     StoreCancel(u32),
-    /// Changes, to a client that watches.
+    /// etcd watch events.
     StoreEvents(u32, Result<rpc::Events<Stored>, rpc::Cancelled>),
-    /// From a client to an apiserver.
+    /// A message from a client to an apiserver.
     ToServer(ToServer),
-    /// Back.
+    /// A message from an apiserver to a client.
     ToClient(ToClient),
-    /// From an apiserver to a kubelet.
+    /// A message from an apiserver to a kubelet.
     ToNode(ToNode),
-    /// Back.
+    /// A message from a kubelet to an apiserver.
     FromNode(FromNode),
-    /// From the load balancer to an apiserver, or from that to another component of its host: the
-    /// page that tells how it is.
+    /// A health check with its path, from the load balancer to an apiserver, or from an apiserver
+    /// to another component on its host.
     Probe(&'static str),
-    /// Back.
+    /// The response to a `Probe`: whether the component is healthy.
     Probed(bool),
 }
 
-/// What a component waits for.
+/// A component's timer.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Timer {
-    /// A member of etcd.
     Etcd(etcd::Timer),
-    /// An apiserver.
     Apiserver(apiserver::Timer),
-    /// A scheduler.
     Scheduler(scheduler::Timer),
-    /// A controller manager.
+    /// A controller manager timer.
     Controllers(controllers::Timer),
-    /// A kubelet.
     Kubelet(kubelet::Timer),
-    /// A kube-proxy.
+    /// A kube-proxy timer.
     Proxy(proxy::Timer),
-    /// Programs in pods.
+    /// A timer of the API clients in pods.
     Addons(addons::Timer),
-    /// The stand-ins.
+    /// A timer of the stand-in kubelets.
     StandIns(kubelet::standin::Timer),
-    /// The load balancer.
     LoadBalancer(balancer::Check),
-    /// The terminal.
     Terminal(terminal::Timer),
 }

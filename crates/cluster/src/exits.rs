@@ -1,8 +1,8 @@
-//! Processes of the control plane that end by themselves while they run.
+//! Control-plane processes that exit on their own.
 //!
-//! Models cmd/kube-scheduler and cmd/kube-controller-manager, which end when they have lost their
-//! lease, and the container around them: its kubelet sees it end and starts it anew. Where no
-//! kubelet runs them, they begin anew by themselves.
+//! Models cmd/kube-scheduler and cmd/kube-controller-manager, which exit when they lose their
+//! lease, and their containers: the kubelet sees the exit and restarts them. Without a kubelet,
+//! they restart themselves.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use orrery_machines::components;
 use orrery_sim::{HostId, RecordId, Time};
 
 impl Cluster {
-    /// How often a process has ended by itself.
+    /// Returns the number of times a process has exited on its own.
     pub(super) fn life(&self, component: Component) -> u32 {
         match component {
             Component::Scheduler(at) => {
@@ -28,8 +28,7 @@ impl Cluster {
         }
     }
 
-    /// A process may have ended by itself since it was in its life `before`: then so has its
-    /// container.
+    /// Fails a process's container if its exit count differs from `before`.
     pub(super) fn follow_life(
         &mut self,
         component: Component,
@@ -43,10 +42,10 @@ impl Cluster {
         let Some(started) = self.container_since(component, name) else { return };
         let failure = components::lease_lost(name, started, self.now);
         self.fail_container(component, failure, record, sink);
-        debug_assert!(!self.is_running(component), "{name} has ended");
+        debug_assert!(!self.is_running(component), "{name} has exited");
     }
 
-    /// The disk of a machine is full: a member of etcd that runs there cannot write its log.
+    /// Terminates the etcd member on a machine whose disk is full, because it cannot write its log.
     pub(super) fn end_etcd_without_room(
         &mut self,
         host: HostId,
@@ -71,7 +70,7 @@ impl Cluster {
         }
     }
 
-    /// Ends a process whose container ends so, as far as its kubelet sees.
+    /// Stops a process and reports its container's failure to the kubelet.
     pub(super) fn fail_container(
         &mut self,
         component: Component,
@@ -86,7 +85,7 @@ impl Cluster {
         self.stop(component, record, sink);
     }
 
-    /// Since when the container of a process runs, if a kubelet knows of one.
+    /// Returns the start time of a process's running container, if a kubelet knows of one.
     pub(super) fn container_since(&self, component: Component, name: &str) -> Option<Time> {
         let host = self.places.address(component).host;
         let kubelet = self.kubelets[usize::from(host.0)].get()?;

@@ -1,7 +1,7 @@
-//! Faults carried out: what befalls members of etcd, cables and single messages.
+//! Fault injection for etcd members, network links and individual messages.
 //!
-//! Models nothing of Kubernetes; see the deeds. Invariant: a fault changes what happens next and
-//! never what has happened.
+//! See `MemberAction` and `MessageAction` for the actions. Invariant: a fault affects only future
+//! events, never past ones.
 
 use std::sync::Arc;
 
@@ -15,18 +15,18 @@ use orrery_etcd::{self as etcd, Disk, Tuning};
 use orrery_network::{Action, Ends, Packet, Rule};
 use orrery_sim::{Causes, Duration, HostId, RecordId, Time, VecSet};
 
-/// How long a machine that crashed is gone.
+/// The downtime of a crashed machine.
 const CRASH: Duration = Duration::from_secs(1);
-/// How many ticks lie between timers that are spread.
+/// The offset between staggered election timers, in ticks.
 const SPREAD_TICKS: u64 = 3;
 
 impl Cluster {
-    /// Messages that a person holds, by number.
+    /// Returns the messages held by the user, with their queue sequence numbers.
     pub fn held(&self) -> impl Iterator<Item = (u64, &Packet<Payload>)> {
         self.held.iter().map(|(number, packet)| (*number, &**packet))
     }
 
-    /// Does something to the member of etcd on a host.
+    /// Applies an action to the etcd member on a host.
     pub(super) fn befall_member(
         &mut self,
         host: HostId,
@@ -80,7 +80,7 @@ impl Cluster {
 
     /// Sets the election timers of all members.
     pub(super) fn set_timers(&mut self, aligned: bool, record: RecordId, sink: &mut impl Sink) {
-        // All hear of it, and the next tick is that of all.
+        // All members get the same time for their next tick.
         let at = self.now + Duration::from_millis(10);
         let ticks = self.tuning.election_ticks();
         for master in 0..self.places.masters() {
@@ -92,8 +92,8 @@ impl Cluster {
         }
     }
 
-    /// Founds a new cluster of etcd on all masters from a data directory that was restored. The
-    /// control plane is started anew: what it remembers is of another history.
+    /// Bootstraps a new etcd cluster on all masters from a restored data directory. The control
+    /// plane is restarted because its caches belong to the old history.
     pub(super) fn restore_etcd(&mut self, directory: &str, record: RecordId, sink: &mut impl Sink) {
         let Some(backup) = self.terminal.backup(directory) else { return };
         let founders = self.founders();
@@ -122,7 +122,7 @@ impl Cluster {
         }
     }
 
-    /// Makes a cable worse.
+    /// Adds packet loss and delay to a link.
     pub(super) fn worsen(
         &mut self,
         (a, b): (HostId, HostId),
@@ -140,7 +140,7 @@ impl Cluster {
         }
     }
 
-    /// Has members run with other flags from now on. Those that cannot work change nothing.
+    /// Changes the flags of all members. Invalid flags are ignored.
     pub(super) fn tune(&mut self, tuning: Tuning, record: RecordId, sink: &mut impl Sink) {
         if tuning.check().is_err() {
             return;
@@ -154,7 +154,7 @@ impl Cluster {
         }
     }
 
-    /// Cuts every cable between hosts of different groups, and mends what is cut within them.
+    /// Cuts every link between hosts of different groups and restores cut links within a group.
     pub(super) fn partition(&mut self, groups: &[Vec<String>], sink: &mut impl Sink) {
         let hosts = |group: &Vec<String>| -> VecSet<HostId> {
             group.iter().filter_map(|name| self.places.host(name)).collect()
@@ -178,7 +178,7 @@ impl Cluster {
         }
     }
 
-    /// Does something to a message between members.
+    /// Applies an action to a message between members.
     pub(super) fn befall_message(
         &mut self,
         number: u64,
@@ -210,7 +210,7 @@ impl Cluster {
         self.queue.push(at.max(self.now), Event::Packet(packet));
     }
 
-    /// Takes a message between members out of the queue, or of those that are held.
+    /// Removes a message between members from the queue or from the held messages.
     fn take_message(&mut self, number: u64) -> Option<(Time, Box<Packet<Payload>>)> {
         if let Some(packet) = self.held.remove(&number) {
             return Some((self.now, packet));

@@ -1,6 +1,6 @@
-//! What the flags of the control plane's programs do, as the files of their machine have them.
+//! Control-plane flags: applies the flags in a machine's files to each component's settings.
 //!
-//! Values that a program refuses never come here: it has ended before
+//! Invalid values never reach this module, because the program has already exited
 //! (`machines::components::start`).
 
 use std::sync::Arc;
@@ -19,10 +19,10 @@ use orrery_machines::manifest::Visible;
 use orrery_sim::{Duration, HostId, RecordId};
 use orrery_terminal::Files;
 
-/// Nobody looks at nodes more often than this, whatever a flag says.
+/// The lower bound for `--node-monitor-period`.
 const PERIOD_MIN: Duration = Duration::from_millis(100);
 
-/// Takes a value that could be read.
+/// Overwrites `target` if the value was parsed successfully.
 fn set<T>(place: &mut T, value: Option<T>) {
     if let Some(value) = value {
         *place = value;
@@ -30,14 +30,14 @@ fn set<T>(place: &mut T, value: Option<T>) {
 }
 
 impl Cluster {
-    /// How a program of the control plane is started on a machine whose files somebody may have
-    /// changed, and those files.
+    /// Returns a control-plane program's launch specification from its machine's possibly edited
+    /// files, along with those files.
     pub(super) fn launch(&self, host: HostId, name: &str) -> Option<(Launch, &Files)> {
         let (files, heeded) = (&self.terminal.host(host)?.files, self.heeded.get(&host)?);
         Some((Launch::of(name, heeded.folder(), &heeded.units, files)?, files))
     }
 
-    /// Changes the settings of a master's API server as its flags say.
+    /// Applies the flags of a master's apiserver to `settings`.
     pub(super) fn configure_apiserver(&mut self, at: u8, settings: &mut apiserver::Settings) {
         let host = self.places.master(at);
         let Some((launch, files)) = self.launch(host, "kube-apiserver") else { return };
@@ -76,7 +76,7 @@ impl Cluster {
         self.heeded.entry(host).or_default().audit_log = log.map(Str::from);
     }
 
-    /// Changes the configuration of a master's controllers as their flags say.
+    /// Applies the flags of a master's controller manager to `config`.
     pub(super) fn configure_controllers(&self, at: u8, config: &mut controllers::Config) {
         let launch = self.launch(self.places.master(at), "kube-controller-manager");
         for Flag { name, value } in launch.iter().flat_map(|(launch, _)| launch.flags()) {
@@ -103,7 +103,7 @@ impl Cluster {
         }
     }
 
-    /// Changes the configuration of a kubelet as its files say.
+    /// Applies the settings from a kubelet's files to `config`.
     pub(super) fn configure_kubelet(
         &self,
         host: HostId,
@@ -122,14 +122,14 @@ impl Cluster {
         config.capacity = config.capacity.iter().map(amount).collect();
     }
 
-    /// How large a master's etcd lets its database become, if a flag says so.
+    /// Returns `--quota-backend-bytes` of a master's etcd, if set.
     pub(super) fn etcd_quota(&self, at: u8) -> Option<u64> {
         let flags = self.launch(self.places.master(at), "etcd")?.0.flags();
         let flag = flags.iter().rfind(|flag| flag.name == "quota-backend-bytes")?;
         flag.value.parse().ok().filter(|bytes| *bytes > 0)
     }
 
-    /// A person turns the dials of etcd: its members follow at once, and its files say the same.
+    /// Applies the user's etcd tuning to the running members and writes it to their files.
     pub(super) fn turn_dials(&mut self, tuning: Tuning, record: RecordId, sink: &mut impl Sink) {
         let before = self.tuning;
         self.tune(tuning, record, sink);
@@ -140,8 +140,8 @@ impl Cluster {
         self.heed_files(record, sink);
     }
 
-    /// The flags of a master's etcd for how its members agree, if they are new. What is said to one
-    /// member all of them follow.
+    /// Returns the Raft tuning in a master's etcd flags, if it differs from the current one. Tuning
+    /// set on one member applies to all.
     pub(super) fn tuned(&self, host: HostId) -> Option<Tuning> {
         let mut tuning = self.tuning;
         for Flag { name, value } in self.launch(host, "etcd")?.0.flags() {
@@ -159,8 +159,8 @@ impl Cluster {
         Some(tuning).filter(|tuning| *tuning != self.tuning)
     }
 
-    /// Writes the flags that the page's dials have changed since `before` into the file from which
-    /// a machine starts etcd.
+    /// Writes the flags that the user has tuned since `before` into the file from which a machine
+    /// starts etcd.
     pub(super) fn write_tuning(&mut self, host: HostId, before: Tuning) {
         let flags = |it: Tuning| {
             [

@@ -1,7 +1,8 @@
-//! The files of a machine are the same for who has logged in to it and for pods that mount them.
+//! hostPath volumes: keeps a machine's files in sync between logged-in users and the pods that
+//! mount them.
 //!
-//! Models hostPath volumes. Invariant: the files of a machine are made when somebody looks at them:
-//! somebody who logs in, or a program in a pod that mounts one of its folders.
+//! Models hostPath volumes. Invariant: a machine's files are created on first access, by a login or
+//! by a program in a pod that mounts one of its directories.
 
 use std::sync::Arc;
 
@@ -14,7 +15,7 @@ use orrery_machines as machines;
 use orrery_programs::files::Entry;
 use orrery_sim::{HostId, RecordId};
 
-/// A machine as kubeadm has left it.
+/// The lazily generated files of a machine as kubeadm left it.
 #[derive(Debug)]
 pub struct Installed {
     pub config: Arc<Config>,
@@ -29,8 +30,8 @@ impl kubelet::Untouched for Installed {
 }
 
 impl Cluster {
-    /// What pods have written into folders of their machine is there for everybody, and whatever
-    /// reads it heeds it: a plugin for the pod network is installed so.
+    /// Copies hostPath writes from pods to the machine's files and applies them. This is how a CNI
+    /// plugin gets installed.
     pub(super) fn carry_files(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let at = usize::from(host.0);
         if self.kubelets[at].get().is_some_and(|kubelet| kubelet.runtime().disks.has_moved()) {
@@ -49,7 +50,8 @@ impl Cluster {
         }
     }
 
-    /// What is on the disks of volumes goes wherever their pods go.
+    /// Syncs volume contents between a host and the cluster, so that data follows pods across
+    /// nodes.
     fn carry_disks(&mut self, host: HostId) {
         let at = usize::from(host.0);
         let Some(kubelet) = self.kubelets[at].get_mut() else { return };
@@ -74,7 +76,7 @@ impl Cluster {
         }
     }
 
-    /// What somebody has changed on a machine is there for its pods.
+    /// Makes changes to a machine's files visible to its pods.
     pub(super) fn lend_files(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let files = self.terminal.host(host).map(|known| known.files.all().collect());
         if let Some(files) = files.filter(|_| self.is_running(Component::Kubelet(host))) {

@@ -1,7 +1,8 @@
-//! Machines that leave the cluster and join it again: what stays on them, and what does not.
+//! `kubeadm reset` and rejoining: the state that a machine keeps or loses when it leaves the
+//! cluster.
 //!
-//! Models what `kubeadm reset` asks of systemd and of the container runtime, and what a kubelet
-//! finds that is started later.
+//! Models what `kubeadm reset` requests from systemd and the container runtime, and the state that
+//! a kubelet finds when it starts later.
 
 use std::sync::Arc;
 
@@ -14,11 +15,10 @@ use orrery_kubelet::cri::{Plugins, Runtime};
 use orrery_machines::packages;
 use orrery_sim::{HostId, RecordId};
 
-/// The manifest of the API server.
 const SERVER: &str = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
 impl Cluster {
-    /// Ends all that the kubelet of a machine has had run, and takes away what that has stored.
+    /// Stops everything that a machine's kubelet was running and deletes its data.
     pub(super) fn clear(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let at = usize::from(host.0);
         let in_pods = [Component::Proxy(host), Component::Addons(host)];
@@ -30,7 +30,7 @@ impl Cluster {
         if let Some((kubelet, _)) = &mut self.rested[at] {
             let kubelet = Arc::make_mut(kubelet);
             kubelet.empty();
-            // They begin again when there are manifests for them.
+            // The control-plane processes start again once their manifests exist.
             kubelet.expect_processes(if is_master { &PROCESSES } else { &[] });
         }
         if is_master {
@@ -38,13 +38,13 @@ impl Cluster {
             let others = self.etcd.iter().any(|slot| slot.get().is_some());
             self.stores[at].joins = others || self.disks.iter().any(Option::is_some);
             if !self.stores[at].joins {
-                // The next cluster has a history of its own.
+                // The next cluster starts a new history.
                 self.told = etcd::Told::default();
             }
         }
     }
 
-    /// The version of the kubelet that is on the disk of a machine.
+    /// Returns the version of the kubelet installed on a machine.
     pub(super) fn installed(&self, host: HostId) -> Str {
         let known = self.terminal.host(host);
         known.map_or(Str::new_static(orrery_machines::VERSION), |known| {
@@ -52,7 +52,7 @@ impl Cluster {
         })
     }
 
-    /// The version of the API server that the manifest of a master asks for.
+    /// Returns the apiserver version in a master's manifest.
     pub(super) fn server_version(&self, at: u8) -> Str {
         let known = self.terminal.host(self.places.master(at));
         let text = known.and_then(|known| known.files.get(SERVER));
@@ -61,7 +61,7 @@ impl Cluster {
         version.map_or_else(|| self.config.version.clone(), Str::from)
     }
 
-    /// Tells the runtime of a machine whose kubelet starts how the pod network is configured.
+    /// Passes the CNI configuration to the runtime of a machine whose kubelet is starting.
     pub(super) fn connect_pods(&self, host: HostId, runtime: &mut Runtime) {
         let Some(heeded) = self.heeded.get(&host) else { return };
         runtime.plugins = heeded.plugins().clone();

@@ -1,10 +1,13 @@
-//! The cluster: the only room that knows every component, and lets one of them act at a time.
+//! The simulated cluster: the only crate that depends on every component. It runs them one event at
+//! a time.
 //!
-//! A [`Cluster`] is a value: cloning it is a checkpoint, stepping it is time. Its state is a pure
-//! function of its [`Config`] and the [`Command`]s given, each at its position. A [`Session`] keeps
-//! the commands, the record and checkpoints, and so can go back, forward, and another way.
+//! A [`Cluster`] is a value: cloning it takes a checkpoint, and stepping it advances time. Its
+//! state is a pure function of its [`Config`] and the [`Command`]s issued, each at its event
+//! position. A [`Session`] stores the commands, records and checkpoints, so it can rewind, replay
+//! and branch.
 //!
-//! Invariant: same configuration and commands, same record hash, whatever was looked at meanwhile.
+//! Invariant: the same configuration and commands produce the same record hash, regardless of what
+//! was inspected in between.
 
 mod addons;
 mod balancer;
@@ -89,19 +92,19 @@ pub use orrery_machines::{Installer, is_release};
 pub use orrery_sim::Time;
 pub use orrery_timeline::{Grain, Moment};
 
-/// Where records go as they are made.
+/// A destination for records as they are produced.
 pub trait Sink {
-    /// Takes record `id` in.
+    /// Stores record `id`.
     fn push(&mut self, id: RecordId, record: timeline::Record<Record>);
 }
 
-/// Nobody listens: replay needs the state, not the story.
+/// Discards all records, for a replay that only needs the state.
 impl Sink for () {
     fn push(&mut self, _: RecordId, _: timeline::Record<Record>) {}
 }
 
-/// Replay makes records again: those a timeline has are left alone, and those it has forgotten are
-/// there for a while.
+/// Replay produces records again: those the timeline still has are ignored, and those it has
+/// evicted are restored temporarily.
 impl Sink for Timeline<Record> {
     fn push(&mut self, id: RecordId, record: timeline::Record<Record>) {
         if id >= self.next_id() {
@@ -113,14 +116,14 @@ impl Sink for Timeline<Record> {
     }
 }
 
-/// A whole cluster at one moment. Cloning it is cheap: clones share what does not change.
+/// The entire cluster state at one moment. Cloning is cheap: clones share unchanged state.
 #[derive(Clone, Debug)]
 pub struct Cluster {
     config: Arc<Config>,
     places: Arc<Places>,
     rng: Rng,
     now: Time,
-    /// How many events have been handled.
+    /// The number of events handled.
     position: u64,
     next_record: RecordId,
     hash: Fingerprint,
@@ -128,47 +131,46 @@ pub struct Cluster {
     network: Network<Payload>,
     throttled: Throttled,
     told: etcd::Told,
-    /// Streams whose ends have yet to learn that they broke.
+    /// Broken streams whose ends have not been notified yet.
     breaking: Vec<Broken>,
-    /// Messages that a person holds, by their numbers in the queue.
+    /// Messages held by the user, keyed by queue sequence number.
     held: VecMap<u64, Box<Packet<Payload>>>,
     etcd: Vec<Slot<Member<Stored>>>,
-    /// What members left behind that do not run.
+    /// Per master: the data directory of a stopped etcd member.
     disks: Vec<Option<Box<Disk<Stored>>>>,
-    /// By master: what is beneath its member of etcd.
+    /// Per master: the host state of its etcd member.
     stores: Vec<StoreHost>,
-    /// Data that members have left on their machines for other data.
+    /// Databases that etcd members left on disk when they switched data directories.
     left_data: etcd_data::Left,
-    /// The flags with which members of etcd run.
+    /// The flags that all etcd members run with.
     tuning: etcd::Tuning,
     apiservers: Vec<Slot<Apiserver>>,
     schedulers: Vec<Slot<Scheduler>>,
     managers: Vec<Slot<Manager>>,
-    /// By host.
+    /// Indexed by host.
     kubelets: Vec<Slot<Kubelet>>,
-    /// By host.
+    /// Indexed by host.
     proxies: Vec<Slot<proxy::Agent>>,
-    /// The pods in which kube-proxies run.
+    /// The kube-proxy pod on each host.
     proxy_pods: VecMap<HostId, Uid>,
-    /// By host: rules that a kube-proxy has left there when it stopped.
+    /// Per host: the rules that a stopped kube-proxy left in the kernel.
     left_rules: Vec<Option<Box<proxy::Agent>>>,
-    /// By host: the programs of its pods that are clients of the API.
+    /// Per host: the programs in its pods that are API clients.
     addons: Vec<Slot<Addons>>,
-    /// Addresses on the network of the machines that such programs answer for, and where. For a
-    /// moment several may do so: the last to begin is heard.
+    /// Node-network IPs that add-ons announce, and from which hosts. Several hosts may briefly
+    /// announce the same IP; the latest wins.
     claimed: VecMap<Ipv4Addr, Vec<HostId>>,
-    /// The cloud in which its machines stand, if they do.
+    /// The cloud that hosts the machines, if any.
     tenancy: Option<Arc<Tenancy>>,
-    /// Requests of pods that wait for an answer.
+    /// Requests from pods that await a response.
     waiting: traffic::Waiting,
-    /// By host: kubelets that do not run, with the containers that they have left running, and
-    /// since when.
+    /// Per host: a stopped kubelet, with the containers it left running, and the time it stopped.
     rested: Vec<Option<(Arc<Kubelet>, Time)>>,
-    /// What is on the disks of volumes that outlive their pods.
+    /// The contents of volumes that outlive their pods.
     volumes: Map<Str, kubelet::Disk>,
-    /// What has been read of the files of machines that somebody has logged in to.
+    /// The state loaded from the files of each machine whose file system has been created.
     heeded: VecMap<HostId, Heeded>,
-    /// The fault that a person is to find, if there is one.
+    /// The troubleshooting drill in progress, if any.
     exercise: Option<Arc<Exercise>>,
     logs: LogStore,
     stand_ins: Slot<StandIns>,
@@ -180,42 +182,41 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// What the cluster is made of.
     pub fn config(&self) -> &Arc<Config> {
         &self.config
     }
 
-    /// Which host is what.
+    /// Returns the hosts and their roles.
     pub fn places(&self) -> &Places {
         &self.places
     }
 
-    /// The time.
+    /// Returns the current simulated time.
     pub fn now(&self) -> Time {
         self.now
     }
 
-    /// The time, and how many events have been handled.
+    /// Returns the current time and the number of events handled.
     pub fn moment(&self) -> Moment {
         Moment { position: self.position, time: self.now }
     }
 
-    /// The number the next record will have.
+    /// Returns the ID that the next record will get.
     pub fn next_record(&self) -> RecordId {
         self.next_record
     }
 
-    /// The rolling hash over everything that was recorded.
+    /// Returns the rolling hash of all records so far.
     pub fn record_hash(&self) -> u64 {
         self.hash.finish()
     }
 
-    /// When the next event happens.
+    /// Returns the time of the next event.
     pub fn next_event(&self) -> Option<Time> {
         self.queue.next_time()
     }
 
-    /// Everything that is on its way, with when it arrives.
+    /// Returns the packets in flight, each with its arrival time and queue sequence number.
     pub fn in_flight(&self) -> impl Iterator<Item = (Time, u64, &Packet<Payload>)> {
         self.queue.iter().filter_map(|(at, seq, event)| match event {
             Event::Packet(packet) => Some((at, seq, &**packet)),
@@ -223,22 +224,21 @@ impl Cluster {
         })
     }
 
-    /// The network.
     pub fn network(&self) -> &Network<Payload> {
         &self.network
     }
 
-    /// The member of etcd on a master, if it runs.
+    /// Returns the etcd member on a master, if it is running.
     pub fn etcd(&self, at: u8) -> Option<&Member<Stored>> {
         self.etcd[usize::from(at)].get()
     }
 
-    /// The flags with which members of etcd run.
+    /// Returns the flags that all etcd members run with.
     pub fn tuning(&self) -> etcd::Tuning {
         self.tuning
     }
 
-    /// All members of etcd that have ever run, as the invariants of Raft look at them.
+    /// Returns a view of every etcd member, running or stopped, for checking Raft invariants.
     pub fn raft_views(&self) -> Vec<View<'_, Proposal<Stored>>> {
         let views = self.etcd.iter().zip(&self.disks).filter_map(|(slot, disk)| match slot.get() {
             Some(member) => Some(View::running(member.node())),
@@ -247,70 +247,71 @@ impl Cluster {
         views.collect()
     }
 
-    /// What a member of etcd that does not run has left on the disk of its master.
+    /// Returns the data directory of a master's stopped etcd member.
     pub fn etcd_disk(&self, at: u8) -> Option<&Disk<Stored>> {
         self.disks[usize::from(at)].as_deref()
     }
 
-    /// The apiserver on a master, if it runs.
+    /// Returns the apiserver on a master, if it is running.
     pub fn apiserver(&self, at: u8) -> Option<&Apiserver> {
         self.apiservers[usize::from(at)].get()
     }
 
-    /// All objects of a resource, as the apiserver that is furthest has them; `None` when there are
-    /// none, or no apiserver runs.
+    /// Returns all objects of a resource from the most up-to-date apiserver; `None` if there are
+    /// none or no apiserver is running.
     pub fn collection(&self, resource: Resource) -> Option<&Collection> {
         self.furthest_apiserver()?.collection(resource)
     }
 
-    /// The apiserver that knows most, of those that run.
+    /// Returns the running apiserver with the highest revision.
     pub fn furthest_apiserver(&self) -> Option<&Apiserver> {
         self.apiservers.iter().filter_map(Slot::get).max_by_key(|apiserver| apiserver.revision())
     }
 
-    /// The scheduler on a master, if it runs.
+    /// Returns the scheduler on a master, if it is running.
     pub fn scheduler(&self, at: u8) -> Option<&Scheduler> {
         self.schedulers[usize::from(at)].get()
     }
 
-    /// The controller manager on a master, if it runs.
+    /// Returns the controller manager on a master, if it is running.
     pub fn controller_manager(&self, at: u8) -> Option<&Manager> {
         self.managers[usize::from(at)].get()
     }
 
-    /// The kubelet on a host, if it runs.
+    /// Returns the kubelet on a host, if it is running.
     pub fn kubelet(&self, host: HostId) -> Option<&Kubelet> {
         self.kubelets[usize::from(host.0)].get()
     }
 
-    /// The kube-proxy on a host, if it runs.
+    /// Returns the kube-proxy on a host, if it is running.
     pub fn proxy(&self, host: HostId) -> Option<&proxy::Agent> {
         self.proxies[usize::from(host.0)].get()
     }
 
-    /// Whether a host has a kubelet, running or not.
+    /// Returns whether a host has a kubelet, running or not.
     pub fn has_kubelet(&self, host: HostId) -> bool {
         bootstrap::has_kubelet(&self.config, &self.places, host)
     }
 
-    /// The latest state of the store that any member holds, whether it runs or not.
+    /// Returns the store with the highest revision among all etcd members, running or stopped.
     pub fn store(&self) -> Option<&Store<Stored>> {
         let running = self.etcd.iter().filter_map(Slot::get).map(Member::state);
         let stopped = self.disks.iter().flatten().map(|disk| disk.state());
         running.chain(stopped).map(|state| &state.store).max_by_key(|store| store.revision())
     }
 
-    /// The load balancer.
+    /// Returns the load balancer in front of the apiservers.
     pub fn balancer(&self) -> &LoadBalancer {
         &self.balancer
     }
 
-    /// The person's terminal.
+    /// Returns the user's terminal.
     pub fn terminal(&self) -> &Terminal {
         &self.terminal
     }
 
-    /// A hash of the state: what the store holds, what the log says, how far everyone is.
+    /// Returns a hash of the state: the store contents, the Raft log positions and each component's
+    /// progress.
     pub fn state_hash(&self) -> u64 {
         let mut hash = Fingerprint::new();
         hash.u64(self.position);
@@ -337,8 +338,8 @@ impl Cluster {
         hash.finish()
     }
 
-    /// Lets time pass until `until`, handling at most `events_max` events. Says how many it
-    /// handled; fewer than that means that the time has come.
+    /// Advances time to `until`, handling at most `events_max` events. Returns the number handled;
+    /// fewer than `events_max` means that `until` was reached.
     pub fn run_until(&mut self, until: Time, events_max: u64, sink: &mut impl Sink) -> u64 {
         let mut handled = 0;
         while handled < events_max && self.step(until, sink) {
@@ -350,9 +351,9 @@ impl Cluster {
         handled
     }
 
-    /// Lets time pass in which nothing happens.
+    /// Advances the clock over an interval that has no events.
     fn pass_until(&mut self, until: Time) {
-        debug_assert!(self.queue.next_time().is_none_or(|next| next >= until), "something happens");
+        debug_assert!(self.queue.next_time().is_none_or(|next| next >= until), "an event is due");
         self.now = self.now.max(until);
     }
 
@@ -360,7 +361,7 @@ impl Cluster {
         Arc::make_mut(&mut self.balancer)
     }
 
-    /// Makes a record.
+    /// Emits a record and adds it to the record hash.
     fn record(&mut self, causes: Causes, payload: Record, sink: &mut impl Sink) -> RecordId {
         let id = self.next_record;
         self.next_record = RecordId(id.0 + 1);

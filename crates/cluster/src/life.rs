@@ -1,4 +1,5 @@
-//! Commands carried out: processes that start and stop, hosts that lose power, cables that break.
+//! Command execution: starts and stops processes, powers hosts on and off, and cuts and restores
+//! links.
 
 use std::sync::Arc;
 
@@ -24,11 +25,11 @@ use orrery_scheduler::Scheduler;
 use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
 use orrery_terminal as terminal;
 
-/// How long a machine takes from power to its first process.
+/// The time from power-on to a machine's first process.
 const BOOT: Duration = Duration::from_secs(3);
 
 impl Cluster {
-    /// Does what a person wants done.
+    /// Records and executes a user command.
     pub fn execute(&mut self, command: &Arc<Command>, sink: &mut impl Sink) {
         let record = self.record(Causes::default(), Record::Command(command.clone()), sink);
         match &**command {
@@ -99,7 +100,7 @@ impl Cluster {
         }
     }
 
-    /// Starts a process, unless it runs.
+    /// Starts a process unless it is already running.
     pub(super) fn start(&mut self, component: Component, cause: RecordId, sink: &mut impl Sink) {
         let is_up = self.network.is_up(self.places.address(component).host);
         if self.is_running(component) || !is_up || self.is_nobody(component) {
@@ -163,10 +164,10 @@ impl Cluster {
                 self.run_balancer(&super::balancer::Input::Start, record, sink);
             }
             Component::Terminal => self.run_terminal(terminal::Input::Start, record, sink),
-            // It is always there.
+            // External clients have no process to start.
             Component::Outside => {}
         }
-        // It may have ended already.
+        // The process may have exited already.
         self.tell_kubelet(component, self.is_running(component), record, sink);
     }
 
@@ -201,7 +202,7 @@ impl Cluster {
             }
         };
         if let Some(known) = self.terminal.host(host) {
-            // Somebody may have changed them while no kubelet ran.
+            // The files may have changed while no kubelet was running.
             runtime.disks.replace_machine(known.files.all(), self.now);
         }
         self.connect_pods(host, &mut runtime);
@@ -210,8 +211,8 @@ impl Cluster {
                 runtime.processes.set(&Str::new_static(name), self.is_running(component));
             }
         }
-        // Those of a master use its own apiserver's neighbourhood, as everyone outside does: the
-        // load balancer.
+        // Every kubelet, even on a master, uses the load balancer unless its kubeconfig overrides
+        // it.
         let server =
             self.server_told(host, machines::kubelet::KUBECONFIG).unwrap_or(self.balancer_address);
         let kubelet = kubelet::Kubelet::new(config, server, rng, runtime);
@@ -219,7 +220,7 @@ impl Cluster {
         self.run_kubelet(host, kubelet::Input::Start, record, sink);
     }
 
-    /// Stops a process. What it had not stored is lost.
+    /// Stops a process. Its in-memory state is lost.
     pub(super) fn stop(&mut self, component: Component, cause: RecordId, sink: &mut impl Sink) {
         if !self.is_running(component) {
             return;
@@ -227,7 +228,7 @@ impl Cluster {
         let record = self.record(Causes::one(cause), Record::Stopped(component), sink);
         match component {
             Component::Etcd(at) => {
-                // A machine without power loses what its disk has not synced.
+                // A power loss discards unsynced writes.
                 let fails = std::mem::take(&mut self.stores[usize::from(at)].loses_unsynced);
                 let loses_unsynced = fails || !self.network.is_up(self.places.master(at));
                 self.stop_etcd(at, loses_unsynced);
@@ -243,14 +244,14 @@ impl Cluster {
             Component::Proxy(host) => {
                 let at = usize::from(host.0);
                 let agent = self.proxies[at].stop().filter(proxy::Agent::is_ready);
-                // What it has written stays in the kernel for as long as that runs.
+                // The rules stay in the kernel until the host powers off.
                 self.left_rules[at] = agent.map(Box::new).filter(|_| self.network.is_up(host));
             }
             Component::Addons(host) => {
                 self.addons[usize::from(host.0)].stop();
                 self.claimed.values_mut().for_each(|all| all.retain(|claimant| *claimant != host));
             }
-            // These are not for a person to stop.
+            // The user cannot stop these components.
             Component::StandIns
             | Component::LoadBalancer
             | Component::Terminal
@@ -278,7 +279,7 @@ impl Cluster {
         if self.stands_in(host) {
             return self.stand_in(host, false, record, sink);
         }
-        // Without power nobody can say goodbye.
+        // The host goes down first, so its processes cannot close their connections cleanly.
         self.network.set_up(host, false);
         self.switch_instance(host, false);
         let in_pods = [Component::Proxy(host), Component::Addons(host)];
@@ -317,12 +318,12 @@ impl Cluster {
         }
     }
 
-    /// Whether a stand-in plays the kubelet of a host: that of any worker of a bare cluster.
+    /// Returns whether a host's kubelet is a stand-in, as on every worker of a bare cluster.
     pub(super) fn stands_in(&self, host: HostId) -> bool {
         self.stand_ins.get().is_some() && !self.places.is_master(host)
     }
 
-    /// The kubelet of a bare cluster's node stops, or starts again.
+    /// Starts or stops the stand-in kubelet of a bare cluster's node.
     pub(super) fn stand_in(
         &mut self,
         host: HostId,
@@ -358,7 +359,7 @@ impl Cluster {
         }
     }
 
-    /// Lifts the rules for which `lift` says so, and sends on what was stuck.
+    /// Removes the network rules that match `lift` and resends stalled packets.
     pub(super) fn mend(&mut self, lift: impl Fn(&Rule) -> bool, sink: &mut impl Sink) {
         for packet in self.network.lift_rules(|_, rule| lift(rule)) {
             self.network.unstick(packet.from, packet.to);
@@ -366,7 +367,7 @@ impl Cluster {
         }
     }
 
-    /// Tells the kubelet of a master that the process behind a static pod runs, or does not.
+    /// Notifies a master's kubelet whether the process of a static pod is running.
     fn tell_kubelet(
         &mut self,
         component: Component,
@@ -382,7 +383,6 @@ impl Cluster {
         }
     }
 
-    /// Whether a process runs.
     pub fn is_running(&self, component: Component) -> bool {
         match component {
             Component::Etcd(at) => self.etcd[usize::from(at)].get().is_some(),
@@ -400,7 +400,7 @@ impl Cluster {
         }
     }
 
-    /// The processes that do not run although their host has power.
+    /// Returns the processes that are stopped although their host is powered on.
     pub fn stopped(&self) -> impl Iterator<Item = Component> {
         let up = self.places.hosts().filter(|host| self.network.is_up(*host));
         let machines = up.filter(|host| *host < self.places.balancer());
@@ -408,7 +408,7 @@ impl Cluster {
         processes.filter(|component| !self.is_running(*component))
     }
 
-    /// How often a process has been started.
+    /// Returns the number of times a process has been started.
     pub(super) fn incarnation(&self, component: Component) -> u16 {
         match component {
             Component::Etcd(at) => self.etcd[usize::from(at)].incarnation(),
@@ -423,8 +423,7 @@ impl Cluster {
         }
     }
 
-    /// What runs on a host when it has power, in the order in which it starts; what else runs
-    /// there does so in pods.
+    /// Returns the processes that a host starts at boot, in order. Everything else runs in pods.
     pub(super) fn processes_on(&self, host: HostId) -> Vec<Component> {
         let has_kubelet = bootstrap::has_kubelet(&self.config, &self.places, host);
         let mut processes = Vec::new();
@@ -462,7 +461,7 @@ impl Cluster {
         Some((self.places.host(a)?, self.places.host(b)?))
     }
 
-    /// Does something to the host called `name`, if there is one.
+    /// Calls `act` on the host named `name`, if it exists.
     fn on_host(&mut self, name: &str, act: impl FnOnce(&mut Self, HostId)) {
         if let Some(host) = self.places.host(name) {
             act(self, host);

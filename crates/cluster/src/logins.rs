@@ -1,8 +1,9 @@
-//! Who is logged in to the cluster's machines, and what they have these do.
+//! SSH logins to the cluster's machines, and the host tools that run there.
 //!
-//! The terminal holds the shells and the files ([`terminal::Host`]), [`machines`] what is on a
-//! machine and what its tools print. Here they meet the machines themselves. Invariant: a machine
-//! that nobody has logged in to costs nothing, and one that is not looked into hardly anything.
+//! The terminal owns the shells and files ([`terminal::Host`]); [`machines`] defines a machine's
+//! contents and its tools' output. This module connects both to the cluster's state. Invariant: a
+//! machine that no user has logged in to costs nothing, and one that is not inspected costs almost
+//! nothing.
 
 use std::sync::Arc;
 
@@ -19,16 +20,16 @@ use orrery_programs::{Flavour, Place, Stream};
 use orrery_sim::{Address, Duration, HostId, RecordId, Time};
 use orrery_terminal::{self as terminal, Errand, Files, Host, Upshot};
 
-/// How long it takes to log in.
 const LOGIN: Duration = Duration::from_millis(120);
-/// How long a tool takes at least.
+/// The minimum run time of a tool.
 const TOOL: Duration = Duration::from_millis(5);
-/// How long somebody waits for a machine that is off, and for one to which no cable leads.
+/// The time until ssh fails for a powered-off machine; `CONNECT_TIMEOUT` applies if the link is
+/// cut.
 const UNREACHABLE: Duration = Duration::from_secs(3);
 const SILENT: Duration = Duration::from_secs(130);
 
 impl Cluster {
-    /// Shows the logs of the machines that somebody is logged in to, or shows them no longer.
+    /// Attaches or detaches the logs of the machines that a user is logged in to.
     pub(super) fn show_logs(&mut self, is_shown: bool) {
         let now = self.now;
         for host in self.terminal.visited() {
@@ -44,7 +45,7 @@ impl Cluster {
         }
     }
 
-    /// Does what programs want of machines.
+    /// Handles the pending host requests of terminal programs.
     pub(super) fn run_errands(&mut self, record: RecordId, sink: &mut impl Sink) {
         while self.terminal.has_errands() {
             for errand in Arc::make_mut(&mut self.terminal).take_errands() {
@@ -62,7 +63,7 @@ impl Cluster {
         }
     }
 
-    /// Lets the programs of the terminal go on at a time.
+    /// Schedules the terminal's programs to resume at `at`.
     pub(super) fn wake_terminal(&mut self, at: Time, record: RecordId) {
         let component = Component::Terminal;
         let process = Process { component, incarnation: self.incarnation(component) };
@@ -70,7 +71,7 @@ impl Cluster {
         self.queue.push(at, Event::Timer(process, timer, record));
     }
 
-    /// `ssh [USER@]HOST [COMMAND]`.
+    /// Runs `ssh [USER@]HOST [COMMAND]`.
     fn log_in(&mut self, args: &[Str], from: HostId) -> (Upshot, Duration) {
         let failed = |text: String, takes| (Upshot::Done(vec![(Stream::Err, text)], 255), takes);
         let (name, text) = match ssh::read(args) {
@@ -100,7 +101,7 @@ impl Cluster {
         (Upshot::Visit(terminal::place_of(host), text), LOGIN)
     }
 
-    /// Sees to it that the terminal knows a machine.
+    /// Creates a machine's files and registers it with the terminal, unless that is already done.
     pub(super) fn introduce(&mut self, host: HostId) {
         if self.terminal.host(host).is_some() {
             return;
@@ -122,7 +123,7 @@ impl Cluster {
         Arc::make_mut(&mut self.terminal).introduce(known);
         self.write_tuning(host, orrery_etcd::Tuning::default());
         if !about.has_joined && self.network.is_up(host) {
-            // Its kubelet has been started again and again, and has found nothing.
+            // An unjoined machine's kubelet has been crash-looping for lack of a configuration.
             _ = self.read_configuration(host, RecordId::NONE);
             let tries = self.now.since(about.installed).as_secs() / 10;
             let trouble = self
@@ -133,7 +134,7 @@ impl Cluster {
         }
     }
 
-    /// Where the URLs lead that kubeconfigs on a machine may have.
+    /// Maps the server URLs that a machine's kubeconfigs may contain to addresses.
     fn servers_from(&self, host: HostId) -> Arc<[(Str, Address)]> {
         let url = |ip: &str| Str::from(format!("https://{ip}:{}", port::APISERVER));
         let masters = (0..self.places.masters()).map(|at| {
@@ -148,7 +149,6 @@ impl Cluster {
         all.chain(own).chain([(url(self.places.ip(balancer)), self.balancer_address)]).collect()
     }
 
-    /// What a machine is.
     pub(super) fn about(&self, host: HostId) -> About {
         bootstrap::about(&self.config, &self.places, host)
     }
@@ -173,12 +173,12 @@ impl Cluster {
         )
     }
 
-    /// Shows a machine as its tools find it, if anybody has ever touched its files.
+    /// Calls `inspect` with a machine as its tools see it; `None` if its files were never accessed.
     pub fn look_into<T>(&self, host: HostId, see: impl FnOnce(&Look<'_>) -> T) -> Option<T> {
         self.look_from(("/", None), host, see)
     }
 
-    /// The same for a tool that is started in a folder, with what is piped into it.
+    /// Does the same as `inspect_machine`, for a tool with a working directory and stdin.
     fn look_from<T>(
         &self,
         (here, input): (&str, Option<&str>),
@@ -217,7 +217,7 @@ impl Cluster {
         Some(see(&look))
     }
 
-    /// All objects of a resource, as an API server tells them that answers who asks from a host.
+    /// Returns all objects of a resource, if a ready apiserver is reachable from `host`.
     fn answered(&self, host: HostId, resource: Resource) -> Option<&Collection> {
         let answers = |at: &u8| {
             let master = self.places.master(*at);
@@ -228,13 +228,13 @@ impl Cluster {
         self.collection(resource)
     }
 
-    /// Takes a container away that a person has made past Kubernetes.
+    /// Removes a container that the user created outside Kubernetes.
     fn discard(&mut self, host: HostId, namespace: &str, id: &str) {
         let all = &mut self.heeded.entry(host).or_default().containers;
         all.retain(|it| it.namespace != namespace || it.id != id);
     }
 
-    /// Does what a tool wants done to its machine.
+    /// Applies a tool's effects to its machine.
     pub(super) fn carry_out_deeds(
         &mut self,
         Outcome { mut said, mut code, takes, deeds, script }: Outcome,

@@ -1,8 +1,9 @@
-//! The logs of containers across the cluster: what collectors have stored, and what nodes still
-//! have.
+//! Cluster-level logging: searches the container logs that collectors have stored and those still
+//! on the nodes.
 //!
-//! Invariant: the store gets a line only through the collector on its node; the lines of a pod that
-//! went while none ran are lost. It holds [`LINES_MAX`] lines and [`BYTES_MAX`] bytes at most.
+//! Invariant: a line reaches the store only through the collector on its node, so the lines of a
+//! pod deleted while no collector ran are lost. The store holds at most [`LINES_MAX`] lines and
+//! [`BYTES_MAX`] bytes.
 
 use std::cmp::Reverse;
 
@@ -13,39 +14,36 @@ use orrery_sim::{HostId, Log, Map, SharedSort, Time};
 
 const LINES_MAX: usize = 1_000_000;
 const BYTES_MAX: usize = 96 << 20;
-/// The logs of so many containers are read from their nodes for one search.
+/// Maximum number of containers whose logs one search reads from the nodes.
 const CONTAINERS_MAX: usize = 200;
 
-/// A line that a container has printed.
+/// A line of container output.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogLine {
-    /// When.
     pub time: Time,
-    /// In which pod.
     pub pod: Key,
-    /// What.
     pub text: Str,
 }
 
-/// What has been collected.
+/// The collected log lines.
 #[derive(Clone, Debug, Default)]
 pub struct LogStore {
-    /// Each with its [`marks`].
+    /// Each line with its [`trigram_mask`].
     lines: Log<(u128, LogLine)>,
     bytes: usize,
-    /// Up to when the logs of each host have been read.
+    /// The time up to which each host's logs have been collected.
     read: Map<HostId, Time>,
 }
 
-/// Words that must all be in a text, in capitals or not.
+/// A case-insensitive query whose terms must all match.
 #[derive(Clone, Debug)]
 pub struct Search {
     words: Vec<String>,
     scratch: String,
 }
 
-/// A bit for every three bytes in a row of some texts. A line that lacks a bit of a search cannot
-/// have its words, so a search passes over most lines without reading them.
+/// Returns a bitmask with one hashed bit per trigram of `texts`. A line that lacks a bit of the
+/// query's mask cannot match, so a search skips most lines without reading them.
 fn marks<'a>(texts: impl IntoIterator<Item = &'a str>) -> u128 {
     let triples = texts.into_iter().flat_map(|text| text.as_bytes().windows(3));
     triples.fold(0, |marks, triple| {
@@ -55,7 +53,7 @@ fn marks<'a>(texts: impl IntoIterator<Item = &'a str>) -> u128 {
 }
 
 impl Search {
-    /// A search for the words of a text.
+    /// Creates a query from whitespace-separated terms.
     pub fn new(text: &str) -> Self {
         Self {
             words: text.split_whitespace().map(str::to_ascii_lowercase).collect(),
@@ -63,12 +61,12 @@ impl Search {
         }
     }
 
-    /// Whether it finds everything.
+    /// Returns whether the query has no terms and so matches everything.
     pub fn is_empty(&self) -> bool {
         self.words.is_empty()
     }
 
-    /// Whether each word is in one of these parts.
+    /// Returns whether every term occurs in one of `parts`.
     pub fn finds(&mut self, parts: &[&str]) -> bool {
         self.scratch.clear();
         parts.iter().for_each(|part| self.scratch.extend([part, " "]));
@@ -78,7 +76,7 @@ impl Search {
 }
 
 impl LogStore {
-    /// Takes a line in, and lets the oldest go if there is no room.
+    /// Appends a line and evicts the oldest lines if over capacity.
     pub fn push(&mut self, time: Time, pod: &str, text: &str) {
         self.bytes += text.len();
         let line = LogLine { time, pod: Key::parse(pod), text: text.into() };
@@ -90,7 +88,7 @@ impl LogStore {
         }
     }
 
-    /// The latest lines that a search finds, so many at most.
+    /// Returns up to `limit` matching lines, newest first.
     pub fn search(&self, search: &mut Search, most: usize) -> Vec<LogLine> {
         let wanted = marks(search.words.iter().map(String::as_str));
         let likely = self.lines.iter().rev().filter(|(marks, _)| marks & wanted == wanted);
@@ -101,7 +99,7 @@ impl LogStore {
     }
 }
 
-/// What the containers of a node have printed after `read`, one list a container.
+/// Returns the lines that a node's containers logged after `since`, one list per container.
 fn printed(kubelet: &Kubelet, read: Time, now: Time) -> impl Iterator<Item = Vec<LogLine>> {
     let runs = kubelet
         .containers_called("")
@@ -119,12 +117,12 @@ fn printed(kubelet: &Kubelet, read: Time, now: Time) -> impl Iterator<Item = Vec
 }
 
 impl Cluster {
-    /// How many lines the store holds.
+    /// Returns the number of lines in the store.
     pub fn collected_lines(&self) -> usize {
         self.logs.lines.len()
     }
 
-    /// The latest lines of containers that a search finds, in the store and on the nodes.
+    /// Returns up to `limit` matching lines from the store and the nodes, newest first.
     pub fn search_logs(&self, search: &mut Search, most: usize) -> Vec<LogLine> {
         let mut found = self.logs.search(search, most);
         let on_node = |host| {
@@ -148,7 +146,7 @@ impl Cluster {
         found
     }
 
-    /// The collector of a host sends what is new to the store on a node, if a cable leads there.
+    /// Ships a host's new log lines to the store on node `store`, if that node is reachable.
     pub(super) fn collect_logs(&mut self, host: HostId, store: &str) {
         let is_reached = |store: HostId| {
             self.network.is_up(store)

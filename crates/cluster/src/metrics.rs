@@ -1,7 +1,7 @@
-//! `/metrics` of etcd, the scheduler, the controllers, the kubelet and kube-proxy.
+//! `/metrics` of etcd, the scheduler, the controller manager, the kubelet and kube-proxy.
 //!
-//! The names are upstream's. Invariant: each figure is read off the component when somebody asks;
-//! what it does not know is left out.
+//! Metric names match upstream. Invariant: each value is read from the component at scrape time;
+//! metrics that the component does not track are omitted.
 
 use super::event::Payload;
 use super::place::port;
@@ -12,7 +12,7 @@ use orrery_api::{Connect, HttpResponse};
 use orrery_network::{Packet, Transport};
 use orrery_sim::{HostId, RecordId};
 
-/// Where etcd and kube-proxy have their figures.
+/// The metrics port of etcd.
 const ETCD: u16 = 2381;
 const PROXY: u16 = 10_249;
 
@@ -21,8 +21,8 @@ fn leader(lease: &str, is_leading: bool, page: &mut Page) {
 }
 
 impl Cluster {
-    /// Answers a packet that asks a node for the figures of one of its programs; says whether it
-    /// was one.
+    /// Responds to a packet if it is a metrics request for one of a node's components. Returns
+    /// whether it was.
     pub(super) fn answer_metrics(
         &mut self,
         packet: &Packet<Payload>,
@@ -49,7 +49,7 @@ impl Cluster {
         true
     }
 
-    /// The figures of the program at a port of a host, if one runs there.
+    /// Returns the metrics of the component on a host's port, if it is running.
     fn metrics(&self, host: HostId, port: u16) -> Option<HttpResponse> {
         let (master, mut page) =
             (u8::try_from(host.0).ok().filter(|_| self.places.is_master(host)), Page::default());

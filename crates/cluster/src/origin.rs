@@ -1,7 +1,7 @@
-//! Where a write came from: who asked for it, and what had led them to it.
+//! Write provenance: the client that requested an etcd write, and the record that caused it.
 //!
-//! Between what a person does and what is written at last lie dozens of messages, and those are
-//! forgotten one day. What they tell of a write is therefore noted with it, when it is recorded.
+//! Dozens of messages lie between a user's command and the resulting write, and the timeline
+//! eventually evicts them. The origin is therefore computed and stored when the write is recorded.
 
 use super::event::Timer;
 use super::record::Record;
@@ -17,35 +17,36 @@ use orrery_timeline::{self as timeline, Timeline};
 type Entry = timeline::Record<Record>;
 type Records = Timeline<Record>;
 
-/// Messages from a write back to its request, and on to what led to that, at most.
+/// Maximum number of records traced back from a write to its request and that request's cause.
 const HOPS_MAX: usize = 40;
-/// Records among which the question to an answer of the store is looked for.
+/// Maximum number of records searched for the request behind an etcd response.
 const QUESTION_MAX: usize = 400;
-/// Writes among which that of an object is looked for.
+/// Maximum number of writes searched for an object's last write.
 const WRITES_MAX: usize = 2000;
 
-/// Where a write came from.
+/// The provenance of a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Origin {
-    /// Who asked for it; nobody when a member of etcd did it of its own accord.
+    /// The client that requested the write; `None` if an etcd member initiated it.
     pub writer: Option<Writer>,
-    /// The part of the story that led to it; [`RecordId::NONE`] when none is known.
+    /// The permanent record (see `Record::is_of_story`) that caused the write; [`RecordId::NONE`]
+    /// if unknown.
     pub after: RecordId,
-    /// A short hash of the key that was written: most others are told apart by it.
+    /// A short hash of the written key, which rules out most other keys cheaply.
     about: u16,
 }
 
-/// Somebody who has something written.
+/// The client behind a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Writer {
-    /// Who is at this address.
+    /// The client at this address.
     At(Address),
-    /// This controller of kube-controller-manager.
+    /// A controller in kube-controller-manager.
     Controller(controllers::Name),
 }
 
 impl Origin {
-    /// Where the write came from that `write` tells of.
+    /// Computes the origin of the `write` record.
     pub(super) fn of(write: &Entry, records: &Records) -> Self {
         let about = match &write.payload {
             Record::Etcd(_, etcd::Record::Written { key, .. }) => short_hash(key),
@@ -76,7 +77,7 @@ impl Origin {
     }
 }
 
-/// The request because of which something was written, while it is remembered.
+/// Returns the request that caused a write, if it has not been evicted.
 pub fn request_for(write: &Entry, records: &Records) -> Option<RecordId> {
     let is_request = |record: &Entry| {
         matches!(&record.payload, Record::Message(Summary { said: Said::Request(_), .. }))
@@ -84,8 +85,8 @@ pub fn request_for(write: &Entry, records: &Records) -> Option<RecordId> {
     way_back(write, records).find(|(_, record, _)| is_request(record)).map(|(id, ..)| id)
 }
 
-/// From a write back to its request and on to what led to that: each record, and whether the
-/// request lies behind it.
+/// Walks from a write back to its request and on to that request's causes. Yields each record and
+/// whether the walk has passed the request.
 fn way_back<'a>(
     write: &Entry,
     records: &'a Records,
@@ -96,7 +97,7 @@ fn way_back<'a>(
     };
     let trigger = write.causes.trigger;
     let mut last = None;
-    // What led to a record is looked for only when it is asked for: most writes need little of it.
+    // Causes are resolved lazily because most writes need only a few.
     let back = move || {
         let (at, is_asked) = match last {
             None => (trigger, false),
@@ -108,7 +109,8 @@ fn way_back<'a>(
     std::iter::from_fn(back).take(HOPS_MAX)
 }
 
-/// What comes next on the way back from a write of `key`, and whether the request lies behind it.
+/// Returns the next record when tracing back from a write of `key`, and whether the walk has passed
+/// the request.
 fn further_back(
     (id, record, is_asked): (RecordId, &Entry, bool),
     key: &str,
@@ -124,7 +126,7 @@ fn further_back(
     }
 }
 
-/// Whether a member of etcd or an apiserver does by itself what follows from `record`.
+/// Returns whether an etcd member or apiserver initiated whatever follows from `record`.
 fn is_own_accord(record: &Record) -> bool {
     match record {
         Record::Timer(_, Timer::Apiserver(timer)) => !matches!(timer, apiserver::Timer::Retry(_)),
@@ -133,7 +135,7 @@ fn is_own_accord(record: &Record) -> bool {
     }
 }
 
-/// Who sent a request from an address, because of record `cause`.
+/// Identifies the client that sent a request from `from` because of record `cause`.
 fn writer(from: Address, cause: RecordId, records: &Records) -> Writer {
     match records.get(cause).map(|record| &record.payload) {
         Some(Record::Controllers(_, controllers::Record::Synced { controller, .. })) => {
@@ -143,8 +145,8 @@ fn writer(from: Address, cause: RecordId, records: &Records) -> Writer {
     }
 }
 
-/// What an apiserver had asked about `key`, or been asked, before an answer `id` of the store: the
-/// store does many things at once, and what made it answer just then may be none of theirs.
+/// Finds the last request about `key` that an apiserver sent or received before etcd response `id`.
+/// etcd batches its work, so the response's direct trigger may be unrelated.
 fn question(id: RecordId, server: Address, key: &str, records: &Records) -> Option<RecordId> {
     let is_it = |record: &Entry| match &record.payload {
         Record::Message(Summary { from, said: Said::Store(_, asked), .. }) => {
@@ -159,15 +161,15 @@ fn question(id: RecordId, server: Address, key: &str, records: &Records) -> Opti
     earlier.find(|(_, record)| is_it(record)).map(|(id, _)| id)
 }
 
-/// The record that led to `record`: mostly what set it off.
+/// Returns the record that caused `record`, usually its trigger.
 pub fn led_to(record: &Entry, records: &Records) -> RecordId {
     let found = match &record.payload {
-        // A watch event comes out of a store that writes many things at once; what matters is the
-        // write it tells of.
+        // etcd commits many writes at once, so the real cause of a watch event is the write it
+        // reports.
         Record::Message(Summary { said: Said::Events(_, resource, key, revision), .. }) => {
             written(*revision, *resource, key, records)
         }
-        // A worker that goes on when its answers have come does so because of what it had begun.
+        // A worker that resumes when its responses arrive continues the sync it started earlier.
         Record::Controllers(_, controllers::Record::Synced { controller, resource, key }) => {
             let first = record.causes.also.as_ref().and_then(|also| also.first().copied());
             let begun = first.filter(|first| match records.get(*first).map(|it| &it.payload) {
@@ -187,8 +189,8 @@ pub fn led_to(record: &Entry, records: &Records) -> RecordId {
     found.unwrap_or(record.causes.trigger)
 }
 
-/// The last write of an object, if `record` came of a message that told of it and of others: such a
-/// message is summed up by the first of them.
+/// Returns an object's last write if `record` was triggered by a batch of watch events, whose
+/// summary names only its first object.
 fn told_with_others(
     record: &Entry,
     resource: Resource,
@@ -216,7 +218,7 @@ fn short_hash(key: &str) -> u16 {
     hash.finish() as u16
 }
 
-/// The record of the write that changed an object at `revision`.
+/// Returns the record of the write that changed an object at `revision`.
 fn written(revision: u64, resource: Resource, key: &Key, records: &Records) -> Option<RecordId> {
     let key = apiserver::key_of(resource, key);
     let writes = records.writes(revision).map(|write| write.record);

@@ -1,11 +1,11 @@
-//! Programs outside the simulation that talk to the cluster: real clients of its API.
+//! External clients: real API clients that connect from outside the simulation.
 //!
-//! Each of their connections is a line, with a port of the person's machine as its end: what comes
-//! in over it is a [`super::Command`] that goes to the load balancer as the packets of every client
-//! do, and what comes back is heard here, where whoever carries it on finds it.
+//! Each connection (a `line` in the public API) ends at a port on the user's machine. Requests
+//! arrive as a [`super::Command`] and go to the load balancer like any client's packets. Responses
+//! are buffered here for the embedder to forward.
 //!
-//! Invariant: no more than [`BYTES_MAX`] is kept, however slowly it is carried on. What a listener
-//! has missed it knows by the numbers.
+//! Invariant: at most [`BYTES_MAX`] is buffered, however slowly it is consumed. A consumer detects
+//! dropped events by their sequence numbers.
 
 use std::sync::Arc;
 
@@ -17,34 +17,34 @@ use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_network::{Closed, Packet, Transport};
 use orrery_sim::{Address, Log, RecordId};
 
-/// How many lines there may be at once.
+/// Maximum number of concurrent connections.
 pub const LINES_MAX: u16 = 1024;
-/// How many bytes of answers are kept.
+/// Maximum size of buffered responses, in bytes.
 pub const BYTES_MAX: usize = 32 << 20;
 
-/// Something that came over a line.
+/// An event on an external client's connection.
 #[derive(Clone, Debug)]
 pub struct Heard {
-    /// The line.
+    /// The connection ID.
     pub line: u16,
-    /// What.
+    /// The payload.
     pub what: Word,
 }
 
-/// What comes over a line.
+/// Data for an external client.
 #[derive(Clone, Debug)]
 pub enum Word {
-    /// The answer to a request, by its number.
+    /// A response, with its request ID.
     Answer(u32, Arc<HttpResponse>),
-    /// More of a body that goes on.
+    /// The next chunk of a streaming response body.
     Frames(u32, Str),
-    /// A body that went on has ended.
+    /// The end of a streaming response body.
     End(u32),
-    /// The line is cut: the server at its other end is gone, or none was found.
+    /// The connection closed: the server is gone, or none was reachable.
     Cut,
 }
 
-/// What has come over all lines.
+/// The buffered events of all external connections.
 #[derive(Clone, Debug, Default)]
 pub struct Outside {
     heard: Log<Heard>,
@@ -52,12 +52,12 @@ pub struct Outside {
 }
 
 impl Outside {
-    /// What was heard from number `from` on, as far as it is kept.
+    /// Returns the buffered events from sequence number `from` on.
     pub fn since(&self, from: u64) -> impl Iterator<Item = &Heard> {
         self.heard.range(from.max(self.heard.start())..self.heard.end())
     }
 
-    /// The numbers of the first that is kept and of the next that will be heard.
+    /// Returns the range of buffered sequence numbers; its end is the next event's number.
     pub fn kept(&self) -> std::ops::Range<u64> {
         self.heard.start()..self.heard.end()
     }
@@ -79,7 +79,7 @@ impl Outside {
 
 impl Word {
     fn len(&self) -> usize {
-        // So much for what is not text.
+        // The constant accounts for per-event overhead.
         64 + match self {
             Self::Answer(_, response) => response.body.len(),
             Self::Frames(_, text) => text.len(),
@@ -89,12 +89,12 @@ impl Word {
 }
 
 impl Cluster {
-    /// What has come for programs outside the simulation.
+    /// Returns the buffered events for external clients.
     pub fn outside(&self) -> &Outside {
         &self.outside
     }
 
-    /// Sends a request of a program outside on its way, as coming from `user`.
+    /// Sends an external client's request as `user`.
     pub(super) fn call_from_outside(
         &mut self,
         (line, number): (u16, u32),
@@ -109,7 +109,7 @@ impl Cluster {
         self.send_from_outside(line, message, cause, sink);
     }
 
-    /// Sends what a program outside has to say over a line.
+    /// Sends an external client's message over its connection.
     pub(super) fn send_from_outside(
         &mut self,
         line: u16,
@@ -127,7 +127,7 @@ impl Cluster {
         self.transmit(self.now, packet, sink);
     }
 
-    /// A program outside hangs up: its server learns it, and forgets its watches.
+    /// Closes an external client's connection. The server is notified and drops its watches.
     pub(super) fn hang_up(&mut self, line: u16, cause: RecordId) {
         let Some(end) = self.end_of(line) else { return };
         if !self.network.is_open(end) {
@@ -144,13 +144,13 @@ impl Cluster {
         self.balancer_mut().disconnected(end);
     }
 
-    /// Something has come over the line that ends at `end`.
+    /// Buffers a message that arrived on the connection ending at `end`.
     pub(super) fn hear_outside(&mut self, end: Address, message: ToClient) {
         let line = end.port - port::OUTSIDE;
         let word = match message {
             ToClient::Response(number, response) => match &response.result {
                 Ok(Answer::Http(answer)) => Word::Answer(number, answer.clone()),
-                // Only what comes over HTTP is answered here.
+                // External clients support only HTTP responses.
                 _ => Word::End(number),
             },
             ToClient::Frames(number, _, text) => Word::Frames(number, text),
@@ -159,7 +159,7 @@ impl Cluster {
         self.outside.hear(line, word);
     }
 
-    /// The line that ends at `end` is cut.
+    /// Closes the broken connection ending at `end` and notifies its client.
     pub(super) fn cut_outside(&mut self, end: Address, cause: RecordId) {
         self.hang_up(end.port - port::OUTSIDE, cause);
         self.outside.hear(end.port - port::OUTSIDE, Word::Cut);

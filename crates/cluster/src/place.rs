@@ -1,4 +1,4 @@
-//! Who is where: hosts, ports and the components behind them.
+//! Cluster topology: hosts, ports and the components that listen on them.
 
 use std::fmt;
 
@@ -12,7 +12,7 @@ use orrery_sim::{Address, HostId};
 /// A component of the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Component {
-    /// The member of etcd on a master, counted from 0.
+    /// The etcd member on a master, indexed from 0.
     Etcd(u8),
     /// The apiserver on a master.
     Apiserver(u8),
@@ -24,15 +24,15 @@ pub enum Component {
     Kubelet(HostId),
     /// kube-proxy on a host.
     Proxy(HostId),
-    /// The programs of a host's pods that are clients of the API.
+    /// The programs in a host's pods that are API clients.
     Addons(HostId),
-    /// The stand-ins for all kubelets of a bare cluster.
+    /// The stand-in kubelets of a bare cluster.
     StandIns,
-    /// The load balancer before the apiservers.
+    /// The load balancer in front of the apiservers.
     LoadBalancer,
-    /// The person's terminal.
+    /// The user's terminal.
     Terminal,
-    /// Programs outside the simulation.
+    /// Clients outside the simulation.
     Outside,
 }
 
@@ -54,38 +54,34 @@ impl fmt::Display for Component {
     }
 }
 
-/// Ports, as Kubernetes has them.
+/// Component ports, matching Kubernetes where it defines one.
 pub mod port {
-    /// etcd, for clients.
     pub const ETCD_CLIENT: u16 = 2379;
-    /// etcd, for other members.
     pub const ETCD_PEER: u16 = 2380;
     /// The apiserver, and the load balancer in front of it.
     pub const APISERVER: u16 = 6443;
-    /// The scheduler.
     pub const SCHEDULER: u16 = 10259;
-    /// The controller manager.
     pub const CONTROLLER_MANAGER: u16 = 10257;
-    /// The kubelet, as a client of apiservers.
+    /// The kubelet's client connection to an apiserver.
     pub const KUBELET: u16 = 10250;
-    /// The kubelet, as apiservers ask it: another connection, which in Kubernetes ends at the port
-    /// above.
+    /// The kubelet's server, which apiservers call. This is a separate connection; in Kubernetes it
+    /// ends at the port above.
     pub const KUBELET_API: u16 = 10252;
     /// kube-proxy.
     pub const PROXY: u16 = 10256;
-    /// Programs in pods, as clients of apiservers.
+    /// The client port of API clients in pods.
     pub const ADDONS: u16 = 39_000;
-    /// The checks of the load balancer.
+    /// The source port of the load balancer's health checks.
     pub const CHECKS: u16 = 8404;
-    /// The stand-ins for kubelets.
+    /// The client port of the stand-in kubelets.
     pub const STAND_INS: u16 = 10251;
-    /// The person's terminal.
+    /// The client port of the user's terminal.
     pub const TERMINAL: u16 = 40_000;
-    /// The first of the lines of programs outside the simulation.
+    /// The first port of the external clients' connections.
     pub const OUTSIDE: u16 = 41_000;
 }
 
-/// Which host is what.
+/// The hosts of a cluster, with their names, addresses and roles.
 #[derive(Clone, Debug)]
 pub struct Places {
     masters: u8,
@@ -94,7 +90,7 @@ pub struct Places {
 }
 
 impl Places {
-    /// The places of a cluster: masters first, then workers, the load balancer, and the person.
+    /// Lays out the hosts: masters first, then workers, the load balancer and the user's machine.
     pub fn new(config: &Config) -> Self {
         let masters = config.master_names();
         let mut names: Vec<Str> = masters.to_vec();
@@ -113,63 +109,59 @@ impl Places {
         Self { masters: config.masters, names, addresses }
     }
 
-    /// How many masters there are.
+    /// Returns the number of masters.
     pub fn masters(&self) -> u8 {
         self.masters
     }
 
-    /// All hosts.
     pub fn hosts(&self) -> impl Iterator<Item = HostId> {
         (0..self.names.len() as u16).map(HostId)
     }
 
-    /// The hosts of the workers, in order.
+    /// Returns the worker hosts, in order.
     pub fn workers(&self) -> impl Iterator<Item = HostId> {
         (u16::from(self.masters)..self.names.len() as u16 - 2).map(HostId)
     }
 
-    /// The host of a master.
+    /// Returns the host of master `at`.
     pub fn master(&self, at: u8) -> HostId {
         HostId(at.into())
     }
 
-    /// Every pair of masters, once.
+    /// Returns every unordered pair of masters.
     pub fn master_pairs(&self) -> impl Iterator<Item = (HostId, HostId)> {
         let masters = u16::from(self.masters);
         (0..masters).flat_map(move |a| (a + 1..masters).map(move |b| (HostId(a), HostId(b))))
     }
 
-    /// The host of the load balancer.
+    /// Returns the load balancer's host.
     pub fn balancer(&self) -> HostId {
         HostId(self.names.len() as u16 - 2)
     }
 
-    /// The host of the person.
+    /// Returns the user's machine.
     pub fn person(&self) -> HostId {
         HostId(self.names.len() as u16 - 1)
     }
 
-    /// Whether a host is a master.
     pub fn is_master(&self, host: HostId) -> bool {
         host.0 < self.masters.into()
     }
 
-    /// The name of a host.
     pub fn name(&self, host: HostId) -> &Str {
         &self.names[usize::from(host.0)]
     }
 
-    /// The IP address of a host.
     pub fn ip(&self, host: HostId) -> &Str {
         &self.addresses[usize::from(host.0)]
     }
 
-    /// The host called `name`.
+    /// Returns the host named `name`.
     pub fn host(&self, name: &str) -> Option<HostId> {
         self.names.iter().position(|n| n == name).map(|at| HostId(at as u16))
     }
 
-    /// Where a component takes in what is meant for it.
+    /// Returns the address that a component listens on.
     pub fn address(&self, component: Component) -> Address {
         match component {
             Component::Etcd(at) => Address::new(self.master(at), port::ETCD_CLIENT),
@@ -188,7 +180,7 @@ impl Places {
         }
     }
 
-    /// The component behind an address.
+    /// Returns the component that listens on an address.
     pub fn component(&self, address: Address) -> Option<Component> {
         let Address { host, port } = address;
         let master = u8::try_from(host.0).ok().filter(|_| self.is_master(host));
@@ -210,10 +202,10 @@ impl Places {
         }
     }
 
-    /// The host that packets between two others pass: what goes between an apiserver and anyone
-    /// who is not on a master passes the load balancer.
+    /// Returns the intermediate host for packets between two addresses. Traffic between an
+    /// apiserver and any client that is not on a master passes through the load balancer.
     pub fn between(&self, from: Address, to: Address) -> Option<HostId> {
-        // What an apiserver asks a kubelet goes there straight.
+        // Apiservers connect to kubelets directly.
         if [from.port, to.port].contains(&port::KUBELET_API) {
             return None;
         }
@@ -226,9 +218,9 @@ impl Places {
     }
 }
 
-/// The address of the `n`th worker, counted from 1.
+/// Returns the IP address of the `n`th worker, counted from 1.
 fn worker_address(n: usize) -> Str {
-    // 192.168.1.101 and so on, as in the recordings, and on into the next networks.
+    // Addresses start at 192.168.1.101, as in the recordings, and overflow into the next subnets.
     let n = 100 + n;
     format!("192.168.{}.{}", 1 + n / 256, n % 256).into()
 }
@@ -270,6 +262,6 @@ mod tests {
         assert_eq!(places.between(api, kubelet), Some(places.balancer()));
         assert_eq!(places.between(scheduler, api), None);
         let asked = Address::new(HostId(4), port::KUBELET_API);
-        assert_eq!(places.between(api, asked), None, "what an apiserver asks goes straight");
+        assert_eq!(places.between(api, asked), None, "apiservers call kubelets directly");
     }
 }

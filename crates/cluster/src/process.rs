@@ -1,10 +1,10 @@
-//! Processes: what starts, runs, ends, and leaves behind.
+//! Process slots: the state of a component that can be started and stopped.
 
 use std::sync::Arc;
 
 use orrery_sim::Fingerprint;
 
-/// A process that runs, or does not. Clones share until one of them changes.
+/// A process that may or may not be running. Clones share its state copy-on-write.
 #[derive(Clone, Debug)]
 pub struct Slot<T> {
     running: Option<Arc<T>>,
@@ -12,43 +12,42 @@ pub struct Slot<T> {
 }
 
 impl<T: Clone> Slot<T> {
-    /// A process that has not been started.
+    /// Returns a slot whose process has never been started.
     pub const fn empty() -> Self {
         Self { running: None, incarnation: 0 }
     }
 
-    /// The process, if it runs.
+    /// Returns the process, if it is running.
     pub fn get(&self) -> Option<&T> {
         self.running.as_deref()
     }
 
-    /// The process as it is now, if it runs, for somebody who keeps it.
+    /// Returns a shared snapshot of the process, if it is running.
     pub fn share(&self) -> Option<Arc<T>> {
         self.running.clone()
     }
 
-    /// The process, if it runs, to be changed.
+    /// Returns the process for mutation, if it is running.
     pub fn get_mut(&mut self) -> Option<&mut T> {
         self.running.as_mut().map(Arc::make_mut)
     }
 
-    /// How often it has been started.
+    /// Returns the number of times the process has been started.
     pub const fn incarnation(&self) -> u16 {
         self.incarnation
     }
 
-    /// Starts it.
     pub fn start(&mut self, process: T) {
         self.running = Some(Arc::new(process));
         self.incarnation = self.incarnation.wrapping_add(1);
     }
 
-    /// Ends it, and returns it as it was.
+    /// Stops the process and returns its final state.
     pub fn stop(&mut self) -> Option<T> {
         self.running.take().map(Arc::unwrap_or_clone)
     }
 
-    /// Adds whether and how often it was started to a hash.
+    /// Hashes whether the process is running and how often it was started.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         hash.u64(u64::from(self.incarnation) << 1 | u64::from(self.running.is_some()));
     }

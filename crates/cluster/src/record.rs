@@ -1,4 +1,4 @@
-//! What happened in a cluster: the records of every room, in one.
+//! The timeline record type, which wraps the records of every component.
 
 use std::fmt;
 use std::sync::Arc;
@@ -24,57 +24,55 @@ use orrery_sim::{Address, Fingerprint, HostId};
 use orrery_terminal as terminal;
 use orrery_timeline::{self as timeline, Grain, Payload, Timeline};
 
-/// One entry of what happened.
+/// One entry in a cluster's timeline.
 #[derive(Clone, Debug)]
 pub enum Record {
-    /// A person did something.
+    /// The user issued a command.
     Command(Arc<Command>),
     /// A message arrived.
     Message(Summary),
-    /// A timer of a component went off.
+    /// A component's timer fired.
     Timer(Component, Timer),
-    /// A message was lost on its way.
+    /// A message was lost in transit.
     Lost(Summary),
-    /// A stream broke, as one end learns.
+    /// One end of a stream was notified that it broke.
     Broken {
-        /// Who learns it.
+        /// The notified end.
         end: Address,
-        /// With whom the stream was.
+        /// The other end.
         peer: Address,
     },
     /// A process started.
     Started(Component),
-    /// A process ended.
+    /// A process stopped.
     Stopped(Component),
-    /// A host got power, or lost it.
+    /// A host was powered on (`true`) or off.
     Power(HostId, bool),
-    /// The member of etcd on a master.
+    /// A record of the etcd member on a master.
     Etcd(u8, etcd::Record),
-    /// The apiserver on a master.
+    /// A record of the apiserver on a master.
     Apiserver(u8, apiserver::Record),
-    /// The scheduler on a master.
+    /// A record of the scheduler on a master.
     Scheduler(u8, scheduler::Record),
-    /// The controller manager on a master.
+    /// A record of the controller manager on a master.
     Controllers(u8, controllers::Record),
-    /// The kubelet on a host.
+    /// A record of the kubelet on a host.
     Kubelet(HostId, kubelet::Record),
-    /// The kube-proxy on a host.
+    /// A record of the kube-proxy on a host.
     Proxy(HostId, proxy::Record),
-    /// A program in a pod on a host, as a client of the API.
+    /// A record of an API client in a pod on a host.
     Addon(HostId, Arc<addons::Record>),
-    /// A step of what a pod on a host has asked of another.
+    /// One hop of a network call from a pod on a host.
     Hop(HostId, Arc<Hop>),
-    /// The load balancer.
     LoadBalancer(balancer::Record),
-    /// The terminal.
     Terminal(terminal::Record),
 }
 
-// Records are kept by the million.
+// The timeline stores millions of records, so they must stay small.
 const _: () = assert!(size_of::<Record>() <= 64);
 
 impl Record {
-    /// The object it is about, if it is about one.
+    /// Returns the object that the record is about, if any.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         match self {
             Self::Message(summary) | Self::Lost(summary) => summary.said.subject(),
@@ -89,7 +87,8 @@ impl Record {
         }
     }
 
-    /// Whether a controller, the scheduler or a kubelet did something.
+    /// Returns whether the record is an action by a controller, the scheduler, a kubelet, an add-on
+    /// or the terminal.
     pub fn is_action(&self) -> bool {
         match self {
             Self::Scheduler(_, record) => record.is_action(),
@@ -101,7 +100,8 @@ impl Record {
         }
     }
 
-    /// Whether it is worth a mark on the axis of time: a command, a fault, another leader.
+    /// Returns whether the record gets a marker on the time axis: a command, a fault or a leader
+    /// change.
     pub fn is_marker(&self) -> bool {
         match self {
             Self::Command(_) | Self::Started(_) | Self::Stopped(_) | Self::Power(..) => true,
@@ -110,12 +110,13 @@ impl Record {
         }
     }
 
-    /// Whether it is a part of the story of an object: of what was done, and what came of it. Such
-    /// records answer "why?" for as long as the object is there, and so are never forgotten.
+    /// Returns whether the record is a milestone in an object's history: an action or its result.
+    /// These records explain the object's state for as long as it exists, so they are never
+    /// evicted.
     pub fn is_of_story(&self) -> bool {
         match self {
             Self::Scheduler(_, scheduler::Record::Decided(_)) => true,
-            // From here on the pod is on its way out, and why it is lies behind it.
+            // The pod is terminating from here on, and this record links to the cause.
             Self::Kubelet(_, kubelet::Record::Pod(_, PodRecord::Deleting)) => true,
             Self::Kubelet(_, kubelet::Record::Container(_, _, record)) => matches!(
                 record,
@@ -142,14 +143,14 @@ impl Record {
     }
 }
 
-/// Whether what is written at a key of the store is forgotten as quickly as it is written: leases
-/// that are renewed every few seconds, events that are deleted after an hour.
+/// Returns whether an etcd key holds high-churn data that is not worth keeping: leases, renewed
+/// every few seconds, and events, deleted after an hour.
 fn is_chatter(key: &str) -> bool {
     let kind = key.strip_prefix(apiserver::PREFIX).and_then(|rest| rest.split('/').next());
     matches!(kind, Some("leases" | "events" | "masterleases"))
 }
 
-/// The object stored at a key of the store.
+/// Returns the resource and key of the object stored at an etcd key.
 fn object_at(key: &str) -> Option<(Resource, Key)> {
     let rest = key.strip_prefix(apiserver::PREFIX)?;
     Resource::all().find_map(|resource| {
@@ -166,7 +167,7 @@ impl Payload for Record {
         match self {
             Self::Command(command) => hash.str(&command.to_string()),
             Self::Message(summary) | Self::Lost(summary) => summary.hash_into(hash),
-            // The component and the time tell timers apart well enough.
+            // The component and the time identify a timer well enough.
             Self::Timer(component, _) | Self::Started(component) | Self::Stopped(component) => {
                 hash_component(*component, hash);
             }

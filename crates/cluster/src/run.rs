@@ -1,4 +1,4 @@
-//! Letting components handle their inputs, and doing what they want done.
+//! Component execution: passes inputs to components and applies their effects.
 
 use std::sync::Arc;
 
@@ -20,16 +20,16 @@ use orrery_scheduler as scheduler;
 use orrery_sim::{Address, Causes, Duration, Effect, HostId, Outbox, RecordId, Time};
 use orrery_terminal as terminal;
 
-/// How the effects of one kind of component become the cluster's.
+/// Converts the effects of one kind of component to cluster-level types.
 struct Wrap<M, T, R> {
-    /// What a message is on the wire: its payload, how it travels, and from which port.
+    /// Maps a message to its payload, transport and source port.
     packet: fn(M) -> (Payload, Transport, u16),
     timer: fn(T) -> Timer,
     record: fn(Component, R) -> Record,
 }
 
-/// What a process of a node sends, on the wire: it asks from a port of its own, and answers where
-/// everybody asks a node.
+/// Maps a node process's message to the wire: requests leave from `client_port`, and responses from
+/// the kubelet API port.
 fn from_node(message: Message, own: u16) -> (Payload, Transport, u16) {
     match message {
         Message::Server(message) => (Payload::ToServer(message), Transport::Stream, own),
@@ -39,8 +39,8 @@ fn from_node(message: Message, own: u16) -> (Payload, Transport, u16) {
     }
 }
 
-/// Defines how one kind of component is run: where it is, what holds its effects, and how they
-/// are wrapped.
+/// Defines the method that runs one kind of component, given its location, its outbox and its
+/// effect adapter.
 macro_rules! run {
     ($run:ident, $outbox:ident, $at:tt: $At:ty, $Input:ty, $component:expr,
      |$cluster:ident, $input:ident, $out:ident| $handle:expr, $wrap:expr) => {
@@ -63,7 +63,7 @@ macro_rules! run {
     };
 }
 
-/// The outboxes of all kinds of components, emptied after each event and used again.
+/// One outbox per kind of component, drained after each event and reused.
 #[derive(Default)]
 pub struct Outboxes {
     etcd: Outbox<etcd::Message<Stored>, etcd::Timer, etcd::Record>,
@@ -76,11 +76,11 @@ pub struct Outboxes {
     stand_ins: Outbox<ToServer, kubelet::standin::Timer, kubelet::Record>,
     balancer: Outbox<balancer::Probe, balancer::Check, balancer::Record>,
     terminal: Outbox<terminal::Message, terminal::Timer, terminal::Record>,
-    /// Packets of the event being handled, sent when all its records have been made.
+    /// Packets of the current event, sent after all its records are emitted.
     packets: Vec<Packet<Payload>>,
 }
 
-/// Nothing is ever left in them between two events, so a copy is a fresh set.
+/// Outboxes are always empty between events, so a clone is a fresh set.
 impl Clone for Outboxes {
     fn clone(&self) -> Self {
         Self::default()
@@ -267,7 +267,7 @@ impl Cluster {
         record: |_, record| Record::Terminal(record),
     });
 
-    /// Runs a kubelet, whose containers may talk to others by that, or be the control plane.
+    /// Runs a kubelet, then handles its containers' network calls, processes and file changes.
     pub(super) fn run_kubelet(
         &mut self,
         host: HostId,
@@ -282,7 +282,7 @@ impl Cluster {
         self.carry_files(host, record, sink);
     }
 
-    /// Runs a member of etcd, whose process may end by that.
+    /// Runs an etcd member and stops its process if it exited.
     pub(super) fn run_etcd(
         &mut self,
         at: u8,
@@ -326,8 +326,8 @@ impl Cluster {
         self.run_terminal_at((), input, record, sink);
         self.show_logs(false);
         if self.terminal.processes() != processes && !self.terminal.runs_beside() {
-            // A new process makes a connection of its own. What runs beside it would lose its own
-            // by that, so they share one.
+            // A new process opens its own connection. Concurrent processes share one, because
+            // reconnecting would drop the others' connection.
             let address = self.places.address(Component::Terminal);
             self.balancer_mut().disconnected(address);
         }
@@ -336,7 +336,7 @@ impl Cluster {
         self.heed_files(record, sink);
     }
 
-    /// Does what a component wants done.
+    /// Applies the effects in a component's outbox.
     fn carry_out<M, T, R>(
         &mut self,
         component: Component,
@@ -375,7 +375,7 @@ impl Cluster {
         self.outboxes.packets = packets;
     }
 
-    /// Sends a packet on its way.
+    /// Sends a packet, through the load balancer if it is addressed there.
     pub(super) fn transmit(
         &mut self,
         sent: Time,
@@ -412,8 +412,9 @@ impl Cluster {
         }
     }
 
-    /// Whether a component opens a connection to an API server whose certificate it does not
-    /// believe. Connections that are open stay so, and people's clients judge for themselves.
+    /// Returns whether a component is opening a connection to an apiserver whose certificate it
+    /// rejects. Open connections are unaffected, and the user's clients verify certificates
+    /// themselves.
     fn fails_handshake(&self, packet: &Packet<Payload>) -> bool {
         let is_person = |it| matches!(it, Component::Terminal | Component::Outside);
         matches!(packet.payload, Payload::ToServer(_))
@@ -422,7 +423,7 @@ impl Cluster {
             && !self.network.is_connected(packet.from, packet.to)
     }
 
-    /// The backend behind the load balancer that takes a client's packets; see
+    /// Returns the load balancer backend for a client's packets; see
     /// [`balancer::LoadBalancer::route`].
     fn route(&mut self, client: Address) -> Result<(Address, Duration), Duration> {
         let (network, middle) = (&self.network, self.places.balancer());
@@ -437,7 +438,7 @@ impl Cluster {
         })
     }
 
-    /// Keeps a packet whose stream is stuck.
+    /// Buffers a packet whose stream is stalled.
     pub(super) fn hold(&mut self, packet: Packet<Payload>, give_up: Option<Time>) {
         if let Some(at) = give_up {
             self.queue.push(at, Event::GiveUp(packet.from, packet.to));

@@ -1,7 +1,6 @@
-//! The services of a machine, as systemd starts, stops and restarts them.
+//! systemd services: starts, stops and restarts the services of a machine.
 //!
-//! Those are the kubelet and the container runtime, and the control plane where it was installed
-//! by hand.
+//! These are the kubelet, the container runtime and, in a manual installation, the control plane.
 
 use std::sync::Arc;
 
@@ -14,16 +13,16 @@ use orrery_machines::tools::{Service, Trouble, Unit};
 use orrery_machines::{self as machines, About, Installer};
 use orrery_sim::{Duration, HostId, RecordId};
 
-/// How long systemd waits before it starts a service again.
+/// The delay before systemd restarts a failed service.
 const RESTART: Duration = Duration::from_secs(10);
 
 impl Cluster {
-    /// The kubelet of a host that runs, or that ran last.
+    /// Returns a host's running kubelet, or the one that ran last.
     pub fn last_kubelet(&self, host: HostId) -> Option<&Kubelet> {
         self.kubelet(host).or_else(|| Some(&*self.rested[usize::from(host.0)].as_ref()?.0))
     }
 
-    /// The service that a component is, if it is one.
+    /// Returns the systemd unit of a component, if it runs as a service.
     pub(super) fn unit_of(&self, component: Component) -> Option<Unit> {
         match component {
             Component::Kubelet(_) => Some(Unit::Kubelet),
@@ -34,7 +33,7 @@ impl Cluster {
         }
     }
 
-    /// How the services of a machine are.
+    /// Returns the status of a machine's services.
     pub(super) fn services(&self, host: HostId, about: &About) -> Vec<Service> {
         let (installed, heeded) = (about.installed, self.heeded.get(&host));
         let trouble = |unit| heeded.and_then(|heeded| heeded.troubles.get(&unit)).cloned();
@@ -71,7 +70,7 @@ impl Cluster {
         runtime.chain([own]).collect()
     }
 
-    /// Starts a service of a machine, or ends it.
+    /// Starts or stops a service on a machine.
     pub(super) fn switch(
         &mut self,
         host: HostId,
@@ -95,7 +94,7 @@ impl Cluster {
         }
     }
 
-    /// Starts the container runtime of a machine with its configuration, or ends it.
+    /// Starts a machine's container runtime from its configuration files, or stops it.
     pub(super) fn switch_runtime(
         &mut self,
         host: HostId,
@@ -122,7 +121,7 @@ impl Cluster {
         }
     }
 
-    /// Starts a component. One that is a service of the control plane may refuse its flags.
+    /// Starts a component. A control-plane service may reject its flags and fail.
     pub(super) fn start_service(
         &mut self,
         component: Component,
@@ -142,7 +141,8 @@ impl Cluster {
         }
     }
 
-    /// Notes that a service has started, or with which words it has ended and is to be retried.
+    /// Records the result of starting a service. On failure, stores the error output and schedules
+    /// a restart.
     pub(super) fn note_start(
         &mut self,
         host: HostId,
@@ -158,7 +158,7 @@ impl Cluster {
         }
     }
 
-    /// systemd starts a service again that has ended, unless it has been told to stop that.
+    /// Restarts a failed service, unless it was stopped in the meantime.
     pub(super) fn retry(
         &mut self,
         host: HostId,
@@ -174,7 +174,7 @@ impl Cluster {
         }
     }
 
-    /// systemd reads the unit files of a machine anew.
+    /// Reloads a machine's unit files (`systemctl daemon-reload`).
     pub(super) fn reload_units(&mut self, host: HostId) {
         if let Some((known, heeded)) = self.terminal.host(host).zip(self.heeded.get_mut(&host)) {
             heeded.units = Units::read(&known.files);

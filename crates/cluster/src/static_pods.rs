@@ -1,7 +1,7 @@
-//! The static pods of a master, and the components that run in them.
+//! The control-plane static pods of a master, and the components that run in them.
 //!
-//! The manifests are kubeadm's ([`machines::manifests`]). A kubelet reads them as any manifest is
-//! read; what runs in their containers is the control plane itself.
+//! The manifests are kubeadm's ([`machines::manifests`]). The kubelet reads them like any other
+//! manifest, but their containers run the simulated control plane itself.
 
 use super::place::{Component, Places};
 use super::{Config, bootstrap};
@@ -13,7 +13,7 @@ use orrery_sim::HostId;
 pub use machines::launch::PROGRAMS as PROCESSES;
 
 impl Component {
-    /// The static pod that stands for the component on a master.
+    /// Returns the name of the component's static pod on a master.
     pub fn static_pod(self) -> Option<&'static str> {
         match self {
             Self::Etcd(_) => Some("etcd"),
@@ -25,9 +25,9 @@ impl Component {
     }
 }
 
-/// What is on `master` after `kubeadm init`.
+/// Returns the static pods on `master` after `kubeadm init`.
 pub fn on(config: &Config, places: &Places, master: HostId) -> List<Typed<Pod>> {
     let texts = machines::manifests(&bootstrap::about(config, places, master)).into_iter();
-    let pods = texts.map(|(_, text)| manifest::read(&text).expect("each manifest is of a pod"));
+    let pods = texts.map(|(_, text)| manifest::read(&text).expect("every manifest is a pod"));
     pods.collect()
 }

@@ -1,4 +1,4 @@
-//! What a packet says, in short: for the record, for labels on wires, and for hashes.
+//! Packet summaries, used for records, link labels and hashes.
 
 use std::fmt;
 use std::sync::Arc;
@@ -12,84 +12,76 @@ use orrery_etcd::raft::MessageType;
 use orrery_etcd::rpc;
 use orrery_sim::{Address, Fingerprint};
 
-/// Who said what to whom.
+/// A packet's sender, receiver and summarized payload.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Summary {
     /// The sender.
     pub from: Address,
     /// The receiver.
     pub to: Address,
-    /// What was said.
+    /// The summarized payload.
     pub said: Said,
 }
 
-/// What a packet says.
+/// A summary of a packet's payload.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Said {
-    /// A member of etcd to another.
+    /// A Raft message between etcd members.
     Raft {
-        /// What for.
         kind: MessageType,
         /// The sender's term.
         term: u64,
-        /// A place in the log.
+        /// A log index.
         index: u64,
-        /// How many entries it carries.
+        /// The number of entries in the message.
         entries: u32,
-        /// Whether it refuses.
+        /// Whether the message is a rejection.
         reject: bool,
     },
-    /// A client to a member of etcd.
+    /// A client request to an etcd member.
     Store(StoreVerb, mvcc::Key),
-    /// Back: the revision, and whether it was done.
+    /// An etcd response: the revision and whether the request succeeded.
     Stored(u64, bool),
-    /// Changes of the store: how many, and up to which revision.
+    /// etcd watch events: their count and the revision they reach.
     Changes(u32, u64),
-    /// A client to an apiserver.
+    /// A request to an apiserver or a kubelet.
     Request(Arc<What>),
-    /// A client has lost interest in a watch.
+    /// A client's cancellation of a watch.
     Cancel,
-    /// Back: the HTTP status code.
+    /// A response with its HTTP status code.
     Response(u16),
-    /// Events of a watch: how many, of what, the first object, and the revision that changed it.
+    /// Watch events: their count, the resource, and the first event's object and revision.
     Events(u32, Resource, Key, u64),
-    /// How far the store has come.
+    /// A watch bookmark with its revision.
     Bookmark(u64),
-    /// A watch has ended.
     WatchClosed,
-    /// More of what streams between a client and a container.
+    /// Streamed data between a client and a container.
     More,
-    /// The page that tells how somebody is.
+    /// A health check with its path.
     Probe(&'static str),
-    /// Whether that is well.
+    /// A health check response: whether the component is healthy.
     Probed(bool),
 }
 
-/// What is asked of the store.
+/// The kind of an etcd request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StoreVerb {
-    /// To read.
     Range,
-    /// To write.
     Put,
-    /// To delete.
     Delete,
-    /// To forget history.
     Compact,
-    /// To make or end a lease.
+    /// A lease operation, such as grant or revoke.
     Lease,
-    /// To be told of changes.
     Watch,
-    /// How it is.
     Status,
-    /// To keep it well: alarms, hashes, copies.
+    /// Maintenance: alarms, hashes, defragmentation and snapshots.
     Maintain,
-    /// Who is a member, or shall be, or shall lead.
+    /// Listing or changing members, or transferring leadership.
     Members,
 }
 
 impl Said {
-    /// What `payload` says.
+    /// Summarizes `payload`.
     pub fn of(payload: &Payload) -> Self {
         match payload {
             Payload::Peer(peer) => {
@@ -174,7 +166,7 @@ impl Said {
         }
     }
 
-    /// A transaction is told by its last operation: what comes before is bookkeeping.
+    /// Summarizes a transaction by its last operation; earlier ones are bookkeeping.
     fn of_txn(txn: &Txn<Stored>) -> Self {
         match txn.success.last() {
             Some(Op::Put { key, .. } | Op::Rewrite { key, .. }) => {
@@ -198,7 +190,6 @@ impl Said {
         }
     }
 
-    /// Adds it to a hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         match self {
             Self::Raft { kind, term, index, entries, reject } => {
@@ -234,7 +225,7 @@ impl Said {
         }
     }
 
-    /// The object it is about, if it is about one.
+    /// Returns the object that the payload is about, if any.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         match self {
             Self::Request(what) if !what.key.name().is_empty() => {
@@ -247,7 +238,6 @@ impl Said {
 }
 
 impl Summary {
-    /// Adds it to a hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         for address in [self.from, self.to] {
             hash.u64(u64::from(address.host.0) << 16 | u64::from(address.port));
@@ -256,7 +246,7 @@ impl Summary {
     }
 }
 
-/// Writes it as briefly as a label on a wire has to be.
+/// Formats the summary briefly enough to label a link.
 impl fmt::Display for Said {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,8 +1,8 @@
-//! Requests that their clients hold back: each waits for its turn, and nothing waits for it.
+//! Client-side throttling: a request waits for its rate limiter without blocking other requests.
 //!
-//! Models client-go/rest/request.go tryThrottle: a request that waits for the rate limit is nowhere
-//! but in its process. It is on no wire, takes no place in a stream, and is gone with the process,
-//! or when that gives it up.
+//! Models client-go/rest/request.go tryThrottle: a throttled request exists only in its process. It
+//! is not on the network, holds no position in a stream, and is dropped when the process exits or
+//! cancels it.
 
 use super::event::{Event, Payload};
 use super::{Cluster, Sink};
@@ -10,11 +10,11 @@ use orrery_api::rpc::ToServer;
 use orrery_network::Packet;
 use orrery_sim::{Address, Map};
 
-/// By sender and number of the request.
+/// Throttled requests, keyed by sender and request ID.
 pub type Throttled = Map<(Address, u32), Packet<Payload>>;
 
 impl Cluster {
-    /// Keeps a request until it leaves.
+    /// Holds a request until its send time.
     pub(super) fn throttle(&mut self, packet: Packet<Payload>) {
         let Payload::ToServer(ToServer::Request(number, _)) = packet.payload else {
             unreachable!("only requests are throttled")
@@ -23,10 +23,10 @@ impl Cluster {
         self.throttled.insert((packet.from, number), packet);
     }
 
-    /// It is the turn of a request, unless that was given up.
+    /// Sends a throttled request, unless it was canceled.
     pub(super) fn on_turn(&mut self, from: Address, number: u32, sink: &mut impl Sink) {
         let key = (from, number);
-        // Another process may have begun there since, and counted as far.
+        // A restarted process may have reused the request ID, so the send time must match too.
         if self.throttled.get(&key).is_some_and(|packet| packet.sent == self.now)
             && let Some(packet) = self.throttled.remove(&key)
         {
@@ -34,14 +34,14 @@ impl Cluster {
         }
     }
 
-    /// Whether `payload` gives up a request that still waits, which is then forgotten: there is
-    /// nothing to be sent.
+    /// Drops the throttled request that `payload` cancels. Returns whether there was one, in which
+    /// case nothing needs to be sent.
     pub(super) fn gives_up_throttled(&mut self, from: Address, payload: &Payload) -> bool {
         let Payload::ToServer(ToServer::Cancel(number)) = payload else { return false };
         self.throttled.remove(&(from, *number)).is_some()
     }
 
-    /// The process at `address` has ended, and with it what waited there.
+    /// Drops the throttled requests of the stopped process at `address`.
     pub(super) fn forget_throttled(&mut self, address: Address) {
         let of_process = self.throttled.range((address, 0)..=(address, u32::MAX));
         for key in of_process.map(|(key, _)| *key).collect::<Vec<_>>() {
@@ -63,7 +63,7 @@ mod tests {
         session.play(session.cluster().now() + Duration::from_secs(secs), u64::MAX);
     }
 
-    /// A cluster whose controller manager has more to do than its rate limit lets it.
+    /// Returns a cluster whose controller manager has more work than its rate limit allows.
     fn busy(replicas: u32, secs: u64) -> Session {
         let mut session = Session::new(Config::bare(7, 0));
         play(&mut session, 20);
@@ -76,22 +76,22 @@ mod tests {
         session
     }
 
-    /// When the lease of the controller managers was renewed last.
+    /// Returns the last renewal time of the controller manager's lease.
     fn renewed(cluster: &Cluster) -> i64 {
         let leases = cluster.collection(Resource::LEASES).expect("an apiserver runs");
         let lease = leases.get(&Key::new("kube-system", "kube-controller-manager"));
-        let lease = lease.and_then(|lease| lease.get::<Lease>()).expect("somebody leads");
-        lease.spec.renew_time.expect("it has been renewed").0
+        let lease = lease.and_then(|lease| lease.get::<Lease>()).expect("lease exists");
+        lease.spec.renew_time.expect("lease was renewed").0
     }
 
     #[test]
     fn a_thousand_requests_that_wait_keep_no_lease_from_being_renewed() {
-        // Each slow start has come to its last batch.
+        // By now every slow start has reached its last batch.
         let mut session = busy(500, 64);
         for _ in 0..3 {
             let before = renewed(session.cluster());
             play(&mut session, 3);
-            assert!(renewed(session.cluster()) > before, "the lease passes them");
+            assert!(renewed(session.cluster()) > before, "renewal bypasses the backlog");
             let waiting = session.cluster().throttled.len();
             assert!(waiting > 1000, "{waiting}");
         }
@@ -120,7 +120,7 @@ mod tests {
         play(&mut session, 1);
         let left = pods(&session);
         play(&mut session, 10);
-        assert_eq!(pods(&session), left, "nobody makes pods");
+        assert_eq!(pods(&session), left, "no pods are created");
         session.execute(Command::Start { component: Component::ControllerManager(0) });
         play(&mut session, 60);
         assert_eq!(pods(&session), 300);

@@ -1,8 +1,8 @@
-//! What `kubeadm init` puts into a cluster when its control plane runs: CoreDNS with its Service,
-//! kube-proxy for every node, and what kubeadm itself keeps there.
+//! kubeadm add-ons: the objects that `kubeadm init` creates once the control plane runs. These are
+//! CoreDNS with its Service, kube-proxy for every node, and kubeadm's own objects.
 //!
-//! Models cmd/kubeadm/app/phases/addons. The manifests are [`machines::objects`]. What people
-//! install later is run in `programs`.
+//! Models cmd/kubeadm/app/phases/addons. The manifests are [`machines::objects`]. Add-ons that the
+//! user installs later run in `programs`.
 
 mod programs;
 mod proxies;
@@ -11,7 +11,7 @@ use orrery_api::{List, Value};
 use orrery_machines::{self as machines, About};
 use orrery_manifest as manifest;
 
-/// The objects, as manifests, that kubeadm made on the first master.
+/// Returns the manifests of the objects that kubeadm created on the first master.
 pub fn all(master: &About) -> List<Value> {
     let (documents, _) = manifest::read(&machines::objects(master));
     documents.into_iter().map(|document| document.value).collect()

@@ -1,4 +1,5 @@
-//! Programs in pods that are clients of the API: which run, and what they want of the network.
+//! In-cluster API clients: starts and stops them with their containers, and handles their requests
+//! to the host and network.
 
 use std::net::Ipv4Addr;
 
@@ -12,8 +13,7 @@ use orrery_kubelet::{self as kubelet, Turn};
 use orrery_sim::{HostId, RecordId};
 
 impl Cluster {
-    /// Containers on a host may have started or ended: what is known of their programs does so
-    /// too.
+    /// Starts and stops the programs of the containers that have started or exited on a host.
     pub(crate) fn follow_containers(
         &mut self,
         host: HostId,
@@ -44,7 +44,7 @@ impl Cluster {
         }
     }
 
-    /// Runs the programs of a host, which may want something of the network by that.
+    /// Runs a host's add-ons and handles the requests they make.
     pub(crate) fn run_addons(
         &mut self,
         host: HostId,
@@ -90,21 +90,21 @@ impl Cluster {
         }
     }
 
-    /// Whether what somebody asks of a node is for one of these programs.
+    /// Returns whether a request to a node is addressed to an add-on.
     pub(crate) fn is_for_addons(&self, host: HostId, message: &ToNode) -> bool {
         let ToNode::Ask(_, request) = message else { return false };
         let Connect::Proxy(options) = &*request.how else { return false };
         options.port.parse().is_ok_and(|port| self.is_addon(host, &request.pod, port))
     }
 
-    /// Whether one of these programs answers at a port of a pod.
+    /// Returns whether an add-on listens on a pod's port.
     pub(crate) fn is_addon(&self, host: HostId, pod: &Key, port: u16) -> bool {
         let addons = self.addons[usize::from(host.0)].get();
         addons.is_some_and(|addons| addons.answers_at(pod, port))
     }
 
-    /// The host that answers for an address beside its own: since one of its programs says so, or
-    /// since a balancer of the cloud leads there.
+    /// Returns the host that serves a virtual IP, because an add-on announces it there or a cloud
+    /// load balancer routes to it.
     pub(crate) fn claimant(&self, ip: Ipv4Addr) -> Option<HostId> {
         let claimants = self.claimed.get(&ip);
         claimants.and_then(|all| all.last().copied()).or_else(|| self.balanced(ip))

@@ -1,7 +1,8 @@
-//! kube-proxy, as its DaemonSet brings it to every node: the process runs for as long as its
+//! The kube-proxy add-on: its DaemonSet puts it on every node, and the process runs as long as its
 //! container does.
 //!
-//! Models cmd/kubeadm/app/phases/addons/proxy, and what cmd/kube-proxy reads when it starts.
+//! Models cmd/kubeadm/app/phases/addons/proxy, and the configuration that cmd/kube-proxy reads at
+//! startup.
 
 use super::super::place::Component;
 use super::super::{Cluster, Sink};
@@ -11,17 +12,17 @@ use orrery_kubelet::workload::proxies::mode_in;
 use orrery_proxy::Mode;
 use orrery_sim::{HostId, RecordId};
 
-/// Where its configuration is: the config map, and the file in it.
+/// The ConfigMap name and key of the kube-proxy configuration.
 const CONFIG: (&str, &str) = ("kube-proxy", "config.conf");
 
-/// Whether an image is that of kube-proxy, wherever it comes from.
+/// Returns whether an image is kube-proxy, from any registry.
 pub fn is_proxy(image: &str) -> bool {
     let name = image.rsplit('/').next().unwrap_or_default();
     name.split([':', '@']).next() == Some("kube-proxy")
 }
 
 impl Cluster {
-    /// The container of a kube-proxy has started in this pod.
+    /// Starts kube-proxy after its container has started in `pod`.
     pub(super) fn on_proxy_begun(
         &mut self,
         host: HostId,
@@ -33,7 +34,7 @@ impl Cluster {
         self.start(Component::Proxy(host), record, sink);
     }
 
-    /// A container has ended: with it the kube-proxy that it held, if it did.
+    /// Stops kube-proxy if the container that exited belongs to its pod.
     pub(super) fn on_proxy_ended(
         &mut self,
         host: HostId,
@@ -47,7 +48,7 @@ impl Cluster {
         }
     }
 
-    /// How a kube-proxy that starts now writes its rules.
+    /// Returns the proxy mode for a kube-proxy that starts now.
     pub(crate) fn proxy_mode(&self) -> Mode {
         let (name, file) = CONFIG;
         let all = self.collection(Resource::CONFIGMAPS);

@@ -1,13 +1,13 @@
-//! Objects as a person would write them.
+//! Manifest cleanup: reduces stored objects to what a user would write.
 //!
-//! What the server fills in is found by asking it: a field that defaulting would put there again
-//! is left out. What controllers and admission add is known by name. Invariant: the server makes
-//! the same object of what is left.
+//! Server defaults are detected by running defaulting: a field that it would restore is omitted.
+//! Fields added by controllers and admission are listed by name. Invariant: the server produces the
+//! same object from the remaining fields.
 
 use orrery_api::{Fields, Resource, Value, decode};
 use orrery_validation::defaults;
 
-/// Fields of the metadata that only the server writes.
+/// Metadata fields that only the server writes.
 const METADATA: [&str; 9] = [
     "creationTimestamp",
     "deletionGracePeriodSeconds",
@@ -20,7 +20,7 @@ const METADATA: [&str; 9] = [
     "uid",
 ];
 
-/// Annotations that kubectl and controllers write, by how they begin.
+/// Prefixes of annotations that kubectl and controllers write.
 const ANNOTATIONS: [&str; 6] = [
     "kubectl.kubernetes.io/last-applied-configuration",
     "deployment.kubernetes.io/",
@@ -33,7 +33,7 @@ const ANNOTATIONS: [&str; 6] = [
 /// Labels that the server writes.
 const LABELS: [&str; 1] = ["kubernetes.io/metadata.name"];
 
-/// Fields of specs that are filled in after defaulting, by kind.
+/// Spec fields that are set after defaulting, by kind.
 const SPECS: &[(&str, &[&str])] = &[
     ("Service", &["clusterIPs", "healthCheckNodePort", "ipFamilies", "ipFamilyPolicy"]),
     ("Pod", &["nodeName", "priority", "preemptionPolicy"]),
@@ -42,7 +42,7 @@ const SPECS: &[(&str, &[&str])] = &[
     ("PersistentVolume", &["claimRef"]),
 ];
 
-/// The object as a person would write it.
+/// Returns the object as a user would write it.
 pub fn clean(resource: Resource, object: &Value) -> Value {
     let mut value = object.clone();
     strip(resource, &mut value);
@@ -55,21 +55,21 @@ pub fn clean(resource: Resource, object: &Value) -> Value {
     root
 }
 
-/// A step into a value.
+/// One segment of a field path.
 #[derive(Clone, Debug)]
 enum Step {
     Key(String),
     Item(usize),
 }
 
-/// The object as the server has it once its defaults are filled in.
+/// Returns the object with the server's defaults applied.
 fn filled(resource: Resource, value: &Value) -> Value {
     let mut value = decode::decode(resource, value).map_or_else(|_| value.clone(), |it| it.value);
     defaults::apply(resource, &mut value);
     value
 }
 
-/// Takes away what is at `path`, or as much within it as makes no difference.
+/// Removes the field at `path`, or as much inside it as defaulting would restore.
 fn reduce(resource: Resource, full: &Value, root: &mut Value, path: &mut Vec<Step>) {
     if let Some(Step::Key(_)) = path.last() {
         let mut without = root.clone();
@@ -115,7 +115,7 @@ fn keys(value: &Value) -> Vec<String> {
     value.as_map().into_iter().flat_map(Fields::iter).map(|(key, _)| key.to_string()).collect()
 }
 
-/// Takes away what is known by name.
+/// Removes the generated fields that are listed by name.
 fn strip(resource: Resource, value: &mut Value) {
     value.make_map().remove("status");
     let meta = value.entry("metadata").make_map();
@@ -157,7 +157,7 @@ fn retain(meta: &mut Fields, map: &str, keep: impl Fn(&str) -> bool) {
     }
 }
 
-/// A job's own selector and the labels that go with it.
+/// Removes a Job's generated selector and its labels.
 fn strip_job(value: &mut Value) {
     if value.at_path(&["spec", "manualSelector"]).as_bool() == Some(true) {
         return;
@@ -172,7 +172,7 @@ fn strip_job(value: &mut Value) {
     retain(meta, "labels", |key| !own(key));
 }
 
-/// What admission adds to pods, and what is the same as another field.
+/// Removes what admission adds to pods, and fields that duplicate others.
 fn strip_pod(spec: &mut Value, is_pod: bool) {
     spec.make_map().remove("serviceAccount");
     if spec.at("serviceAccountName").text() == "default" {
@@ -209,9 +209,9 @@ fn drop_items(value: &mut Value, list: &str, goes: impl Fn(&Value) -> bool) {
     }
 }
 
-/// Where an object comes from.
+/// Classifies an object by its creator.
 pub fn origin(resource: Resource, object: &Value) -> Origin {
-    /// Kinds whose objects the cluster makes.
+    /// Kinds whose objects the cluster creates.
     const KINDS: [&str; 14] = [
         "APIService",
         "CSINode",
@@ -254,13 +254,13 @@ pub fn origin(resource: Resource, object: &Value) -> Origin {
     if made { Origin::Cluster } else { Origin::Person }
 }
 
-/// Where an object comes from.
+/// The creator of an object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Origin {
-    /// A person made it.
+    /// Created by a user.
     Person,
-    /// A controller made it for another object, and would make it again.
+    /// Created by a controller for an owner, and recreated automatically.
     Owned,
-    /// Every cluster has it.
+    /// Present in every cluster.
     Cluster,
 }

@@ -1,4 +1,4 @@
-//! What is here, as one script that builds it anew on a real machine.
+//! Cluster export: one script that recreates the cluster on a real machine with kind.
 
 use super::clean::{Origin, clean, origin};
 use crate::{Command, Session};
@@ -6,16 +6,16 @@ use orrery_api::{Object, Resource, Value};
 use orrery_manifest as manifest;
 use orrery_sim::SharedSort;
 
-/// A cluster as files.
+/// A cluster exported as files.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Export {
-    /// The configuration of kind for the same nodes.
+    /// The kind configuration for the same nodes.
     pub kind: String,
-    /// The objects that a person made, as manifests.
+    /// The manifests of user-created objects.
     pub manifests: String,
-    /// What kubectl has to do to the nodes.
+    /// The kubectl commands that taint and cordon the nodes.
     pub nodes: Vec<String>,
-    /// The lines of kubectl that were typed.
+    /// The kubectl commands that the user typed.
     pub typed: Vec<String>,
 }
 
@@ -37,7 +37,7 @@ const ORDER: [&str; 14] = [
     "Service",
 ];
 
-/// Labels that every node has, by how they begin.
+/// Prefixes of the labels that every node has.
 const COMMON_LABELS: [&str; 5] = [
     "kubernetes.io/",
     "beta.kubernetes.io/",
@@ -47,7 +47,7 @@ const COMMON_LABELS: [&str; 5] = [
 ];
 
 impl Export {
-    /// The cluster of `session` at the moment it shows.
+    /// Exports the cluster of `session` at its current moment.
     pub fn of(session: &Session) -> Self {
         let cluster = session.cluster();
         let mut objects: Vec<(usize, Resource, Value)> = Vec::new();
@@ -86,7 +86,7 @@ impl Export {
         }
     }
 
-    /// Everything as one script.
+    /// Renders the export as one shell script.
     pub fn script(&self) -> String {
         let Self { kind, manifests, nodes, typed } = self;
         let mut text = "#!/usr/bin/env bash\n\
@@ -117,7 +117,7 @@ impl Export {
     }
 }
 
-/// The configuration of kind for nodes, and what it cannot say, as lines of kubectl.
+/// Returns the kind configuration for `nodes`, and kubectl commands for what it cannot express.
 fn kind_of(nodes: &[Value], masters: usize) -> (String, Vec<String>) {
     const MASTER: &str = "node-role.kubernetes.io/control-plane";
     let is_master = |node: &&Value| !node.at_path(&["metadata", "labels", MASTER]).is_null();

@@ -1,35 +1,35 @@
-//! What `kubectl get -o yaml` printed of a real cluster, as a cluster here.
+//! Cluster import: builds a simulated cluster from a real one's `kubectl get -o yaml` output.
 
 use super::clean::{Origin, clean, origin};
 use crate::{Config, Machine, Style};
 use orrery_api::{Fields, Resource, Str, Value};
 use orrery_manifest as manifest;
 
-/// What a text came to.
+/// The result of an import.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Import {
-    /// The workers in it; none if it says nothing of nodes.
+    /// The workers; empty if the input has no nodes.
     pub nodes: Vec<Machine>,
-    /// The names of the masters in it. Whoever runs them for others does not list them.
+    /// The master names. Managed Kubernetes providers do not list their masters.
     pub masters: Vec<Str>,
-    /// The objects to be applied, as manifests.
+    /// The manifests of the objects to apply.
     pub manifests: String,
-    /// How many they are.
+    /// The number of objects to apply.
     pub objects: usize,
-    /// How many objects were left out because their controllers make them anew.
+    /// The number of objects skipped because their controllers recreate them.
     pub owned: usize,
-    /// How many were left out because every cluster has them.
+    /// The number of objects skipped because every cluster has them.
     pub common: usize,
-    /// How many were left out because their kind is not known here.
+    /// The number of objects skipped because their kind is unknown.
     pub unknown: usize,
 }
 
-/// The taint by which kubeadm keeps pods off its masters.
+/// The taint with which kubeadm keeps pods off its masters.
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
-/// More masters than this are shown as workers.
+/// Maximum number of masters; any others are imported as workers.
 const MASTERS_MAX: usize = 5;
 
-/// Labels that every node gets by itself.
+/// Labels that every node gets automatically.
 const GIVEN_LABELS: [&str; 6] = [
     "kubernetes.io/hostname",
     "kubernetes.io/os",
@@ -40,11 +40,11 @@ const GIVEN_LABELS: [&str; 6] = [
 ];
 
 impl Import {
-    /// Reads objects, in documents or lists, as YAML or JSON.
+    /// Parses objects from YAML or JSON documents or lists.
     ///
     /// # Errors
     ///
-    /// What is wrong with the text.
+    /// Returns the parse error message.
     pub fn read(text: &str) -> Result<Self, String> {
         let (documents, error) = manifest::read(text);
         if let Some(error) = error {
@@ -87,7 +87,8 @@ impl Import {
         }
     }
 
-    /// A cluster of its nodes; `None` if it has none. It is bare where its masters are not listed.
+    /// Returns a configuration with the imported nodes, or `None` if there are none. The cluster is
+    /// bare if no masters were listed.
     pub fn config(&self, seed: u64) -> Option<Config> {
         let config = match self.masters.len() as u8 {
             0 => Config::bare(seed, 0),
@@ -97,19 +98,19 @@ impl Import {
         (self.nodes_total() > 0).then_some(Config { named, workers, ..config })
     }
 
-    /// How many nodes there are, masters and workers.
+    /// Returns the number of masters and workers.
     pub fn nodes_total(&self) -> usize {
         self.masters.len() + self.nodes.len()
     }
 }
 
-/// Whether a node is kept for the control plane. One that takes pods as well is shown as a worker,
-/// for there its pods can be seen.
+/// Returns whether a node is dedicated to the control plane. A master that also accepts pods is
+/// imported as a worker, so that its pods are visible.
 fn is_master(machine: &Machine) -> bool {
     machine.taints.iter().any(|(key, _, effect)| key == CONTROL_PLANE && effect == "NoSchedule")
 }
 
-/// A node as a machine: what it can give, its own labels and taints.
+/// Converts a Node to a machine with its allocatable resources, custom labels and taints.
 fn machine(node: &Value) -> Machine {
     let amount = |name: &str, otherwise: &str| -> Str {
         let found = ["allocatable", "capacity"]

@@ -1,8 +1,8 @@
-//! A cluster outside of the simulation: what is here as files for a real one, and what a real one
-//! holds as a cluster here.
+//! Export and import: converts a simulated cluster to files for a real one, and a real cluster's
+//! objects to a simulated one.
 //!
-//! Models what a person would do with `kubectl get -o yaml`, an editor and kind
-//! (<https://kind.sigs.k8s.io>). Invariant: what is exported and imported again is the same set of
+//! Models what a user would do with `kubectl get -o yaml`, an editor and kind
+//! (<https://kind.sigs.k8s.io>). Invariant: exporting and then importing yields the same set of
 //! objects.
 
 mod clean;

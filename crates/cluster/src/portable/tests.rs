@@ -1,4 +1,4 @@
-//! Clusters that leave the page and come back.
+//! Tests for cluster export and import.
 
 use std::time::Duration;
 
@@ -73,7 +73,8 @@ fn a_cluster_goes_out_and_comes_in_again() {
     ];
     let session = played(config, &first);
     let export = Export::of(&session);
-    // As it was written, without anything the cluster added; what `apply` noted is not there.
+    // The manifest matches the original, without server-added fields or the last-applied
+    // annotation.
     assert!(export.manifests.contains(WEB), "{}", export.manifests);
     for word in ["uid", "status", "managedFields", "clusterIP", "kube-api-access", "ReplicaSet"] {
         assert!(!export.manifests.contains(word), "{word} in\n{}", export.manifests);
@@ -138,7 +139,7 @@ fn masters_come_in_as_masters() {
     let workers: Vec<&str> = config.workers.iter().map(|worker| worker.name.as_str()).collect();
     assert_eq!(workers, ["all-in-one", "w"]);
 
-    // They are nodes like the others, under their own names.
+    // The masters become regular nodes under their imported names.
     let mut session = Session::new(config);
     session.play(session.cluster().now() + Duration::from_secs(30), u64::MAX);
     let nodes = session.cluster().collection(orrery_api::Resource::NODES).expect("an apiserver");

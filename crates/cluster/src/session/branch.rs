@@ -1,4 +1,4 @@
-//! One way things went: its commands, its record, and the checkpoints it can be replayed from.
+//! A session branch: its commands, its records and the checkpoints to replay from.
 
 use std::sync::Arc;
 
@@ -7,56 +7,56 @@ use super::BranchId;
 use orrery_sim::Time;
 use orrery_timeline::{Moment, Timeline};
 
-/// One way things went.
+/// One line of a session's history.
 #[derive(Clone, Debug)]
 pub struct Branch {
-    /// How many branches had been left before it was last left.
+    /// The session's switch count when this branch was last deactivated, for LRU eviction.
     pub(super) left: usize,
-    /// Where it left another branch, and which.
+    /// The parent branch and the fork point.
     pub(super) parent: Option<(BranchId, Moment)>,
-    /// How many of its commands it has from there.
+    /// The number of commands inherited from the parent.
     pub(super) shared: usize,
     pub(super) commands: Vec<Given>,
     pub(super) timeline: Timeline<Record>,
-    /// None when it has been put aside, and its record with them.
+    /// Empty if the branch was evicted, which also drops its records.
     pub(super) checkpoints: Vec<Checkpoint>,
-    /// The furthest it has been played.
+    /// The furthest moment reached.
     pub(super) head: Moment,
 }
 
-/// A command, with where it was given.
+/// A command and the moment it was issued.
 #[derive(Clone, Debug)]
 pub struct Given {
-    /// When, and after how many events.
+    /// The time and event position.
     pub at: Moment,
-    /// What.
     pub command: Arc<Command>,
 }
 
-/// The whole cluster at a position, to replay from.
+/// A snapshot of the cluster to replay from.
 #[derive(Clone, Debug)]
 pub(super) struct Checkpoint {
     pub(super) cluster: Arc<Cluster>,
-    /// How many commands had been given.
+    /// The number of commands applied.
     pub(super) commands: usize,
 }
 
-/// Events between two checkpoints: few enough to be replayed within a few milliseconds.
+/// Events between two checkpoints: few enough to replay within a few milliseconds.
 const CHECKPOINT_EVENTS: u64 = 2048;
-/// A checkpoint costs something for every host, so large clusters take one after so many events a
-/// host, up to the second number.
+/// Events per host between checkpoints, and the cap on that interval. A checkpoint's cost grows
+/// with the number of hosts, so large clusters take them less often.
 const CHECKPOINT_EVENTS_A_HOST: (u64, u64) = (64, 32_768);
-/// Checkpoints kept in all, of all branches. Large clusters have fewer, because what two of them do
-/// not share grows with the cluster: this many times [`CROWD`] hosts.
+/// Maximum number of checkpoints across all branches. Large clusters keep fewer, because unshared
+/// state grows with the cluster: this number times [`FULL_BUDGET_HOSTS`], divided by the number of
+/// hosts.
 const CHECKPOINTS_MAX: usize = 160;
-/// Hosts up to which a cluster has as many checkpoints as there may be.
+/// The largest cluster, in hosts, that gets all [`CHECKPOINTS_MAX`] checkpoints.
 const CROWD: usize = 100;
-/// And however large it is, at least so many: the first, and the latest for stepping back. One in
-/// between would share little with either, and cost much memory.
+/// The lower bound on the checkpoint limit: the first, and the latest few for stepping back. One in
+/// between would share little state with either and use much memory.
 const CHECKPOINTS_MIN: usize = 4;
 
 impl Checkpoint {
-    /// Whether this checkpoint of `branch` lies on the way of a branch with `commands` as well.
+    /// Returns whether this checkpoint of `branch` is also valid for a branch with `commands`.
     pub(super) fn is_of(&self, branch: &Branch, commands: &[Given]) -> bool {
         let same = |(a, b): (&Given, &Given)| a.at == b.at && Arc::ptr_eq(&a.command, &b.command);
         let given = &branch.commands[..self.commands];
@@ -69,22 +69,22 @@ impl Checkpoint {
     }
 }
 
-/// A checkpoint that nobody else has, in the parts in which shared ones are counted.
+/// The weight of an unshared checkpoint; a shared one is split among its branches.
 pub(super) const WHOLE: usize = 1000;
 
-/// How many checkpoints a cluster of so many hosts may have.
+/// Returns the maximum number of checkpoints for a cluster with `hosts` hosts.
 pub(super) fn checkpoints_max(hosts: usize) -> usize {
     (CHECKPOINTS_MAX * CROWD / hosts.max(CROWD)).max(CHECKPOINTS_MIN)
 }
 
 impl Branch {
-    /// Where it left another branch, and which.
+    /// Returns the parent branch and the fork point.
     pub fn parent(&self) -> Option<(BranchId, Moment)> {
         self.parent
     }
 
-    /// The branches on the way to this one of `branches`, itself first, each with the moment until
-    /// which the two are one.
+    /// Returns branch `to` followed by its ancestors, each with the moment up to which it shares
+    /// the history of `to`.
     pub fn way(branches: &[Self], to: BranchId) -> impl Iterator<Item = (BranchId, Moment)> {
         let end = Moment { position: u64::MAX, time: Time::from_micros(u64::MAX) };
         std::iter::successors(Some((to, end)), |(branch, until)| {
@@ -93,35 +93,35 @@ impl Branch {
         })
     }
 
-    /// The furthest it has been played.
+    /// Returns the furthest moment reached.
     pub fn head(&self) -> Moment {
         self.head
     }
 
-    /// The commands given on it, those before it left its parent included.
+    /// Returns all commands, including those inherited from the parent.
     pub fn commands(&self) -> &[Given] {
         &self.commands
     }
 
-    /// The commands that were given since it left its parent.
+    /// Returns the commands issued since the fork.
     pub fn own_commands(&self) -> &[Given] {
         &self.commands[self.shared..]
     }
 
-    /// How many commands had been given at `moment`, those of this very moment included.
+    /// Returns the number of commands issued up to and including `moment`.
     pub fn given_by(&self, moment: Moment) -> usize {
         let by = (moment.time, moment.position);
         self.commands.iter().take_while(|given| (given.at.time, given.at.position) <= by).count()
     }
 
-    /// It has been played up to `moment`, if not further.
+    /// Moves the head forward to `moment`, unless it is already further.
     pub(super) fn reach(&mut self, moment: Moment) {
         if moment.position > self.head.position || moment.time > self.head.time {
             self.head = moment;
         }
     }
 
-    /// Takes a checkpoint if the last is far enough behind, and says whether it did.
+    /// Takes a checkpoint if one is due. Returns whether it did.
     pub(super) fn checkpoint(&mut self, cluster: &Cluster, commands: usize) -> bool {
         let last = self.checkpoints.last().map_or(0, |c| c.cluster.moment().position);
         let (each, most) = CHECKPOINT_EVENTS_A_HOST;
@@ -134,16 +134,16 @@ impl Branch {
         is_due
     }
 
-    /// The part of all checkpoints that falls to this branch, if those who share one share its
-    /// weight as well.
+    /// Returns this branch's total checkpoint weight, splitting shared checkpoints evenly among
+    /// their branches.
     pub(super) fn checkpoints_shared(&self) -> usize {
         let parts = self.checkpoints.iter().map(|it| WHOLE / Arc::strong_count(&it.cluster));
         parts.sum()
     }
 
-    /// Keeps the latest checkpoints, at least ten minutes of them in a teaching-size cluster, and
-    /// ever fewer of the older: of those, always the one whose neighbours lie closest together
-    /// goes. The first stays.
+    /// Drops one old checkpoint if there are more than `max`: the one whose neighbors are closest
+    /// together. The first and the latest are kept (at least ten minutes' worth in a teaching-size
+    /// cluster), so older history gets sparser.
     pub(super) fn thin_out(&mut self, max: usize) {
         if self.checkpoints.len() <= max {
             return;
@@ -151,7 +151,7 @@ impl Branch {
         let old = self.checkpoints.len() - (max * 3 / 5).max(CHECKPOINTS_MIN - 1);
         let position = |at: usize| self.checkpoints[at].cluster.moment().position;
         let end = position(self.checkpoints.len() - 1);
-        // Distance counts less the longer ago it is.
+        // A gap weighs less the older it is.
         let weight = |at: usize| {
             let gap = position(at + 1) - position(at - 1);
             u128::from(gap) * 1_000_000 / u128::from(end - position(at) + 1)

@@ -1,15 +1,15 @@
-//! Going back and forth: the commands are the document, everything else can be derived again.
+//! Time travel: the command log is the source of truth, and everything else can be derived from it.
 //!
-//! A session holds branches. Each is a list of commands with their positions, the record made so
-//! far, and checkpoints. To seek is to take the nearest checkpoint and replay; to do something in
-//! the past starts a branch, and the old future stays.
+//! A session holds branches. Each has a list of commands with their positions, the records produced
+//! so far, and checkpoints. Seeking restores the nearest checkpoint and replays. A command issued
+//! in the past starts a new branch and preserves the old future.
 //!
-//! What a document tells of a session is noted ([`Session::note`]) and played when somebody goes
-//! there. Another version of the engine may count its events otherwise; what is done at a moment is
-//! then done at that event or at that time, whichever comes first.
+//! A saved session is loaded with [`Session::note`] and replayed only on demand. Another engine
+//! version may count events differently, so a command runs at its event position or at its time,
+//! whichever comes first.
 //!
-//! Invariant: all branches together keep about as much as one may. Of those left longest ago only
-//! the commands stay, and the rest is made again when somebody returns to them.
+//! Invariant: all branches together use about one branch's memory budget. The least recently used
+//! ones keep only their commands, and the rest is rebuilt when the user returns to them.
 
 mod branch;
 
@@ -22,61 +22,61 @@ use orrery_timeline::{Grain, Moment, Timeline};
 
 pub use branch::{Branch, Given};
 
-/// A branch of a session, by the order in which they came about.
+/// The index of a branch, in creation order.
 pub type BranchId = usize;
 
-/// A cluster that can be taken back and forth through its history.
+/// A cluster that can move backward and forward through its history.
 #[derive(Clone, Debug)]
 pub struct Session {
     branches: Vec<Branch>,
     active: BranchId,
-    /// How many times a branch has been left for another.
+    /// The number of branch switches so far.
     left: usize,
     cluster: Cluster,
-    /// How many commands of the active branch have been given where the cluster stands.
+    /// The number of the active branch's commands applied at the current position.
     given: usize,
-    /// Where a seek is going, while it is under way.
+    /// The target of the seek in progress.
     seeking: Option<Target>,
 }
 
-/// Where to go.
+/// The destination of a seek.
 #[derive(Clone, Copy, Debug)]
 struct Target {
     moment: Moment,
-    /// How many commands have been given there, if the cluster is to stand exactly there. Otherwise
-    /// it stands behind the last event before.
+    /// The exact number of commands applied at the target. With `None`, the seek stops right after
+    /// the last event before it.
     given: Option<usize>,
 }
 
-/// How far to go at most.
+/// The bounds of a step.
 #[derive(Clone, Copy, Debug)]
 pub struct Limit {
-    /// Events handled.
+    /// Maximum number of events to handle.
     pub events: u64,
-    /// Simulated time.
+    /// Maximum simulated time to advance.
     pub time: Duration,
 }
 
-/// What a step came to.
+/// The result of a step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stepped {
-    /// There.
+    /// The step completed.
     Arrived,
-    /// Not there yet, within the limit given: go on with the same call.
+    /// The limit was reached first; repeat the call to continue.
     Underway,
-    /// There is nothing there.
+    /// There is nothing to step to.
     Nothing,
 }
 
-/// So many commands that were given at one moment are given again in one go.
+/// The number of commands that one call may replay, unless its event limit is higher.
 const GIVEN_MAX: u64 = 128;
-/// So many commands a document may bring, those that branches have in common counted each time.
+/// Maximum number of commands in a loaded session, counting shared ones once per branch.
 const NOTED_MAX: usize = 1_000_000;
-/// About how much the records of all branches may take.
+/// The approximate memory budget for the records of all branches.
 const RECORD_BYTES_MAX: usize = 40 << 20;
 
 impl Session {
-    /// A session that begins when the machines of `config` are switched on.
+    /// Creates a session that starts when the machines of `config` power on.
     pub fn new(config: Config) -> Self {
         let mut timeline = Timeline::new(RECORD_BYTES_MAX);
         let cluster = Cluster::new(config, &mut timeline);
@@ -93,42 +93,40 @@ impl Session {
         Self { branches: vec![branch], active: 0, left: 0, cluster, given: 0, seeking: None }
     }
 
-    /// The cluster where it stands.
+    /// Returns the cluster at the current position.
     pub fn cluster(&self) -> &Cluster {
         &self.cluster
     }
 
-    /// The record of the active branch, up to its head.
+    /// Returns the records of the active branch, up to its head.
     pub fn timeline(&self) -> &Timeline<Record> {
         &self.branches[self.active].timeline
     }
 
-    /// The branches.
     pub fn branches(&self) -> &[Branch] {
         &self.branches
     }
 
-    /// The branch the cluster is on.
+    /// Returns the active branch.
     pub fn active(&self) -> BranchId {
         self.active
     }
 
-    /// The furthest the active branch has been played.
+    /// Returns the furthest moment that the active branch has reached.
     pub fn head(&self) -> Moment {
         self.branches[self.active].head
     }
 
-    /// Whether the cluster stands at the head of its branch.
+    /// Returns whether the cluster is at the head of its branch.
     pub fn is_at_head(&self) -> bool {
         self.cluster.moment() == self.head() && self.given == self.commands().len()
     }
 
-    /// Whether a seek is under way.
     pub fn is_seeking(&self) -> bool {
         self.seeking.is_some()
     }
 
-    /// Does something, here and now. In the past this starts a branch.
+    /// Executes a command at the current position. In the past, this starts a new branch.
     pub fn execute(&mut self, command: Command) {
         self.settle();
         if !self.is_at_head() {
@@ -142,13 +140,13 @@ impl Session {
         branch.head = self.cluster.moment();
     }
 
-    /// Lets time pass until `until`, as far as `events_max` events go; says how many it took.
+    /// Advances time to `until`, handling at most `events_max` events. Returns the number handled.
     pub fn play(&mut self, until: Time, events_max: u64) -> u64 {
         self.settle();
         self.go(Target::by(u64::MAX, until), events_max).0
     }
 
-    /// Goes on by one step of `grain`, within `limit`.
+    /// Advances by one step of `step_size`, within `limit`.
     pub fn step(&mut self, grain: Grain, limit: Limit) -> Stepped {
         self.settle();
         let time = self.cluster.now() + limit.time;
@@ -156,7 +154,7 @@ impl Session {
             let position = self.cluster.moment().position;
             match self.go(Target::by(position + 1, time), 1) {
                 (0, true) => return Stepped::Nothing,
-                // So much was done at this moment that it is not over.
+                // This moment has more commands than one call replays.
                 (0, false) => continue,
                 _ => {}
             }
@@ -167,7 +165,7 @@ impl Session {
         Stepped::Underway
     }
 
-    /// Goes back by one step of `grain`: to just before the last thing of it that happened.
+    /// Goes back one step of `step_size`, to just before the previous event of that kind.
     pub fn step_back(&mut self, grain: Grain) -> Stepped {
         self.settle();
         let position = self.cluster.moment().position;
@@ -180,7 +178,7 @@ impl Session {
         Stepped::Arrived
     }
 
-    /// Begins to go to the moment `time`; [`Session::seek_on`] does the work.
+    /// Starts a seek to `time`; [`Session::seek_on`] does the work.
     pub fn seek(&mut self, time: Time) {
         if time >= self.head().time {
             return self.seek_head();
@@ -188,12 +186,12 @@ impl Session {
         self.begin_seek(Target::by(u64::MAX, time), false);
     }
 
-    /// Begins to go to the head of the branch.
+    /// Starts a seek to the head of the branch.
     pub fn seek_head(&mut self) {
         self.begin_seek(self.end(), false);
     }
 
-    /// Begins to go to just before the event at `position`, or to the head if that is nearer.
+    /// Starts a seek to just before the event at `position`, or to the head if that comes first.
     pub fn seek_event(&mut self, position: u64) {
         if position >= self.head().position {
             return self.seek_head();
@@ -201,7 +199,7 @@ impl Session {
         self.begin_seek(Target::by(position, self.head().time), false);
     }
 
-    /// Goes on with a seek, as far as `events_max` events go. Says whether it has arrived.
+    /// Continues a seek for at most `events_max` events. Returns whether it is complete.
     pub fn seek_on(&mut self, events_max: u64) -> bool {
         if let Some(target) = self.seeking
             && self.go(target, events_max).1
@@ -211,18 +209,18 @@ impl Session {
         self.seeking.is_none()
     }
 
-    /// How much of a seek is left, in simulated time.
+    /// Returns the simulated time remaining in the current seek.
     pub fn seek_left(&self) -> Duration {
         self.seeking.map_or(Duration::ZERO, |target| target.moment.time.since(self.cluster.now()))
     }
 
-    /// Goes to just before the event at `position` on the active branch, at once.
+    /// Seeks synchronously to just before the event at `position` on the active branch.
     pub fn seek_position(&mut self, position: u64) {
         self.seek_event(position);
         self.settle();
     }
 
-    /// Begins to go to the head of another branch; [`Session::seek_on`] does the work.
+    /// Starts a seek to the head of another branch; [`Session::seek_on`] does the work.
     pub fn switch(&mut self, branch: BranchId) {
         if branch < self.branches.len() {
             self.settle();
@@ -232,8 +230,8 @@ impl Session {
         }
     }
 
-    /// Begins to go to exactly this moment of a branch, with the last `undone` of the commands that
-    /// were given there not yet given.
+    /// Starts a seek to an exact moment of a branch, leaving the last `undone` commands of that
+    /// moment unapplied.
     pub fn stand(&mut self, branch: BranchId, moment: Moment, undone: usize) {
         let Some(there) = self.branches.get(branch) else { return };
         let by = there.given_by(moment);
@@ -248,8 +246,7 @@ impl Session {
         self.begin_seek(Target { moment, given }, elsewhere);
     }
 
-    /// Notes that the last branch goes on until `moment`, and what is done then, without going
-    /// there.
+    /// Extends the last branch to `moment` and appends `command` there, without replaying.
     pub fn note(&mut self, moment: Moment, command: Option<Command>) {
         let branch = self.branches.last_mut().expect("there are branches");
         if moment.time >= branch.head.time {
@@ -259,8 +256,9 @@ impl Session {
         branch.commands.extend(command.map(|command| Given { at, command: Arc::new(command) }));
     }
 
-    /// Notes that another branch leaves `parent` at `moment`, with the last `undone` of the
-    /// commands that were given there not given. Says whether there is room for it.
+    /// Adds a branch that forks from `parent` at `moment`, without the last `undone` commands of
+    /// that moment. Returns `false` if `parent` does not exist or the command limit would be
+    /// exceeded.
     pub fn note_branch(&mut self, parent: BranchId, moment: Moment, undone: usize) -> bool {
         let Some(old) = self.branches.get(parent) else { return false };
         let shared = old.given_by(moment).saturating_sub(undone);
@@ -280,36 +278,36 @@ impl Session {
         true
     }
 
-    /// Everything that was done on the active branch, from the very start.
+    /// Returns all commands of the active branch, including inherited ones.
     pub fn commands(&self) -> &[Given] {
         &self.branches[self.active].commands
     }
 
-    /// What of that had been done where the cluster stands.
+    /// Returns the commands applied at the current position.
     pub fn done(&self) -> &[Given] {
         &self.commands()[..self.given]
     }
 
-    /// The head of the active branch, with everything that was done there.
+    /// Returns the head of the active branch, with all its commands applied.
     fn end(&self) -> Target {
         Target { moment: self.head(), given: Some(self.commands().len()) }
     }
 
-    /// Finishes whatever seek is under way.
+    /// Completes any seek in progress.
     pub fn settle(&mut self) {
         self.seek_on(u64::MAX);
     }
 
-    /// Sets out for `target`: from here if that is nearest, else from a checkpoint. `elsewhere`
-    /// says that the cluster stands on another branch.
+    /// Starts a seek to `target`, from the current state if that is nearest, otherwise from a
+    /// checkpoint. `other_branch` means that the current state belongs to another branch.
     fn begin_seek(&mut self, target: Target, elsewhere: bool) {
         let Moment { position, time } = target.moment;
         let before = |here: Moment| here.position <= position && here.time <= time;
         let checkpoints = &self.branches[self.active].checkpoints;
         let nearest = checkpoints.iter().rev().find(|point| before(point.cluster.moment()));
-        let nearest = nearest.expect("the first checkpoint lies before everything");
+        let nearest = nearest.expect("the first checkpoint precedes every target");
         let here = self.cluster.moment();
-        // Commands given here and now are not undone by going on from here.
+        // Moving forward cannot undo commands that are already applied at this moment.
         let too_much_done = match target.given {
             Some(given) => self.given > given,
             None => self.done().last().is_some_and(|given| given.at.position >= position),
@@ -322,9 +320,8 @@ impl Session {
         self.seeking = Some(target);
     }
 
-    /// Goes towards `target`, as far as `events_max` events go: gives the commands of the record
-    /// where they were given, and lets time pass. Says how many events it took, and whether it is
-    /// there.
+    /// Advances toward `target` by at most `events_max` events, replaying commands at their
+    /// positions. Returns the number of events handled and whether the target was reached.
     fn go(&mut self, target: Target, events_max: u64) -> (u64, bool) {
         let (mut handled, mut given) = (0, 0);
         loop {
@@ -357,7 +354,7 @@ impl Session {
         }
     }
 
-    /// All events on the way to `target` have happened.
+    /// Finishes advancing once all events before `target` are handled.
     fn arrive(&mut self, target: Target) {
         if target.given.is_some() {
             self.pass(target.moment.time);
@@ -365,19 +362,19 @@ impl Session {
         let (here, end) = (self.cluster.moment(), self.end());
         let branch = &mut self.branches[self.active];
         if target.moment == end.moment && target.given == end.given {
-            // What was noted of it may have been less exact.
+            // A loaded head may have been inexact.
             branch.head = here;
         } else {
             branch.reach(here);
         }
     }
 
-    /// Lets time pass until `time`, or until something happens.
+    /// Advances the clock to `time` or to the next event, whichever comes first.
     fn pass(&mut self, time: Time) {
         self.cluster.pass_until(self.cluster.next_event().map_or(time, |next| next.min(time)));
     }
 
-    /// Gives the next command of the record if it was given here, on the way to `target`.
+    /// Replays the next command if it is due here and before `target`. Returns whether it did.
     fn give_next(&mut self, target: Target) -> bool {
         let here = self.cluster.moment();
         let Some(Given { at, .. }) = self.commands().get(self.given) else { return false };
@@ -399,7 +396,7 @@ impl Session {
         true
     }
 
-    /// Leaves the active branch where the cluster stands.
+    /// Forks a new branch at the current position and activates it.
     fn branch_off(&mut self) {
         let here = self.cluster.moment();
         let old = &self.branches[self.active];
@@ -426,8 +423,8 @@ impl Session {
         self.active = branch;
     }
 
-    /// Puts branches aside, those left longest ago first, until all together have at most so many
-    /// bytes of records and so many checkpoints.
+    /// Evicts the records and checkpoints of the least recently used branches until the totals are
+    /// within both limits.
     fn put_aside(&mut self, record_bytes_max: usize, checkpoints_max: usize) {
         let is_too_much = |branches: &[Branch]| {
             let bytes: usize = branches.iter().map(|it| it.timeline.bytes_shared()).sum();
@@ -443,7 +440,7 @@ impl Session {
         }
     }
 
-    /// Gives a branch that was put aside what another has of their common past.
+    /// Restores an evicted branch from the branch that shares the most history with it.
     fn bring_back(&mut self, branch: BranchId) {
         let commands = &self.branches[branch].commands;
         if !self.branches[branch].checkpoints.is_empty() {
@@ -458,14 +455,14 @@ impl Session {
         let past = pasts.max_by_key(|(points, _)| position(points));
         let (points, timeline) = past.expect("there are branches");
         let mut timeline = timeline.clone();
-        let last = points.last().expect("every branch begins where the cluster was switched on");
+        let last = points.last().expect("all branches share the first checkpoint");
         timeline.cut(last.cluster.next_record());
         (self.branches[branch].checkpoints, self.branches[branch].timeline) = (points, timeline);
     }
 }
 
 impl Target {
-    /// Behind the last event before `position` and up to `time`.
+    /// Returns a target right after the last event before `position`, and no later than `time`.
     const fn by(position: u64, time: Time) -> Self {
         Self { moment: Moment { position, time }, given: None }
     }
@@ -515,14 +512,14 @@ mod tests {
         play(&mut session, 90);
 
         session.put_aside(usize::MAX, usize::MAX);
-        assert!(!session.branches[0].checkpoints.is_empty(), "there is room for both");
+        assert!(!session.branches[0].checkpoints.is_empty(), "both fit the budget");
         session.put_aside(0, 0);
         assert!(session.branches[0].checkpoints.is_empty());
-        assert!(!session.branches[1].checkpoints.is_empty(), "somebody is there");
+        assert!(!session.branches[1].checkpoints.is_empty(), "the active branch is kept");
 
         session.switch(0);
         let from = session.cluster().now();
-        assert!(from > start + Duration::from_secs(20), "it begins near where the two parted");
+        assert!(from > start + Duration::from_secs(20), "replay starts near the fork");
         session.settle();
         assert_eq!(session.cluster().record_hash(), hash);
         assert!(session.timeline().from(RecordId(1)).map(|(id, _)| id.0).eq(records));

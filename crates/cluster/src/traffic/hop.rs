@@ -1,4 +1,4 @@
-//! One step of a call on its way.
+//! The recorded hops of a network call.
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -7,23 +7,22 @@ use super::Trouble;
 use orrery_api::Str;
 use orrery_sim::Fingerprint;
 
-/// One step of a call on its way, as the record has it.
+/// One recorded hop of a network call.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Hop {
-    /// A name was looked up.
+    /// A name resolved to this address.
     Found(Str, Ipv4Addr),
-    /// A rule of the node sent the packet on; the rule as it is printed.
+    /// A kube-proxy rule matched; holds the rule as printed.
     Rule(Str),
-    /// It goes to a pod, at this port.
+    /// The packet reached this pod and port.
     Reached(Str, u16),
-    /// A pod answered, with this code.
+    /// A pod responded with this status code.
     Answered(Str, u16),
-    /// It went no further, for this reason.
+    /// The call failed.
     Failed(Trouble),
 }
 
 impl Hop {
-    /// Adds it to the record hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         let (kind, text, number): (u64, _, u32) = match self {
             Self::Found(name, ip) => (0, name, ip.to_bits()),

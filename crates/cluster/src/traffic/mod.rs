@@ -1,11 +1,11 @@
-//! Programs in pods that talk to others: each call finds its way, and tells it hop by hop.
+//! Pod networking: routes each call from a program and records it hop by hop.
 //!
-//! A name is looked up, the rules of the node choose an endpoint, policies let the packet through
-//! or not, the wire carries it, and whoever listens answers. What has no answer ends in a sentence
-//! that says why.
+//! The name is resolved, the node's kube-proxy rules pick an endpoint, NetworkPolicies allow or
+//! deny the packet, the network carries it, and the listener responds. A failed call ends with a
+//! one-sentence diagnosis.
 //!
-//! Invariant: nothing here chooses: names are CoreDNS's, endpoints the rules', verdicts the
-//! policies'. A pod that talks to nobody costs nothing.
+//! Invariant: this module makes no decisions: CoreDNS resolves names, the rules pick endpoints, and
+//! the policies give verdicts. A pod that makes no calls costs nothing.
 
 mod hop;
 mod trouble;
@@ -35,31 +35,31 @@ use orrery_programs::net::{Fetch, Heard, Want, in_hosts};
 use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
 use orrery_terminal as terminal;
 
-/// How long it takes to ask a server for a name.
+/// The duration of a DNS query.
 const LOOKUP: Duration = Duration::from_micros(600);
-/// How long a connection is tried for when nobody says no: SYN and its six repetitions.
+/// The default TCP connect timeout: a SYN and its six retransmissions.
 const PATIENCE: Duration = Duration::from_secs(127);
 
-/// Whether an address is that of a pod or a Service, which only the cluster's machines find.
+/// Returns whether an address is a pod or Service IP, reachable only from the cluster's machines.
 fn is_inside(ip: Ipv4Addr) -> bool {
     ip.octets()[0] == 10
 }
 
-/// Requests that wait for an answer, by the node and number of who made them.
+/// Requests that await a response, keyed by the caller's host and request ID.
 pub type Waiting = BTreeMap<(HostId, u32), Asked>;
 
-/// A request that has been sent.
+/// A request that was sent and awaits a response.
 #[derive(Clone, Debug)]
 pub struct Asked {
-    /// The address that was asked for.
+    /// The address that the caller dialed.
     ip: Ipv4Addr,
-    /// Where it went.
+    /// The host that the request was routed to.
     to: HostId,
     pod: Str,
     port: u16,
 }
 
-/// The hops of a call while they are made: each is caused by the one before.
+/// The hops of a call in progress; each is caused by the previous one.
 struct Trail {
     host: HostId,
     last: RecordId,
@@ -72,7 +72,7 @@ impl Trail {
         self.last = cluster.record(Causes::one(self.last), record, sink);
     }
 
-    /// Nobody says anything: the program waits for as long as it does.
+    /// Times out a call that gets no response, after the program's own timeout or the default.
     fn wait(&mut self, want: &Want, ip: Ipv4Addr) -> Heard {
         let patience = want.patience().unwrap_or(PATIENCE);
         self.took += patience;
@@ -81,7 +81,7 @@ impl Trail {
 }
 
 impl Cluster {
-    /// Programs on a node want to talk to others.
+    /// Routes the pending calls of the programs on a node.
     pub(super) fn carry_calls(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() else { return };
         for call in kubelet.take_calls() {
@@ -93,8 +93,8 @@ impl Cluster {
         }
     }
 
-    /// Programs on the person's machine, or on one where the person has logged in, want to talk to
-    /// others.
+    /// Routes the pending calls of programs on the user's machine, or on a machine where the user
+    /// is logged in.
     pub(super) fn carry_own_calls(&mut self, record: RecordId, sink: &mut impl Sink) {
         if !self.terminal.has_calls() {
             return;
@@ -116,7 +116,7 @@ impl Cluster {
                     let origin = Origin::person(self, ip);
                     self.go((number, &want), ip, &origin, &mut trail, sink)
                 }
-                // Names of the cluster are known only within it, and others to nobody.
+                // Cluster DNS names resolve only inside the cluster, and other names not at all.
                 (None, _) => Some(Heard::Unknown),
             };
             if let Some(heard) = heard {
@@ -125,7 +125,7 @@ impl Cluster {
         }
     }
 
-    /// The address that a name has on the person's machine.
+    /// Resolves a name on the user's machine.
     fn own_name(&self, name: &str) -> Option<Ipv4Addr> {
         if name == "localhost" {
             return Some(Ipv4Addr::LOCALHOST);
@@ -134,7 +134,7 @@ impl Cluster {
         name.parse().ok().or_else(|| in_hosts(hosts, name))
     }
 
-    /// A program in a pod hands a request on that has come to it.
+    /// Forwards a request that a program in a pod received.
     pub(super) fn hand_on(
         &mut self,
         host: HostId,
@@ -148,7 +148,7 @@ impl Cluster {
         let own = self.kubelet(host).and_then(|kubelet| kubelet.pod(pod)?.get::<Pod>());
         let own = own.and_then(|pod| pod.status.pod_ip.parse().ok());
         let Some(origin) = own.and_then(|own| Origin::of(self, host, pod, own)) else {
-            // The pod has gone in the meantime, and so has its way to others.
+            // The pod was deleted in the meantime, along with its network.
             return self.tell(host, number, Heard::Refused(ip), &trail);
         };
         let want = Want::Page(Fetch::to(ip, port, request).into());
@@ -157,7 +157,7 @@ impl Cluster {
         }
     }
 
-    /// Does what a program in a pod wants; it hears later of it where somebody has to answer.
+    /// Starts a call from a program in a pod. Returns `None` if the response will arrive later.
     fn begin(&mut self, call: &Call, trail: &mut Trail, sink: &mut impl Sink) -> Option<Heard> {
         let Some(origin) = Origin::of(self, trail.host, &call.pod, call.call.from) else {
             return Some(Heard::Unknown);
@@ -177,7 +177,7 @@ impl Cluster {
         self.go((call.number, want), ip, &origin, trail, sink)
     }
 
-    /// Sends what a program wants to an address.
+    /// Routes a call to an address. Returns `None` if the response will arrive later.
     fn go(
         &mut self,
         (number, want): (u32, &Want),
@@ -197,7 +197,7 @@ impl Cluster {
             (Way::Pod(host, key, port), Want::Reach(_)) => {
                 Some(self.knock((host, &key, port), ip, trail, sink))
             }
-            // What such a program shows is a certificate that it has made itself.
+            // Add-ons serve self-signed certificates.
             (Way::Pod(to, pod, port), Want::Page(fetch))
                 if fetch.speaks_tls == (true, false) && self.is_addon(to, &pod, port) =>
             {
@@ -249,7 +249,7 @@ impl Cluster {
         self.transmit(sent, packet, sink);
     }
 
-    /// Where answers to the programs of a host arrive.
+    /// Opens and returns the address where a host's programs receive responses.
     fn end_on(&mut self, host: HostId) -> Address {
         let end = Address::new(host, port::KUBELET_API);
         if !self.network.is_open(end) {
@@ -258,7 +258,8 @@ impl Cluster {
         end
     }
 
-    /// Sends a request to an apiserver, as whoever shows the token in its headers, or as nobody.
+    /// Sends a request to an apiserver, authenticated by the token in its headers or else
+    /// anonymous.
     fn ask_server(
         &mut self,
         (number, fetch): (u32, &Fetch),
@@ -279,7 +280,7 @@ impl Cluster {
         self.transmit(sent, packet, sink);
     }
 
-    /// An apiserver has answered a request of a pod.
+    /// Handles an apiserver's response to a pod's request.
     pub(super) fn on_api_answer(
         &mut self,
         host: HostId,
@@ -295,7 +296,7 @@ impl Cluster {
                 trail.tell(Hop::Answered(asked.pod.clone(), answer.code), self, sink);
                 Heard::Answer(asked.ip, answer.clone())
             }
-            // Whatever else comes is no answer to a request over HTTP.
+            // Anything else is not a valid HTTP response.
             _ => Heard::Refused(asked.ip),
         };
         self.tell(host, *number, heard, &trail);
@@ -329,7 +330,7 @@ impl Cluster {
         Heard::Text(text, code)
     }
 
-    /// Somebody has answered a request of a pod.
+    /// Handles a node's response to a pod's request.
     pub(super) fn on_answer(
         &mut self,
         host: HostId,
@@ -355,7 +356,7 @@ impl Cluster {
         self.tell(host, number, heard, &trail);
     }
 
-    /// The connection between two nodes broke: what was asked over it is not answered.
+    /// Fails the pending requests on a broken connection between two nodes.
     pub(super) fn on_calls_broken(
         &mut self,
         host: HostId,
@@ -372,7 +373,7 @@ impl Cluster {
         }
     }
 
-    /// A program learns what came of its call.
+    /// Delivers a call's result to the calling program.
     fn tell(&mut self, host: HostId, number: u32, heard: Heard, trail: &Trail) {
         let at = self.now + trail.took.max(Duration::from_micros(1));
         if host == self.places.person() {
@@ -398,5 +399,5 @@ impl Cluster {
     }
 }
 
-/// What a kubelet says of a pod that has gone.
+/// The kubelet's response body for a pod that no longer exists.
 const NO_POD: &str = "pod does not exist";

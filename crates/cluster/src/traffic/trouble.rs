@@ -1,4 +1,4 @@
-//! Why a call failed, in the one sentence that helps.
+//! Network call errors, each with a one-sentence diagnosis.
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -6,52 +6,53 @@ use std::net::Ipv4Addr;
 use orrery_api::Str;
 use orrery_cni::Refusal;
 
-/// Why a call failed.
+/// The reason a network call failed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Trouble {
-    /// There is no such Service in this namespace.
+    /// The Service (name, namespace) does not exist.
     NoService(Str, Str),
-    /// The Service is in another namespace, and is called by both names from this one.
+    /// The Service is in another namespace and needs a qualified name: name, actual namespace,
+    /// searched namespace.
     Elsewhere(Str, Str, Str),
-    /// The Service has neither an address nor a pod that is ready.
+    /// The Service has no cluster IP and no ready pod, so its name does not resolve.
     Nameless(Str),
-    /// Nobody answers for CoreDNS.
+    /// No CoreDNS pod is ready.
     NoDns,
-    /// A policy keeps the question for a name from CoreDNS.
+    /// A NetworkPolicy blocks the DNS query.
     NoDnsFor(Box<Refusal>),
-    /// The Service selects nothing, and nobody has given it endpoints.
+    /// The Service has no selector and no manually created endpoints.
     NoSelector(Str),
-    /// The Service selects these labels, and no pod has them.
+    /// No pod has the labels that the Service selects.
     NoPods(Str, Vec<Str>),
-    /// The Service leads to this pod, which is not ready.
+    /// The Service's only pod is not ready.
     NotReady(Str, Str),
-    /// The Service leads to so many pods, of which none is ready.
+    /// None of the Service's pods is ready; holds their count.
     NoneReady(Str, usize),
-    /// The node has not heard yet who is behind the Service.
+    /// The node's kube-proxy has not synced the Service's endpoints yet: node, Service.
     Lagging(Str, Str),
-    /// The Service has no such port, but these.
+    /// The Service lacks the requested port: name, requested port, actual ports.
     NoPort(Str, u16, Vec<Str>),
-    /// No Service has the address.
+    /// No Service has this address.
     NoServiceAt(Ipv4Addr),
-    /// No pod has the address.
+    /// No pod has this address.
     NoPodAt(Ipv4Addr),
-    /// No machine has the address.
+    /// No machine has this address.
     NoMachineAt(Ipv4Addr),
-    /// A balancer has given the Service this address, and no node answers for it.
+    /// A load balancer assigned this address to the Service, but no node announces it.
     Unannounced(Str, Ipv4Addr),
-    /// Nothing listens on the port in this pod.
+    /// Nothing listens on this port in the pod.
     Closed(u16, Str),
-    /// Nothing listens on the port at this address.
+    /// Nothing listens on this port at the address.
     ClosedAt(u16, Ipv4Addr),
-    /// The address belongs to a Service, which answers no ping.
+    /// The address is a Service IP, which does not respond to ping.
     NoEcho(Ipv4Addr),
-    /// Policies do not let it through.
+    /// A NetworkPolicy denies the connection.
     Policy(Box<Refusal>),
-    /// The address is known only within the cluster.
+    /// The address is reachable only from inside the cluster.
     Inside(Ipv4Addr),
-    /// The node does not answer.
+    /// The node does not respond.
     Silent(Str),
-    /// The cloud has no route to the pods of this node.
+    /// The cloud has no route to this node's pods.
     NoRoute(Str),
 }
 

@@ -1,4 +1,4 @@
-//! The way of a packet: from a name to an address, and from there to whoever has it.
+//! Packet routing: resolves a name to an address, and the address to its destination.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -15,32 +15,32 @@ use orrery_programs::net::Heard;
 use orrery_proxy::{Agent, Fate};
 use orrery_sim::{HostId, Time};
 
-/// Who sends a packet.
+/// The sender of a packet.
 pub struct Origin {
     pub host: HostId,
-    /// The pod it is in; none for the person's machine.
+    /// The sending pod; `None` for the user's machine or a node itself.
     pub pod: Option<Object>,
     pub ip: Ipv4Addr,
-    /// Whom it asks for names; the person's machine has nobody.
+    /// The DNS configuration; empty outside a pod.
     pub resolver: Arc<Resolver>,
 }
 
-/// What a packet comes to.
+/// The result of routing a packet.
 pub enum Way {
-    /// A pod on this host, at this port.
+    /// A pod, with its host and port.
     Pod(HostId, Key, u16),
-    /// The apiserver of this master.
+    /// The apiserver on this master.
     Server(u8),
-    /// Somebody who answers at once: a process of a node, or the world outside the cluster.
+    /// An immediate response, from a node process or from outside the cluster.
     Answered(HttpResponse),
-    /// Nobody, and the sender is told.
+    /// The connection is refused.
     Refused,
-    /// Nobody, and the sender waits.
+    /// The packet is dropped, and the sender times out.
     Silent,
 }
 
 impl Origin {
-    /// A pod on a host that has this address, if it is there.
+    /// Returns the source for a pod with address `ip` on `host`, if the pod exists.
     pub fn of(cluster: &Cluster, host: HostId, key: &Key, ip: Ipv4Addr) -> Option<Self> {
         let kubelet = cluster.kubelet(host)?;
         let pod = kubelet.pod(key)?.clone();
@@ -48,8 +48,8 @@ impl Origin {
         Some(Self { host, pod: Some(pod), ip, resolver })
     }
 
-    /// The person's machine, which sends to this address: the rules are those of the node that has
-    /// it, if one has.
+    /// Returns the source for the user's machine sending to `to`. The rules of the node that owns
+    /// that address apply, if there is one.
     pub fn person(cluster: &Cluster, to: Ipv4Addr) -> Self {
         let (places, claimant, to) = (&cluster.places, cluster.claimant(to), to.to_string());
         let mut nodes = places.hosts().filter(|host| cluster.has_kubelet(*host));
@@ -59,7 +59,7 @@ impl Origin {
         Self { host, pod: None, ip, resolver: Resolver::parse("").into() }
     }
 
-    /// A machine of the cluster itself.
+    /// Returns the source for a cluster machine itself.
     pub fn node(cluster: &Cluster, host: HostId) -> Self {
         let ip = cluster.places.ip(host).parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
         Self { host, pod: None, ip, resolver: Resolver::parse("").into() }
@@ -74,17 +74,16 @@ impl Origin {
     }
 }
 
-/// Where apiservers listen.
 const API_PORT: u16 = 6443;
 
-/// What the world outside the cluster answers.
+/// Returns the canned response of a server outside the cluster.
 fn outside(ip: Ipv4Addr) -> HttpResponse {
     let body = format!("<!doctype html><title>{ip}</title><h1>It works</h1>\n");
     HttpResponse::new(200, "text/html", body)
 }
 
 impl Cluster {
-    /// The address of a name, as the pod finds it.
+    /// Resolves a name with the pod's resolver.
     pub(super) fn find(
         &mut self,
         origin: &Origin,
@@ -106,12 +105,12 @@ impl Cluster {
                 trail.tell(Hop::Failed(why), self, sink);
                 None
             }
-            // What stopped the question has been told.
+            // The query's failure is already recorded.
             Found::NoAnswer => None,
         }
     }
 
-    /// Asks CoreDNS as the pod reaches it.
+    /// Sends a DNS query to CoreDNS, routed as it would be from the pod.
     pub(super) fn ask(
         &mut self,
         origin: &Origin,
@@ -160,7 +159,7 @@ impl Cluster {
         Some(server.answer(question, view))
     }
 
-    /// What busybox says when the packets of its questions are sent back.
+    /// Returns busybox's error message if its DNS packets are rejected.
     pub(super) fn refused_names(&mut self, origin: &Origin) -> Option<String> {
         let server = *origin.resolver.servers.first()?;
         let (fate, _) = self.pass(origin.host, origin.flow(server, Protocol::Udp, 53))?;
@@ -168,7 +167,7 @@ impl Cluster {
         (fate == Fate::Refused).then(text)
     }
 
-    /// Where a packet to an address and port comes to, as the rules of the node have it.
+    /// Routes a packet to an address and port through the node's rules.
     pub(super) fn way(
         &mut self,
         origin: &Origin,
@@ -178,7 +177,7 @@ impl Cluster {
         sink: &mut impl Sink,
     ) -> Way {
         let flow = origin.flow(to, Protocol::Tcp, port);
-        // Who has no rules sends a packet as it is.
+        // A host without rules sends the packet unchanged.
         let passed = self.pass(origin.host, flow);
         let (fate, rules) = passed.unwrap_or((Fate::Passed(to, port), Vec::new()));
         for rule in rules {
@@ -192,7 +191,7 @@ impl Cluster {
                 return if fate == Fate::Refused { Way::Refused } else { Way::Silent };
             }
         };
-        // Whom no rule sends elsewhere speaks to its own machine.
+        // A loopback address that no rule rewrote means the sender itself.
         let ip = if ip.is_loopback() { origin.ip } else { ip };
         let found = self.pod_at(ip);
         if !self.has_route(origin, found.as_ref(), trail, sink) {
@@ -229,7 +228,7 @@ impl Cluster {
         Way::Pod(host, pod.key(), port)
     }
 
-    /// Where an echo request comes to: the address of a Service has nobody who would answer one.
+    /// Routes an ICMP echo request. Service IPs never respond to one.
     pub(super) fn echo(
         &mut self,
         origin: &Origin,
@@ -266,7 +265,7 @@ impl Cluster {
         }
     }
 
-    /// Whether somebody in a pod listens at a port; port 0 is the pod itself.
+    /// Tests whether a port is open in a pod; port 0 tests the pod itself.
     pub(super) fn knock(
         &mut self,
         (host, key, port): (HostId, &Key, u16),
@@ -286,8 +285,8 @@ impl Cluster {
         Heard::Refused(ip)
     }
 
-    /// Whether the cloud leads a packet to a pod on another machine, and its answer back; the trail
-    /// is told if not.
+    /// Returns whether the cloud has routes to and from a pod on another machine. Records the
+    /// failure if not.
     fn has_route(
         &mut self,
         origin: &Origin,
@@ -305,7 +304,8 @@ impl Cluster {
         false
     }
 
-    /// What the rules of a node do with a packet, and which of them; `None` while it has none.
+    /// Returns the verdict of a node's rules for a packet, and the rules that matched; `None` if
+    /// the node has no rules.
     fn pass(&mut self, host: HostId, flow: Flow) -> Option<(Fate, Vec<Str>)> {
         let now: Time = self.now;
         let passage = self.rules_on(host)?.pass(now, flow);
@@ -313,7 +313,7 @@ impl Cluster {
         Some((passage.fate, rules.map(|hit| hit.rule).collect()))
     }
 
-    /// Whose rules are in force on a node: those of its kube-proxy, or of one before it.
+    /// Returns the rules in force on a node: its kube-proxy's, or those left by the previous one.
     pub(super) fn rules_on(&mut self, host: HostId) -> Option<&mut Agent> {
         let at = usize::from(host.0);
         match self.proxies[at].get().is_some_and(Agent::is_ready) {
@@ -322,7 +322,7 @@ impl Cluster {
         }
     }
 
-    /// The pod that has an address: each node has a range of its own.
+    /// Returns the pod with an address, found through each node's pod CIDR.
     fn pod_at(&self, ip: Ipv4Addr) -> Option<(HostId, Object)> {
         let [a, b, c, _] = ip.octets();
         let mut running = self.places.hosts().filter_map(|host| Some((host, self.kubelet(host)?)));
@@ -330,26 +330,26 @@ impl Cluster {
         Some((host, kubelet.pod_at(&ip.to_string())?.clone()))
     }
 
-    /// The machine that has an address itself.
+    /// Returns the machine with an address.
     pub(super) fn machine_at(&self, ip: Ipv4Addr) -> Option<HostId> {
         let ip = ip.to_string();
         self.places.hosts().find(|host| *self.places.ip(*host) == ip.as_str())
     }
 
-    /// The pod that answers at a port of a machine, and at which of its own ports.
+    /// Returns the pod that serves a port of a machine, and its container port.
     fn pod_on_machine(&self, ip: Ipv4Addr, port: u16) -> Option<(HostId, Key, u16)> {
         let host = self.machine_at(ip)?;
         let (pod, port) = self.kubelet(host)?.pod_at_port(port)?;
         Some((host, pod, port))
     }
 
-    /// The name of the machine with this address, if it has no power.
+    /// Returns the name of the machine with this address, if it is powered off.
     fn dead_node_at(&self, ip: Ipv4Addr) -> Option<Str> {
         let host = self.machine_at(ip)?;
         (!self.network.is_up(host)).then(|| self.places.name(host).clone())
     }
 
-    /// The master whose apiserver listens there.
+    /// Returns the master whose apiserver listens on this address and port.
     fn server_at(&self, ip: Ipv4Addr, port: u16) -> Option<u8> {
         let ip = ip.to_string();
         let is_it = |at: &u8| *self.places.ip(self.places.master(*at)) == ip.as_str();
@@ -357,7 +357,8 @@ impl Cluster {
         self.is_running(Component::Apiserver(at)).then_some(at)
     }
 
-    /// What a node answers at one of its own ports: what kube-proxy tells load balancers.
+    /// Returns the response of kube-proxy's health check server for load balancers, if it listens
+    /// on this node port.
     fn answer_of_node(&mut self, ip: Ipv4Addr, port: u16) -> Option<HttpResponse> {
         let host = self.machine_at(ip)?;
         self.rules_on(host)?.health(port)

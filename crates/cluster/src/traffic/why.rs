@@ -1,4 +1,4 @@
-//! Finds out why a call failed.
+//! Diagnoses failed network calls.
 
 use std::net::Ipv4Addr;
 
@@ -11,7 +11,7 @@ use orrery_network::Flow;
 use orrery_sim::HostId;
 
 impl Cluster {
-    /// Why nobody knows a name.
+    /// Diagnoses a name that does not resolve.
     pub(super) fn why_unknown(&self, name: &str, namespace: &str) -> Trouble {
         let mut labels = name.split('.');
         let (service, own) = (labels.next().unwrap_or(name), labels.next().unwrap_or(namespace));
@@ -26,7 +26,7 @@ impl Cluster {
         }
     }
 
-    /// Why the port of a Service has nobody behind it.
+    /// Diagnoses a Service port that has no endpoints.
     pub(super) fn why_deserted(&mut self, flow: Flow, host: HostId) -> Trouble {
         let service = self.rules_on(host).and_then(|rules| rules.service_at(flow)).cloned();
         let Some(service) = service else { return Trouble::NoServiceAt(flow.to) };
@@ -34,7 +34,7 @@ impl Cluster {
         self.why_empty(&service).unwrap_or_else(|| Trouble::Lagging(node, service.name().into()))
     }
 
-    /// Why nobody is ready behind a Service; `None` if somebody is.
+    /// Diagnoses a Service that has no ready pods; `None` if it has one.
     fn why_empty(&self, service: &Object) -> Option<Trouble> {
         let name = Str::from(service.name());
         let selector = service.get::<Service>().map(|it| it.spec.selector.clone());
@@ -56,7 +56,7 @@ impl Cluster {
         }
     }
 
-    /// Why no machine answers for an address on their own network.
+    /// Diagnoses a node-network address that no machine serves.
     fn why_unclaimed(&self, ip: Ipv4Addr) -> Trouble {
         let text = ip.to_string();
         let has_it = |service: &&Object| {
@@ -70,8 +70,8 @@ impl Cluster {
         self.why_empty(service).unwrap_or_else(unannounced)
     }
 
-    /// Why nobody answers at an address of the cluster, and whether the sender is told; `None` for
-    /// addresses outside.
+    /// Diagnoses a cluster address with no listener, and returns whether the connection is refused
+    /// rather than dropped; `None` for external addresses.
     pub(super) fn why_nobody(
         &mut self,
         ip: Ipv4Addr,
