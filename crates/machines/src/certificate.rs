@@ -1,71 +1,65 @@
-//! Certificates and keys as kubeadm makes them.
+//! X.509 certificates and RSA keys as kubeadm generates them.
 //!
-//! Models cmd/kubeadm/app/util/pkiutil and crypto/x509. They are of the right form and length, so
-//! that `openssl` reads them; the numbers in them are luck, and nobody can encrypt with them.
+//! Models cmd/kubeadm/app/util/pkiutil and crypto/x509. Structure and lengths are correct, so
+//! `openssl` parses them, but the key material is random bytes and useless for encryption.
 
 use super::der::{self, tag};
 use orrery_api::Timestamp;
 use orrery_api::certificate::{instant, signature};
 use orrery_sim::{Duration, Rng, Time};
 
-/// What is signed with the RSA keys of kubeadm: sha256WithRSAEncryption.
+/// The OID of sha256WithRSAEncryption, the signature algorithm of kubeadm's RSA keys.
 pub const SHA256_RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x0b];
-/// The algorithm of those keys.
+/// The OID of rsaEncryption.
 pub const RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01];
 const COMMON_NAME: [u8; 3] = [0x55, 0x04, 0x03];
 const ORGANIZATION: [u8; 3] = [0x55, 0x04, 0x0a];
 const ALTERNATIVE_NAMES: [u8; 3] = [0x55, 0x1d, 0x11];
-/// The exponent of every public key.
+/// The public exponent of every key, 65537.
 const EXPONENT: [u8; 3] = [1, 0, 1];
 
-/// Who a certificate is for.
+/// A distinguished name.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Name {
-    /// The organization, which Kubernetes takes for a group; empty where there is none.
+    /// The organization, which Kubernetes treats as a group; empty if absent.
     pub organization: String,
-    /// The common name, which it takes for the user.
+    /// The common name, which Kubernetes treats as the user name.
     pub common: String,
 }
 
-/// What a certificate may be used for.
+/// The key usage of a certificate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Usage {
-    /// To sign others.
+    /// A CA, which signs other certificates.
     Authority,
-    /// To show who asks.
+    /// TLS client authentication.
     Client,
-    /// To show who answers.
+    /// TLS server authentication.
     Server,
-    /// Both.
+    /// Both client and server authentication.
     Peer,
 }
 
-/// A certificate.
+/// An X.509 certificate.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Certificate {
-    /// Who it is for.
     pub subject: Name,
-    /// Who has signed it.
     pub issuer: Name,
-    /// From when on it is valid.
     pub not_before: Time,
-    /// Until when.
     pub not_after: Time,
-    /// What it may be used for.
     pub usage: Usage,
-    /// The other names of who it is for.
+    /// The DNS subject alternative names.
     pub names: Vec<String>,
-    /// The addresses.
+    /// The IP subject alternative names.
     pub addresses: Vec<[u8; 4]>,
 }
 
 impl Name {
-    /// A name without an organization.
+    /// Creates a name without an organization.
     pub fn new(common: impl Into<String>) -> Self {
         Self { organization: String::new(), common: common.into() }
     }
 
-    /// A name of an organization.
     pub fn of(organization: &str, common: impl Into<String>) -> Self {
         Self { organization: organization.into(), common: common.into() }
     }
@@ -101,8 +95,7 @@ impl Name {
     }
 }
 
-/// The label of the key that a certificate of a machine belongs to, by the name that kubeadm has
-/// for it.
+/// Returns the label that seeds a certificate's key, given kubeadm's name for the certificate.
 pub fn label(name: &str, hostname: &str) -> String {
     match name.strip_suffix(".conf") {
         Some(user) => user.to_owned(),
@@ -110,19 +103,19 @@ pub fn label(name: &str, hostname: &str) -> String {
     }
 }
 
-/// So many bytes of luck, the first of which makes them a number of that length.
+/// Returns `count` random bytes with the top bit set, so that the integer has full length.
 fn luck(rng: &mut Rng, count: usize) -> Vec<u8> {
     let mut bytes: Vec<u8> = (0..count).map(|_| rng.below(256) as u8).collect();
     bytes[0] |= 0x80;
     bytes
 }
 
-/// The public number of the key that belongs to a label.
+/// Returns the RSA modulus of the key seeded by `label`.
 fn modulus(rng: &Rng, label: &str) -> Vec<u8> {
     luck(&mut rng.split(label), 256)
 }
 
-/// The key that belongs to a label, as a PEM file.
+/// Returns the private key seeded by `label`, as PEM.
 pub fn key(rng: &Rng, label: &str) -> String {
     let mut luck_of = rng.split(&format!("{label}, secret"));
     let lengths = [256, 128, 128, 128, 128, 128];
@@ -132,28 +125,28 @@ pub fn key(rng: &Rng, label: &str) -> String {
     der::to_pem("RSA PRIVATE KEY", &der::sequence(&parts))
 }
 
-/// The public half of that key.
+/// Returns the public key seeded by `label`, as PEM.
 pub fn public_key(rng: &Rng, label: &str) -> String {
     der::to_pem("PUBLIC KEY", &public(&modulus(rng, label)))
 }
 
-/// An algorithm, by its number.
+/// Encodes an AlgorithmIdentifier.
 pub fn algorithm(oid: &[u8]) -> Vec<u8> {
     der::sequence(&[der::value(tag::OID, oid), der::value(tag::NULL, &[])])
 }
 
-/// The public half of the key with this number.
+/// Encodes the SubjectPublicKeyInfo of the key with this modulus.
 pub fn public(modulus: &[u8]) -> Vec<u8> {
     let numbers = der::sequence(&[der::integer(modulus), der::integer(&EXPONENT)]);
     der::sequence(&[algorithm(&RSA), der::bits(&numbers)])
 }
 
-/// The public half of the key that belongs to a label.
+/// Encodes the SubjectPublicKeyInfo of the key seeded by `label`.
 pub fn public_of(rng: &Rng, label: &str) -> Vec<u8> {
     public(&modulus(rng, label))
 }
 
-/// `YYMMDDhhmmssZ`.
+/// Encodes a UTCTime, `YYMMDDhhmmssZ`.
 pub fn utc(time: Time) -> Vec<u8> {
     let text = Timestamp::at(time).to_string();
     let digits: String = text.chars().filter(char::is_ascii_digit).skip(2).collect();
@@ -161,7 +154,7 @@ pub fn utc(time: Time) -> Vec<u8> {
 }
 
 impl Certificate {
-    /// A certificate as kubeadm makes it at `now`: for a year, or for ten if it signs others.
+    /// Creates a certificate as kubeadm does at `now`: valid for one year, or ten for a CA.
     pub fn new(subject: Name, issuer: Name, usage: Usage, now: Time) -> Self {
         let days = if usage == Usage::Authority { 3650 } else { 365 };
         let not_before = now - Duration::from_secs(300);
@@ -201,7 +194,7 @@ impl Certificate {
         der::value(0xa3, &der::sequence(&all))
     }
 
-    /// The certificate as a PEM file, with the public half of the key that belongs to `label`.
+    /// Encodes the certificate as PEM, with the public key seeded by `label`.
     pub fn to_pem(&self, rng: &Rng, label: &str) -> String {
         let mut luck_of = rng.split(&format!("{label}, signed {}", self.not_before.as_micros()));
         let serial: Vec<u8> = luck(&mut luck_of, 8).into_iter().map(|byte| byte & 0x7f).collect();
@@ -221,7 +214,7 @@ impl Certificate {
         der::to_pem("CERTIFICATE", &whole)
     }
 
-    /// The first certificate in a PEM file.
+    /// Parses the first certificate in a PEM file.
     pub fn read(text: &str) -> Option<Self> {
         let bytes = der::of_pem("CERTIFICATE", text)?;
         let (_, whole, _) = der::split(&bytes)?;

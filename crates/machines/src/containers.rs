@@ -1,7 +1,7 @@
-//! Containers that a person has made past Kubernetes, of which the kubelet knows nothing.
+//! Unmanaged containers: created with `ctr`, `nerdctl` or `docker`, and unknown to the kubelet.
 //!
-//! Their programs run as those of pods do, and are gone through when somebody looks. Departure:
-//! they have no network, as with `--network none`, and no volumes.
+//! Their processes run like those of pods, but are advanced lazily, when inspected. Departure: they
+//! have no network, as with `--network none`, and no volumes.
 
 use std::sync::Arc;
 
@@ -12,39 +12,36 @@ use orrery_programs::net::Heard;
 use orrery_programs::{Input, Place};
 use orrery_sim::{Duration, Time};
 
-/// How often programs are woken one by one in one look; the rest of the time passes at once.
+/// Maximum number of wake-ups simulated per advance; the remaining time passes in one step.
 const ROUNDS: usize = 1000;
-/// How long a program waits that asks again at once.
+/// The delay between network attempts of a process that retries immediately.
 const REFUSAL: Duration = Duration::from_millis(10);
 
-/// A container.
+/// A container created outside Kubernetes.
 #[derive(Clone, Debug)]
 pub struct Foreign {
-    /// Its namespace in containerd.
+    /// The containerd namespace.
     pub namespace: String,
-    /// Its identity.
     pub id: String,
-    /// Its name.
     pub name: Str,
-    /// The whole name of its image.
+    /// The fully qualified image name.
     pub image: Str,
-    /// What it runs.
+    /// The command and its arguments.
     pub words: Vec<Str>,
-    /// When it started.
     pub since: Time,
-    /// Its exit code and when it ended, if it has.
+    /// The exit code and exit time; `None` while running.
     pub ended: Option<(i32, Time)>,
-    /// Up to when its programs have been gone through.
+    /// The time up to which its processes have been simulated.
     seen: Time,
     state: Arc<(Inside, Disks)>,
 }
 
 impl Foreign {
-    /// Starts a container of an image with these arguments and variables.
+    /// Starts a container from an image with these arguments and environment variables.
     ///
     /// # Errors
     ///
-    /// What runc says of a program that it cannot start.
+    /// Returns runc's message if the process cannot be started.
     pub fn start(
         (namespace, id, name): (&str, &str, &str),
         (image, args): (Str, &[&str]),
@@ -84,12 +81,12 @@ impl Foreign {
         Ok(Self { namespace, id, name, image, words, since: now, ended: None, seen: now, state })
     }
 
-    /// Lets everything happen that has happened by `now`.
+    /// Runs the container's processes up to `now`.
     pub fn advance(&mut self, now: Time) {
         self.wait(now, |_| false);
     }
 
-    /// Lets time pass until `limit`, until the container ends, or until `is_done`. Says until when.
+    /// Advances until `limit`, container exit or `is_done`, and returns the time reached.
     fn wait(&mut self, limit: Time, is_done: impl Fn(&Inside) -> bool) -> Time {
         if let Some((_, at)) = self.ended {
             return at;
@@ -116,7 +113,7 @@ impl Foreign {
         self.seen
     }
 
-    /// Tells it to end, and kills it after `grace`. Says how long that takes.
+    /// Sends SIGTERM, then SIGKILL after `grace`. Returns how long the container takes to exit.
     pub fn stop(&mut self, now: Time, grace: Duration) -> Duration {
         let (inside, _) = Arc::make_mut(&mut self.state);
         if !grace.is_zero() {
@@ -126,18 +123,18 @@ impl Foreign {
         self.wait(now + grace, |_| false).since(now)
     }
 
-    /// Its machine loses its power.
+    /// Ends the container with exit code 255 because its machine lost power.
     pub fn lose_power(&mut self, now: Time) {
         self.advance(now);
         self.ended.get_or_insert((255, now));
     }
 
-    /// Runs another program in it for at most `patience`: what that prints, its exit code, and how
-    /// long it takes.
+    /// Runs a command in the container for at most `timeout`. Returns its output, exit code and
+    /// duration.
     ///
     /// # Errors
     ///
-    /// Why it cannot be started.
+    /// Fails if the container is not running or the command cannot be started.
     pub fn exec(
         &mut self,
         words: &[Str],
@@ -155,7 +152,7 @@ impl Foreign {
         Ok((text, code, until.since(now)))
     }
 
-    /// All that it has printed.
+    /// Returns all output of the container.
     pub fn log(&self) -> String {
         let log = self.state.0.log(&self.name, 0).into_iter().flat_map(|log| log.iter());
         log.map(|said| said.text.as_str()).collect()

@@ -1,11 +1,11 @@
-//! The few forms of ASN.1 that certificates and keys are made of, written and read.
+//! ASN.1 DER and PEM encoding and decoding for certificates and keys.
 //!
-//! Models DER (X.690) as far as X.509 and PKCS #1 need it. Bad input ends reading early, and is
-//! never more than what was given.
+//! Models DER (X.690) as far as X.509 and PKCS #1 need it. Malformed input stops parsing early, and
+//! the result is never larger than the input.
 
 use orrery_api::base64;
 
-/// Tags of the forms that are used.
+/// The ASN.1 tags in use.
 pub mod tag {
     pub const BOOL: u8 = 0x01;
     pub const INTEGER: u8 = 0x02;
@@ -20,7 +20,7 @@ pub mod tag {
     pub const SET: u8 = 0x31;
 }
 
-/// A value with its tag and length.
+/// Encodes a value with its tag and length.
 pub fn value(tag: u8, body: &[u8]) -> Vec<u8> {
     let mut out = vec![tag];
     match body.len() {
@@ -32,12 +32,12 @@ pub fn value(tag: u8, body: &[u8]) -> Vec<u8> {
     out
 }
 
-/// A sequence of values.
+/// Encodes a SEQUENCE of already encoded values.
 pub fn sequence(parts: &[Vec<u8>]) -> Vec<u8> {
     value(tag::SEQUENCE, &parts.concat())
 }
 
-/// A whole number that is not negative.
+/// Encodes a non-negative INTEGER from big-endian bytes.
 pub fn integer(bytes: &[u8]) -> Vec<u8> {
     let start = bytes.iter().position(|byte| *byte != 0).unwrap_or(bytes.len());
     let digits = &bytes[start..];
@@ -45,12 +45,12 @@ pub fn integer(bytes: &[u8]) -> Vec<u8> {
     value(tag::INTEGER, &[if needs_zero { &[0][..] } else { &[] }, digits].concat())
 }
 
-/// Bits that fill whole bytes.
+/// Encodes a BIT STRING with no unused bits.
 pub fn bits(bytes: &[u8]) -> Vec<u8> {
     value(tag::BITS, &[&[0], bytes].concat())
 }
 
-/// The first value of some bytes: its tag, what is in it, and what follows it.
+/// Splits off the first value, returning its tag, its contents and the remaining bytes.
 pub fn split(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
     let (tag, rest) = bytes.split_first()?;
     let (first, rest) = rest.split_first()?;
@@ -63,7 +63,7 @@ pub fn split(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
     Some((*tag, rest.get(..len)?, &rest[len..]))
 }
 
-/// All values that follow one another in some bytes.
+/// Parses consecutive values into tags and contents.
 pub fn all(mut bytes: &[u8]) -> Vec<(u8, &[u8])> {
     let mut found = Vec::new();
     while let Some((tag, body, rest)) = split(bytes) {
@@ -73,14 +73,14 @@ pub fn all(mut bytes: &[u8]) -> Vec<(u8, &[u8])> {
     found
 }
 
-/// Bytes as a file of the form PEM, with this label.
+/// Encodes bytes as a PEM block with this label.
 pub fn to_pem(label: &str, bytes: &[u8]) -> String {
     let text = base64::encode(bytes);
     let lines = text.as_bytes().chunks(64).map(|line| String::from_utf8_lossy(line) + "\n");
     format!("-----BEGIN {label}-----\n{}-----END {label}-----\n", lines.collect::<String>())
 }
 
-/// The first part of a PEM file that has this label.
+/// Decodes the first PEM block with this label.
 pub fn of_pem(label: &str, text: &str) -> Option<Vec<u8>> {
     let (_, rest) = text.split_once(&format!("-----BEGIN {label}-----"))?;
     let text = rest.split_once("-----END")?.0.replace(char::is_whitespace, "");

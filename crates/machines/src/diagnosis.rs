@@ -1,7 +1,7 @@
-//! What is wrong with a machine, and in which line of which file.
+//! Node diagnosis: finds what is misconfigured on a machine, down to the file and line.
 //!
-//! Invariant: it knows nothing of who broke what. It starts each program in thought, with the code
-//! that really starts it, and looks for the line that the program complains of.
+//! Invariant: it does not know which fault was injected. It dry-runs each component with the code
+//! that really starts it, and searches for the line that the error refers to.
 
 use super::components::{self, values};
 use super::launch::{Launch, PROGRAMS};
@@ -12,62 +12,61 @@ use orrery_kubelet::cri::Plugins;
 use orrery_programs::files::{Entry, Kind};
 use orrery_sim::{SharedSort, VecMap};
 
-/// The certificate that the API server shows.
+/// The API server's serving certificate.
 pub const CERTIFICATE: &str = "/etc/kubernetes/pki/apiserver.crt";
-/// Who finds the API server by which file.
+/// The kubeconfig of each component.
 const KUBECONFIGS: [(&str, &str); 3] = [
     ("kubelet", kubelet::KUBECONFIG),
     ("kube-scheduler", "/etc/kubernetes/scheduler.conf"),
     ("kube-controller-manager", "/etc/kubernetes/controller-manager.conf"),
 ];
 
-/// What can be wrong with a program.
+/// The kind of problem, in order of decreasing severity.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Ailment {
-    /// The machine is in no cluster.
+    /// The machine has not joined a cluster.
     NotJoined,
-    /// Its service has been stopped.
+    /// The component's systemd unit is stopped.
     Stopped,
-    /// It ends as soon as it is started.
+    /// The component fails on startup.
     Fails,
-    /// The kubelet cannot read its manifest.
+    /// The kubelet cannot parse the component's static pod manifest.
     Unreadable,
-    /// It has no manifest.
+    /// The component has no static pod manifest.
     NoManifest,
-    /// It looks for the API server where none is.
+    /// The component's kubeconfig has the wrong API server address.
     WrongServer,
-    /// Its certificate has expired.
+    /// The component's certificate has expired.
     Expired,
     /// The pod network is not configured.
     NoNetwork,
-    /// The disk is nearly full.
+    /// The node is under disk pressure.
     FullDisk,
-    /// It has a flag that is right, and changes nothing in the simulation.
+    /// The component has a valid flag that the simulation ignores.
     NoEffect,
 }
 
-/// Something that is wrong.
+/// A problem found on a machine.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Finding {
-    /// What.
     pub ailment: Ailment,
-    /// With which program.
+    /// The affected component.
     pub program: Str,
-    /// What the program says, or what the finding is about.
+    /// The component's error message, or the subject of the finding, such as a path or flag.
     pub said: String,
-    /// The file and the line, counted from 1, if they are known.
+    /// The file and one-based line number, if known.
     pub place: Option<(Str, usize)>,
 }
 
-/// A machine that is being examined.
+/// The state of one diagnosis run.
 struct Doctor<'a, 'b> {
     look: &'a Look<'b>,
-    /// Its files as they were installed.
+    /// The machine's files as originally installed.
     installed: VecMap<Str, Entry>,
     found: Vec<Finding>,
 }
 
-/// All that is wrong with a machine, the gravest first.
+/// Returns all problems of a machine, the most severe first.
 pub fn examine(look: &Look<'_>) -> Vec<Finding> {
     let about = super::About { has_joined: true, ..look.about.clone() };
     let mut doctor = Doctor { look, installed: super::files(&about).collect(), found: Vec::new() };
@@ -97,7 +96,7 @@ impl Doctor<'_, '_> {
         });
     }
 
-    /// The line that a complaint is most likely about: one that has changed, one that it quotes.
+    /// Returns the line that an error most likely refers to, preferring changed and quoted lines.
     fn locate(&self, said: &str, files: &[&str]) -> Option<(Str, usize)> {
         let words = |text: &str| -> Vec<String> {
             let parts =
@@ -137,7 +136,7 @@ impl Doctor<'_, '_> {
             let said = super::runtime::no_cri_at(look.about.runtime.socket());
             self.note(Ailment::Fails, "kubelet", &said, &[configuration]);
         }
-        // A kubelet that fails for want of its runtime is a consequence.
+        // A kubelet failure caused by a runtime outage is only a symptom, so it is skipped.
         let is_own = |it: &&Service| {
             it.unit != Unit::Kubelet || it.trouble.is_none() || look.outage("").is_none()
         };
@@ -236,7 +235,7 @@ impl Doctor<'_, '_> {
     }
 }
 
-/// A line of a log without its time and its source.
+/// Extracts the error message from a log line, dropping the timestamp and source.
 pub fn gist(line: &str) -> &str {
     let error =
         ["desc = \"", "err=\"", "\"error\":\""].iter().find_map(|mark| line.split_once(mark));

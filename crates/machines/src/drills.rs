@@ -1,6 +1,7 @@
-//! Ways to break a machine for somebody to mend: the faults of the recorded drills.
+//! Troubleshooting drills: faults injected into a machine for the user to fix, taken from the
+//! recorded drills.
 //!
-//! Each is what a person could have done there, and nothing else marks it.
+//! Each fault is a change that an administrator could have made, and leaves no other trace.
 
 use super::diagnosis::CERTIFICATE;
 use super::kubelet::{CONFIG, KUBECONFIG};
@@ -11,25 +12,25 @@ use orrery_sim::Duration;
 
 const DROP_IN: &str = "/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf";
 
-/// What is done to a machine.
+/// The change that a drill makes to a machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Harm {
-    /// In the file that starts a program of the control plane, one text becomes another.
+    /// A text replacement in a control plane component's manifest or unit: component, old, new.
     Flag(&'static str, &'static str, &'static str),
-    /// The same in a file of the kubelet, which is restarted.
+    /// A text replacement in a kubelet file, followed by a kubelet restart: path, old, new.
     Setting(&'static str, &'static str, &'static str),
-    /// A file is moved into the folder of root.
+    /// A file moved to /root.
     Move(&'static str),
     StopKubelet,
     StopRuntime,
-    /// The certificate of the API server is one that has expired.
+    /// An expired API server certificate.
     Expire,
 }
 
-/// A fault.
+/// An injectable fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Drill {
-    /// Its name in scripts.
+    /// The name used in scripts.
     pub name: &'static str,
     harm: Harm,
 }
@@ -38,7 +39,7 @@ const fn drill(name: &'static str, harm: Harm) -> Drill {
     Drill { name, harm }
 }
 
-/// All of them. Links replay a draw by its place here, so the list is as fixed as their format.
+/// All drills. Shared links replay a random pick by index, so this list is part of the link format.
 pub const DRILLS: [Drill; 14] = [
     drill("apiserver-flag", Harm::Flag("kube-apiserver", "--etcd-servers=", "--etcd-server=")),
     drill("apiserver-etcd-port", Harm::Flag("kube-apiserver", "127.0.0.1:2379", "127.0.0.1:2397")),
@@ -70,7 +71,7 @@ pub const DRILLS: [Drill; 14] = [
 ];
 
 impl Drill {
-    /// Whether it befalls a master, and not a worker.
+    /// Returns whether the drill targets a master rather than a worker.
     pub fn is_for_masters(&self) -> bool {
         match self.harm {
             Harm::Flag(..) | Harm::Expire => true,
@@ -79,7 +80,8 @@ impl Drill {
         }
     }
 
-    /// What breaks a machine, and what puts it back; nothing if it lacks what is to be broken.
+    /// Returns the effects that inject the fault and those that revert it, or `None` if the machine
+    /// lacks the target.
     pub fn deeds(&self, look: &Look<'_>) -> Option<[Vec<Deed>; 2]> {
         let service =
             |unit| look.services.iter().find(|it| it.unit == unit && it.stopped.is_none());

@@ -1,9 +1,8 @@
-//! The data directory of etcd, as a machine's files have it.
+//! The etcd data directory as it appears in a machine's file system.
 //!
-//! What is in a member's database the member itself knows. Here it is a file of which only the
-//! length is known: that tells which of a machine's databases it is, wherever somebody moves it. A
-//! directory that `etcdutl` has restored holds the text that stands for its copy, until a member
-//! starts with it.
+//! The member itself holds the database contents. The file here has only a length, which encodes
+//! which of the machine's databases it is, even after a move. A directory restored by `etcdutl`
+//! holds a text placeholder for the snapshot until a member starts from it.
 
 use super::components;
 use super::manifest::Visible;
@@ -11,26 +10,26 @@ use orrery_api::Typed;
 use orrery_api::types::Pod;
 use orrery_programs::files::{Entry, Files, Kind};
 
-/// Where its database is in a data directory.
+/// The database path within a data directory.
 const DATABASE: &str = "member/snap/db";
-/// Where its log is.
+/// The write-ahead log path within a data directory.
 const LOG: &str = "member/wal/0000000000000000-0000000000000000.wal";
-/// How long the first database of a machine is, and how much longer each that came after it.
+/// The size in bytes of a machine's first database; each later one is `PAGE` bytes larger.
 const LENGTH: u64 = 20 << 20;
 const PAGE: u64 = 4096;
 
-/// What a data directory holds.
+/// The contents of a data directory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Held {
-    /// The database of this number, with which a member has run here.
+    /// The database with this number, which a member has used on this machine.
     Database(u16),
-    /// What `etcdutl` has restored.
+    /// A snapshot restored by `etcdutl`.
     Copy,
-    /// Nothing yet.
+    /// No database.
     Nothing,
 }
 
-/// The folder of a machine that the data directory of its member is.
+/// Returns the host path of an etcd pod's `--data-dir`.
 pub fn folder(pod: &Typed<Pod>, files: &dyn Files) -> Option<String> {
     let command = &pod.spec.containers.first()?.command;
     let flags = components::flags(command);
@@ -38,7 +37,7 @@ pub fn folder(pod: &Typed<Pod>, files: &dyn Files) -> Option<String> {
     Visible { pod, files }.path(&given.value)
 }
 
-/// What is in a data directory.
+/// Returns what a data directory contains.
 pub fn held(folder: &str, files: &dyn Files) -> Held {
     match files.entry(&format!("{folder}/{DATABASE}")).map(|entry| entry.kind) {
         Ok(Kind::Bytes(length)) => {
@@ -50,13 +49,13 @@ pub fn held(folder: &str, files: &dyn Files) -> Held {
     }
 }
 
-/// The files of a data directory whose database has this number.
+/// Returns the files of a data directory holding the database with this number.
 pub fn files(number: u16) -> [(&'static str, Entry); 2] {
     let file = |length| Entry { kind: Kind::Bytes(length), ..Entry::text("") }.with_mode(0o600);
     [(DATABASE, file(LENGTH + u64::from(number) * PAGE)), (LOG, file(64_000_000))]
 }
 
-/// A member writes its database of this number into a data directory.
+/// Writes the files of the database with this number into a data directory.
 pub fn write(folder: &str, number: u16, files: &mut dyn Files) {
     for (name, entry) in self::files(number) {
         let path = format!("{folder}/{name}");

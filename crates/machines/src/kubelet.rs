@@ -1,6 +1,7 @@
-//! What comes of starting the kubelet with the files of its machine.
+//! Kubelet startup: loads and validates the kubelet's flags and configuration from a machine's
+//! files.
 //!
-//! Models cmd/kubelet/app/server.go: the flags that its unit collects, and the file that they name.
+//! Models cmd/kubelet/app/server.go, with the flags from the systemd unit and the `--config` file.
 
 use super::components::{self, values};
 use super::systemd::{self, Units};
@@ -12,11 +13,11 @@ use orrery_kubelet::Waits;
 use orrery_manifest as manifest;
 use orrery_programs::files::Files;
 
-/// The kubelet's configuration, where kubeadm puts it.
+/// The path at which kubeadm writes the KubeletConfiguration.
 pub const CONFIG: &str = "/var/lib/kubelet/config.yaml";
-/// The files of variables with more flags.
+/// The environment files that supply extra flags.
 pub const FLAGS: [&str; 2] = ["/var/lib/kubelet/kubeadm-flags.env", "/etc/default/kubelet"];
-/// Flags that people still find in old notes, and that are gone.
+/// Removed flags that still appear in old guides.
 const GONE: [&str; 9] = [
     "allow-privileged",
     "cni-bin-dir",
@@ -28,7 +29,7 @@ const GONE: [&str; 9] = [
     "network-plugin-mtu",
     "non-masquerade-cidr",
 ];
-/// Fields that are whole numbers.
+/// Integer fields of KubeletConfiguration.
 const NUMBERS: [&str; 9] = [
     "healthzPort",
     "imageGCHighThresholdPercent",
@@ -40,7 +41,7 @@ const NUMBERS: [&str; 9] = [
     "port",
     "readOnlyPort",
 ];
-/// Fields that are durations, each after the name of the Go type that has it.
+/// Duration fields, each prefixed with the name of the Go type that declares it.
 const DURATIONS: [&str; 20] = [
     "CrashLoopBackOffConfig.crashLoopBackOff.maxContainerRestartPeriod",
     "KubeletConfiguration.containerLogMonitorInterval",
@@ -64,10 +65,10 @@ const DURATIONS: [&str; 20] = [
     "KubeletWebhookAuthorization.authorization.webhook.cacheUnauthorizedTTL",
 ];
 
-/// The kubeconfig of a machine's kubelet.
+/// The kubelet's kubeconfig.
 pub const KUBECONFIG: &str = "/etc/kubernetes/kubelet.conf";
 
-/// The host and the port at which a kubeconfig of a machine has the API server.
+/// Returns the API server host and port from a kubeconfig file.
 pub fn server(kubeconfig: &str, files: &dyn Files) -> Option<(String, u16)> {
     let text = text_of(kubeconfig, files)?;
     let config = manifest::read(&text).0.into_iter().next()?.value;
@@ -77,27 +78,27 @@ pub fn server(kubeconfig: &str, files: &dyn Files) -> Option<(String, u16)> {
     Some((host.to_owned(), port.parse().ok()?))
 }
 
-/// What a kubelet makes of its flags and its configuration.
+/// The effective kubelet settings from flags and configuration.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Settings {
-    /// The folder of static pods.
+    /// The static pod directory.
     pub folder: Str,
-    /// `maxPods`, if it is set.
+    /// `maxPods`, if set.
     pub pods_max: Option<i64>,
-    /// Whether it has `--cloud-provider=external`.
+    /// True with `--cloud-provider=external`.
     pub is_external: bool,
     /// `--node-labels`.
     pub labels: Vec<(Str, Str)>,
-    /// What its gates and `crashLoopBackOff` make of the waits between restarts.
+    /// The restart backoff, derived from feature gates and `crashLoopBackOff`.
     pub restarts: Waits,
 }
 
-/// The settings of a kubelet that starts now, on a machine with this runtime; `outage` is why
-/// that does not answer, if it does not.
+/// Returns the settings of a kubelet that starts now with this runtime. `outage` is the CRI
+/// connection error, if any.
 ///
 /// # Errors
 ///
-/// Why it ends instead: what it says after `"command failed" err=`.
+/// Returns the message that the kubelet logs after `"command failed" err=` before exiting.
 pub fn start(
     units: &Units,
     (runtime, outage): (Engine, Option<String>),
@@ -147,7 +148,7 @@ pub fn start(
     })
 }
 
-/// The feature gates of a configuration, and those of the flag above them.
+/// Merges the feature gates of the configuration and the flag; the flag wins.
 fn gates(config: &Value, flag: &str) -> Result<Gates, String> {
     let named = config.at("featureGates").as_map().into_iter().flat_map(|all| all.iter());
     let text: String = named.map(|(name, is_on)| format!("{name}={},", is_on.to_json())).collect();
@@ -156,7 +157,8 @@ fn gates(config: &Value, flag: &str) -> Result<Gates, String> {
     })
 }
 
-/// Models pkg/kubelet/kubelet.go newCrashLoopBackOff; an error is what its validation says.
+/// Returns the restart backoff, or the validation error. Models pkg/kubelet/kubelet.go
+/// newCrashLoopBackOff.
 fn restarts(config: &Value, gates: &Gates) -> Result<Waits, String> {
     const FIELD: &str = "CrashLoopBackOff.MaxContainerRestartPeriod";
     const GATE: &str = "KubeletCrashLoopBackOffMax";
@@ -174,7 +176,7 @@ fn restarts(config: &Value, gates: &Gates) -> Result<Waits, String> {
     Ok(Waits { longest, ..waits })
 }
 
-/// What is in the file of `--config`.
+/// Loads the `--config` file.
 fn configuration(path: &str, files: &dyn Files) -> Result<Value, String> {
     let unloaded = |why: String| {
         format!(
@@ -196,7 +198,7 @@ fn configuration(path: &str, files: &dyn Files) -> Result<Value, String> {
     Ok(value)
 }
 
-/// An error is what Go's decoder says of a number or a duration that is none.
+/// Checks integer and duration fields, returning the Go decoder's error for an invalid one.
 fn check_types(config: &Value) -> Result<(), String> {
     let mistyped = |found: &str, field: &str, wanted: &str| {
         Err(format!("json: cannot unmarshal {found} into Go struct field {field} of type {wanted}"))

@@ -1,4 +1,4 @@
-//! How a program of the control plane is started: from a static pod, or from a unit of systemd.
+//! Launch configuration of control plane components: a static pod manifest or a systemd unit.
 
 use super::components::{self, Flag};
 use super::manifest;
@@ -10,29 +10,30 @@ use orrery_kubelet::workload::words;
 use orrery_programs::files::Files;
 use orrery_sim::SharedSort;
 
-/// The programs of the control plane.
+/// The control plane components.
 pub const PROGRAMS: [&str; 4] =
     ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
-/// How a program is started.
+/// The launch configuration of a component.
 #[derive(Clone, Debug)]
 pub struct Launch {
-    /// The file that says so.
+    /// The path of the manifest or unit file.
     pub file: String,
-    /// Its pod. A service is taken for a pod that sees all files of its machine, and runs
-    /// as its `User`, or as -1 if there is none of that name.
+    /// The pod. A systemd service is represented as a pod that mounts the host's root directory and
+    /// runs as the unit's `User`, or as -1 if that user does not exist.
     pub pod: Typed<Pod>,
 }
 
 impl Launch {
-    /// How a machine with this folder of static pods starts a program, if it does.
+    /// Finds a component's systemd unit, or else its manifest in the static pod directory `dir`.
     pub fn of(name: &str, folder: &str, units: &Units, files: &dyn Files) -> Option<Self> {
         if let Some((file, command)) = units.command(name, files) {
             let user = units.user(name, files).map_or(-1, i64::from);
             return Some(Self { file: file.into(), pod: as_pod(name, command, user)? });
         }
         let mut texts = manifest::texts(folder, files);
-        // Reading takes its time, and mostly the file is called as its pod is.
+        // Parsing is slow and the file is usually named after its pod, so such files are tried
+        // first.
         texts.shared_sort_by_key(|(file, ..)| !file.starts_with(name));
         texts.into_iter().find_map(|(file, text, _)| {
             let pod = manifest::read(&text).ok().filter(|pod| pod.name() == name)?;
@@ -40,13 +41,14 @@ impl Launch {
         })
     }
 
-    /// Its flags.
+    /// Returns the component's command-line flags.
     pub fn flags(&self) -> Vec<Flag> {
         let container = self.pod.spec.containers.first();
         container.map(|it| components::flags(&words(it, &[]))).unwrap_or_default()
     }
 
-    /// The text of its file with a flag set, in a line like that of its first flag.
+    /// Returns the file's text with a flag set. A new flag's line is formatted like the first
+    /// flag's.
     pub fn with_flag(&self, name: &str, value: &str, files: &dyn Files) -> String {
         let (text, flag) = (text_of(&self.file, files).unwrap_or_default(), format!("--{name}="));
         let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();

@@ -1,9 +1,9 @@
-//! What the machines of the cluster have on them for who logs in: files, and the programs that tell
-//! of the machine and work for it.
+//! Node hosts as seen over SSH: their files, and the tools that inspect and administer them.
 //!
-//! Models Debian 12 after `kubeadm init` and `kubeadm join`. Invariant: everything here is worked
-//! out of what the simulation knows anyway, when somebody asks; a machine that nobody looks into
-//! has none of it.
+//! Models Debian 12 after `kubeadm init` and `kubeadm join`.
+//!
+//! Invariant: everything here is derived on demand from existing simulation state; a machine that
+//! is never inspected stores none of it.
 
 mod certificate;
 pub mod components;
@@ -34,61 +34,59 @@ use orrery_kubelet::cri::Engine;
 use orrery_programs::files::{Entry, Files, Kind};
 use orrery_sim::{Map, Rng, Time};
 
-/// The version of Kubernetes that the packages have which are on every machine.
+/// The Kubernetes version of the packages preinstalled on every machine.
 pub const VERSION: &str = "1.36.2";
 
-/// Who has put Kubernetes on the machines.
+/// The method by which Kubernetes was installed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Installer {
     /// kubeadm: the control plane runs in static pods.
     Kubeadm,
-    /// A person, "the hard way": the control plane is services of systemd.
+    /// By hand ("the hard way"): the control plane runs as systemd services.
     Hand,
-    /// Nobody yet: the machines have the packages, and wait for `kubeadm init`.
+    /// Not yet: the machines have the packages, but `kubeadm init` has not run.
     Nobody,
 }
 
-/// What a machine is.
+/// The static description of a machine, from which its files are generated.
 #[derive(Clone, Debug)]
 pub struct About {
-    /// Its name.
+    /// The hostname.
     pub name: Str,
-    /// Its address.
     pub ip: Str,
-    /// Which of the masters it is, counted from 0, if it is one.
+    /// The zero-based index among the masters; `None` on a worker.
     pub master: Option<usize>,
-    /// The names and addresses of all masters.
+    /// The hostnames and IP addresses of all masters.
     pub masters: Vec<(Str, Str)>,
-    /// The URL at which every machine finds the API server.
+    /// The API server URL that every machine uses.
     pub server: Str,
-    /// What the addresses of its pods begin with.
+    /// The first three octets of the node's pod CIDR.
     pub pods: [u8; 3],
-    /// When kubeadm was run.
+    /// The time at which kubeadm ran.
     pub installed: Time,
-    /// The version of Kubernetes that it installed, such as `1.36.2`.
+    /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
-    /// Whether it has been run there at all.
+    /// True if `kubeadm init` or `kubeadm join` has run on this machine.
     pub has_joined: bool,
-    /// Whether a plugin connects its pods.
+    /// True if a CNI plugin is configured.
     pub has_network: bool,
-    /// Whether it stands in a cloud, which tells Kubernetes what it is.
+    /// True for a cloud instance, whose kubelet runs with `--cloud-provider=external`.
     pub is_rented: bool,
-    /// Where the numbers in keys come from; the same for all machines of a cluster.
+    /// The source of key material; the same for all machines of a cluster.
     pub luck: Rng,
-    /// Who has put Kubernetes on it.
     pub installer: Installer,
-    /// What runs its containers.
+    /// The container runtime.
     pub runtime: Engine,
 }
 
 impl About {
-    /// Whether it is a master whose control plane is services.
+    /// Returns whether this is a master whose control plane runs as systemd services.
     pub fn is_by_hand(&self) -> bool {
         self.installer == Installer::Hand && self.master.is_some()
     }
 }
 
-/// The text of a file.
+/// Returns the contents of a text file.
 fn text_of(path: &str, files: &dyn Files) -> Option<Str> {
     match files.entry(path).ok()?.kind {
         Kind::Text(text) => Some(text),
@@ -96,7 +94,7 @@ fn text_of(path: &str, files: &dyn Files) -> Option<Str> {
     }
 }
 
-/// The files of a machine, with the folders that they are in.
+/// A builder for a machine's file tree that creates parent directories as needed.
 #[derive(Clone, Debug)]
 struct Disk {
     entries: Map<Str, Entry>,
@@ -104,17 +102,17 @@ struct Disk {
 }
 
 impl Disk {
-    /// An empty one, written to at `now`.
+    /// Creates an empty disk whose entries get the modification time `now`.
     fn new(now: Time) -> Self {
         Self { entries: Map::new(), now }
     }
 
-    /// What is on it, by paths; folders come before what is in them.
+    /// Returns all entries sorted by path, so directories precede their contents.
     fn into_entries(self) -> Vec<(Str, Entry)> {
         self.entries.iter().map(|(path, entry)| (path.clone(), entry.clone())).collect()
     }
 
-    /// Puts something at a path.
+    /// Inserts an entry, creating missing parent directories.
     fn put(&mut self, path: &str, entry: Entry) {
         for (end, _) in path.match_indices('/') {
             let folder = if end == 0 { "/" } else { &path[..end] };
@@ -135,7 +133,7 @@ impl Disk {
     }
 }
 
-/// The files that a machine begins with, by their paths.
+/// Returns a machine's initial files, by path.
 pub fn files(about: &About) -> impl Iterator<Item = (Str, Entry)> {
     let mut disk = Disk::new(about.installed);
     system::install(about, &mut disk);

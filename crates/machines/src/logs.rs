@@ -1,7 +1,7 @@
-//! The logs of containers, where a machine has them.
+//! Container log files on a node.
 //!
-//! Models /var/log/pods, which the kubelet has containerd write to, and the links to it in
-//! /var/log/containers. Nothing of it is kept: a log is put together when somebody reads it.
+//! Models /var/log/pods, where the kubelet has containerd write logs, and the symlinks in
+//! /var/log/containers. Nothing is stored: a log file is assembled when it is read.
 
 use std::sync::Arc;
 
@@ -14,14 +14,13 @@ use orrery_sim::{SharedSort, Time};
 const PODS: &str = "/var/log/pods";
 const LINKS: &str = "/var/log/containers";
 
-/// The logs of a machine at a moment.
+/// A view of a machine's log files at one point in time.
 #[derive(Clone, Debug)]
 pub struct Logs {
-    /// Who has started its containers, be it running or not.
+    /// The kubelet that started the containers, whether or not it is still running.
     pub kubelet: Option<Arc<Kubelet>>,
-    /// The path of its API server's audit log, and the lines.
+    /// The path and lines of the API server's audit log.
     pub audit: Option<(Str, orrery_sim::Log<Str>)>,
-    /// The moment.
     pub now: Time,
 }
 
@@ -41,7 +40,7 @@ impl Logs {
         self.kubelet.iter().flat_map(|kubelet| kubelet.seen())
     }
 
-    /// The audit log, if it is in this folder.
+    /// Returns the audit log if it is in `dir`.
     fn audit_in(&self, folder: &str) -> Option<(Str, Entry)> {
         let (path, lines) = self.audit.as_ref()?;
         let (_, name) = path.rsplit_once('/').filter(|(own, _)| *own == folder)?;
@@ -69,7 +68,7 @@ impl Logs {
         (name.into(), self.at(entry.with_mode(0o777), started))
     }
 
-    /// What is in a folder below that of all pods.
+    /// Lists a directory, given by its path relative to /var/log/pods.
     fn below(&self, path: &str) -> Vec<(Str, Entry)> {
         let folder_at = |time| self.at(Entry::folder(), time);
         let (pod, container) = path.split_once('/').unwrap_or((path, ""));

@@ -1,8 +1,7 @@
-//! The manifests that the kubelet finds in its folder, and what the containers of their pods see of
-//! the machine.
+//! Static pod manifests: parses the kubelet's manifest directory, and resolves hostPath mounts.
 //!
-//! Models pkg/kubelet/config/file.go: every file in the folder is read, whatever its name, unless
-//! that begins with a dot.
+//! Models pkg/kubelet/config/file.go: every file in the directory is read, whatever its extension,
+//! unless its name starts with a dot.
 
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Typed, Value, decode, quote};
@@ -12,26 +11,25 @@ use orrery_sim::Time;
 use orrery_validation::defaults;
 use orrery_validation::validate_create;
 
-/// A file that is no manifest of a pod.
+/// A file that is not a valid pod manifest.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Unreadable {
-    /// Its path.
     pub path: String,
-    /// What is wrong with it.
+    /// The parse or validation error.
     pub why: String,
-    /// Since when.
+    /// The file's modification time.
     pub since: Time,
 }
 
-/// What is asked of containers of the control plane: their processes tell by themselves how they
-/// are.
+/// The probes stripped from kube-system pods: simulated control plane components report their own
+/// health.
 const ASKED: [&str; 3] = ["livenessProbe", "readinessProbe", "startupProbe"];
 
-/// The pod of a manifest.
+/// Parses and validates a static pod manifest.
 ///
 /// # Errors
 ///
-/// What is wrong with the text, in the words of the kubelet.
+/// Returns the kubelet's error message for an invalid manifest.
 pub fn read(text: &str) -> Result<Typed<Pod>, String> {
     let (documents, error) = manifest::read(text);
     if let Some(error) = error {
@@ -62,7 +60,7 @@ pub fn read(text: &str) -> Result<Typed<Pod>, String> {
     }
 }
 
-/// Why a text is of no kind that the kubelet takes for a pod.
+/// Returns the decode error if the document is not a v1 Pod.
 fn other_kind(value: &Value) -> Option<String> {
     let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
     match (version, kind) {
@@ -78,7 +76,7 @@ fn other_kind(value: &Value) -> Option<String> {
     }
 }
 
-/// The first field that has another type than that of a pod.
+/// Returns the error for the first field whose type does not match the Pod schema.
 fn mistyped(value: &Value) -> Option<String> {
     let decoded = decode::examine(Resource::PODS.ty(), value);
     decoded.mistake().map(|mistake| mistake.text.to_string())
@@ -91,7 +89,7 @@ fn without_probes(value: &mut Value) {
     }
 }
 
-/// All that is in the folder: the names and texts of its files.
+/// Returns the name, text and modification time of each non-hidden text file in `dir`.
 pub fn texts(folder: &str, files: &dyn Files) -> Vec<(Str, Str, Time)> {
     let all = files.list(folder).unwrap_or_default().into_iter();
     let text = |(name, entry): (Str, Entry)| match entry.kind {
@@ -101,7 +99,7 @@ pub fn texts(folder: &str, files: &dyn Files) -> Vec<(Str, Str, Time)> {
     all.filter_map(text).collect()
 }
 
-/// The pods whose manifests are in a folder, and the files that are none.
+/// Parses all manifests in `dir` into pods and invalid files.
 pub fn in_folder(folder: &str, files: &dyn Files) -> (Vec<Typed<Pod>>, Vec<Unreadable>) {
     let (mut pods, mut unreadable) = (Vec::new(), Vec::new());
     for (name, text, since) in texts(folder, files) {
@@ -115,16 +113,15 @@ pub fn in_folder(folder: &str, files: &dyn Files) -> (Vec<Typed<Pod>>, Vec<Unrea
     (pods, unreadable)
 }
 
-/// What the first container of a pod sees of the files of its machine.
+/// The host files that a pod's first container sees through its hostPath mounts.
 pub struct Visible<'a> {
-    /// The pod.
     pub pod: &'a Typed<Pod>,
-    /// The files of the machine.
+    /// The host file system.
     pub files: &'a dyn Files,
 }
 
 impl Visible<'_> {
-    /// The path on the machine of what is at a path in the container, if that is a volume.
+    /// Maps a container path to its host path, if it is under a hostPath mount.
     pub fn path(&self, path: &str) -> Option<String> {
         let container = self.pod.spec.containers.first()?;
         let mounts = container.volume_mounts.iter().filter_map(|mount| {
@@ -140,7 +137,7 @@ impl Visible<'_> {
         (!host.is_empty()).then(|| format!("{}{rest}", host.trim_end_matches('/')))
     }
 
-    /// The user and the group as whom it runs; `None` if there is no such user.
+    /// Returns the container's UID and GID, or `None` if the user does not exist.
     pub fn user(&self) -> Option<(u32, u32)> {
         let own = self.pod.spec.containers.first().and_then(|it| it.other("securityContext"));
         let number = |name: &str| {
@@ -150,7 +147,7 @@ impl Visible<'_> {
         number("runAsUser").zip(number("runAsGroup"))
     }
 
-    /// What is at a path in the container, if its user may read that.
+    /// Returns the entry at a container path if the container's user may read it.
     pub fn entry(&self, path: &str) -> Result<Entry, Fault> {
         let entry = self.files.entry(&self.path(path).ok_or(Fault::Missing)?)?;
         let may = self.user().is_some_and(|user| entry.allows(user, &[], 4));

@@ -1,7 +1,7 @@
-//! How the pod network of a machine is configured.
+//! CNI configuration of a node.
 //!
-//! Models containerd's CNI plugin, which takes the first file of /etc/cni/net.d that it can read,
-//! and looks for the plugins that are named there.
+//! Models containerd's CNI plugin, which loads the first parsable file in /etc/cni/net.d and looks
+//! up the plugin binaries that it names.
 
 use orrery_api::{Str, Value};
 use orrery_kubelet::cri::Plugins;
@@ -9,14 +9,14 @@ use orrery_manifest as manifest;
 use orrery_programs::files::{Files, Kind};
 
 const FOLDER: &str = "/etc/cni/net.d";
-/// How the names of such files end.
+/// The extensions of CNI configuration files.
 const ENDS: [&str; 3] = [".conf", ".conflist", ".json"];
-/// Where plugins are.
+/// The directory of plugin binaries.
 const PLUGINS: &str = "/opt/cni/bin";
-/// What flannel's plugin reads, written by its agent.
+/// The file that flanneld writes and the flannel plugin reads.
 const SUBNET: &str = "/run/flannel/subnet.env";
 
-/// What comes of the configuration that is there.
+/// Returns whether CNI is unconfigured, broken or working.
 pub fn plugins(files: &dyn Files) -> Plugins {
     let all = files.list(FOLDER).unwrap_or_default().into_iter();
     let mut texts = all.filter_map(|(name, entry)| match entry.kind {

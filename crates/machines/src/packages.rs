@@ -1,23 +1,23 @@
-//! The packages of Kubernetes that a machine has, and where others come from.
+//! Debian packages of Kubernetes: installed and available versions.
 //!
-//! Models what dpkg and apt keep in files: /var/lib/dpkg/status, and the list of sources of
-//! pkgs.k8s.io, which has a repository for each minor version.
+//! Models the files of dpkg and apt: /var/lib/dpkg/status, and the source list for pkgs.k8s.io,
+//! which has one repository per minor version.
 
 use super::VERSION;
 use orrery_programs::files::{Files, Kind};
 use orrery_sim::SharedSort;
 
-/// What dpkg knows of packages.
+/// The dpkg status database.
 pub const STATUS: &str = "/var/lib/dpkg/status";
-/// Where apt looks for those of Kubernetes.
+/// The apt source list for Kubernetes.
 pub const SOURCES: &str = "/etc/apt/sources.list.d/kubernetes.list";
-/// The packages of Kubernetes.
+/// The names of the Kubernetes packages.
 pub const NAMES: [&str; 3] = ["kubeadm", "kubectl", "kubelet"];
-/// The last patch of each minor version.
+/// The latest patch of each minor version.
 const RELEASES: [(&str, u32); 3] = [("1.34", 7), ("1.35", 4), ("1.36", 2)];
 const URL: &str = "https://pkgs.k8s.io/core:/stable:/v";
 
-/// Whether there is such a version of Kubernetes, as `1.35.4`.
+/// Returns whether `version`, such as `1.35.4`, is a known Kubernetes release.
 pub fn is_release(version: &str) -> bool {
     RELEASES.iter().any(|(minor, last)| {
         let patch = version.strip_prefix(minor).and_then(|rest| rest.strip_prefix('.'));
@@ -25,18 +25,17 @@ pub fn is_release(version: &str) -> bool {
     })
 }
 
-/// A package that is installed.
+/// An installed package.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Package {
-    /// Its name.
     pub name: String,
-    /// Its version, such as `1.36.2-1.1`.
+    /// The package version, such as `1.36.2-1.1`.
     pub version: String,
-    /// Whether it is to stay as it is.
+    /// True after `apt-mark hold`.
     pub is_held: bool,
 }
 
-/// The packages that a machine begins with, as dpkg writes them.
+/// Returns the initial dpkg status file.
 pub fn status() -> String {
     let one = |name: &str| Package {
         name: name.to_owned(),
@@ -46,13 +45,13 @@ pub fn status() -> String {
     written(&NAMES.map(one))
 }
 
-/// The list of sources that a machine begins with.
+/// Returns the initial apt source list.
 pub fn sources() -> String {
     let minor = VERSION.rsplit_once('.').map_or(VERSION, |(minor, _)| minor);
     format!("deb [signed-by=/etc/apt/keyrings/kubernetes-apt-keyring.gpg] {URL}{minor}/deb/ /\n")
 }
 
-/// Packages, as dpkg writes them.
+/// Formats packages as a dpkg status file.
 pub fn written(all: &[Package]) -> String {
     let one = |Package { name, version, is_held }: &Package| {
         let wanted = if *is_held { "hold" } else { "install" };
@@ -72,7 +71,7 @@ fn text(path: &str, files: &dyn Files) -> String {
     }
 }
 
-/// The packages of a machine.
+/// Parses the installed packages from the dpkg status file.
 pub fn installed(files: &dyn Files) -> Vec<Package> {
     let text = text(STATUS, files);
     let read = |stanza: &str| {
@@ -90,7 +89,7 @@ pub fn installed(files: &dyn Files) -> Vec<Package> {
     text.split("\n\n").filter_map(read).collect()
 }
 
-/// The version of Kubernetes that a program on a machine has, such as `1.36.2`.
+/// Returns the Kubernetes version of an installed package, such as `1.36.2`.
 pub fn version(name: &str, files: &dyn Files) -> String {
     let found = installed(files).into_iter().find(|package| package.name == name);
     let found = found.map(|package| package.version);
@@ -98,7 +97,7 @@ pub fn version(name: &str, files: &dyn Files) -> String {
     plain.unwrap_or(VERSION).to_owned()
 }
 
-/// The versions that apt can install, the newest first.
+/// Returns the versions that apt can install, newest first.
 pub fn available(files: &dyn Files) -> Vec<String> {
     let text = text(SOURCES, files);
     let lines = text.lines().filter(|line| line.trim_start().starts_with("deb "));
@@ -117,7 +116,7 @@ pub fn available(files: &dyn Files) -> Vec<String> {
     all
 }
 
-/// A version as something to compare: `1.36.2-1.1` is the same as `v1.36.2`.
+/// Parses a version into major, minor and patch; `1.36.2-1.1` equals `v1.36.2`.
 pub fn number(version: &str) -> (u32, u32, u32) {
     let plain = version.trim_start_matches('v').split('-').next().unwrap_or_default();
     let mut parts = plain.split('.').map(|part| part.parse().unwrap_or_default());

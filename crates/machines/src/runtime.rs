@@ -1,13 +1,13 @@
-//! What comes of starting a container runtime with its configuration.
+//! Container runtime startup: validates the runtime's configuration file.
 //!
-//! Models how containerd, CRI-O and dockerd refuse a file that they cannot read, and containerd's
-//! `disabled_plugins`. Their other settings change nothing here.
+//! Models how containerd, CRI-O and dockerd reject an unparsable file, and containerd's
+//! `disabled_plugins`. All other settings are ignored.
 
 use super::{Engine, text_of};
 use orrery_manifest as manifest;
 use orrery_programs::files::Files;
 
-/// What `containerd config default` prints, as far as it matters here.
+/// The relevant part of the output of `containerd config default`.
 pub const CONTAINERD: &str = "version = 3\n\n\
     [plugins.'io.containerd.cri.v1.images'.pinned_images]\n  \
     sandbox = 'registry.k8s.io/pause:3.10.2'\n\n\
@@ -18,7 +18,7 @@ pub const CONTAINERD: &str = "version = 3\n\n\
 const CRIO: &str = "[crio.runtime]\ndefault_runtime = \"crun\"\ncgroup_manager = \"systemd\"\n";
 const DOCKER: &str = "{\n  \"exec-opts\": [\"native.cgroupdriver=systemd\"]\n}\n";
 
-/// The path of a runtime's configuration, and the text that it is installed with.
+/// Returns the path and initial contents of a runtime's configuration file.
 pub const fn configuration(engine: Engine) -> (&'static str, &'static str) {
     match engine {
         Engine::Containerd => ("/etc/containerd/config.toml", CONTAINERD),
@@ -27,11 +27,11 @@ pub const fn configuration(engine: Engine) -> (&'static str, &'static str) {
     }
 }
 
-/// Whether a runtime that starts now serves the CRI. Without a file it has its defaults.
+/// Returns whether a runtime that starts now serves the CRI. A missing file means defaults.
 ///
 /// # Errors
 ///
-/// What it says before it ends.
+/// Returns the message that the runtime prints before exiting.
 pub fn start(engine: Engine, files: &dyn Files) -> Result<bool, String> {
     let (path, _) = configuration(engine);
     let text = text_of(path, files).unwrap_or_default();
@@ -54,7 +54,7 @@ pub fn start(engine: Engine, files: &dyn Files) -> Result<bool, String> {
     }
 }
 
-/// What a client of the CRI says of a socket at which nobody listens.
+/// Returns a CRI client's error for a socket with no listener.
 pub fn nobody_at(socket: &str) -> String {
     let why = format!(
         "Unavailable desc = connection error: desc = \"transport: Error while dialing: dial unix \
@@ -63,7 +63,7 @@ pub fn nobody_at(socket: &str) -> String {
     refusal(socket, &why)
 }
 
-/// What it says of one at which containerd listens without its plugin for the CRI.
+/// Returns a CRI client's error for a containerd socket with the CRI plugin disabled.
 pub fn no_cri_at(socket: &str) -> String {
     refusal(socket, "Unimplemented desc = unknown service runtime.v1.RuntimeService")
 }
@@ -75,8 +75,8 @@ fn refusal(socket: &str, why: &str) -> String {
     )
 }
 
-/// The keys of a TOML text, each with its value as it is written. It finds the mistakes that people
-/// make by hand; a whole parser would make the page larger for nothing more.
+/// Parses TOML into keys and raw values. Catches common editing errors only; a full parser would
+/// add to the page's size for no benefit.
 fn toml(text: &str) -> Result<Vec<(&str, String)>, String> {
     let (mut settings, mut lines) = (Vec::new(), text.lines().map(without_comment).zip(1..));
     while let Some((line, number)) = lines.next() {

@@ -1,19 +1,19 @@
-//! The arguments of `ssh`.
+//! `ssh` argument parsing.
 //!
-//! Models ssh(1) of OpenSSH. Everybody who can log in may, with a key that is not asked about.
+//! Models ssh(1) of OpenSSH. Authentication always succeeds, and keys are never checked.
 
 use orrery_api::Str;
 
-/// Flags that have a value.
+/// Flags that take a value.
 const VALUED: &str = "BbcDEeFIiJLlmOoPpQRSWw";
 const USAGE: &str = "usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-l login_name]\n           \
                      [-o option] [-p port] destination [command [argument ...]]\n";
 
-/// The machine that is meant, and what is to be run there; without that somebody types.
+/// Returns the destination host and the remote command, which is `None` for an interactive session.
 ///
 /// # Errors
 ///
-/// How it is used.
+/// Returns the usage text if there is no destination.
 pub fn read(args: &[Str]) -> Result<(String, Option<Str>), String> {
     let (mut rest, mut is_done) = (args, false);
     while let [flag, behind @ ..] = rest

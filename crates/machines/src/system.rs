@@ -1,4 +1,4 @@
-//! The files of the machine itself, of containerd and of the pod network.
+//! The base OS files of a machine, including container runtime and CNI configuration.
 //!
 //! Models Debian 12 with containerd, and the packages `kubelet` and `kubernetes-cni` of
 //! pkgs.k8s.io.
@@ -24,10 +24,10 @@ const DROP_IN: &str = "# Note: This dropin only works with kubeadm and kubelet v
     $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS\n";
 const CRICTL: &str = "runtime-endpoint: unix:///run/containerd/containerd.sock\n\
     image-endpoint: unix:///run/containerd/containerd.sock\n";
-/// The programs of the pod network.
+/// The CNI plugin binaries.
 const PLUGINS: [&str; 6] = ["bridge", "host-local", "loopback", "portmap", "ptp", "tuning"];
 
-/// Puts what an installed machine has on its disk.
+/// Writes the files of a freshly installed machine.
 pub fn install(about: &About, disk: &mut Disk) {
     let folders = [
         "/etc/cni/net.d",
@@ -81,13 +81,13 @@ pub fn install(about: &About, disk: &mut Disk) {
         disk.put(&format!("/opt/cni/bin/{name}"), program.with_mode(0o755));
     }
     if about.master.is_some() && about.has_joined {
-        // root has used kubectl there.
+        // The cache exists because root has already run kubectl on this master.
         disk.folder("/root/.kube/cache", 0o750);
         store(disk);
     }
 }
 
-/// Puts what etcd stores on a disk.
+/// Writes the initial etcd data directory.
 pub fn store(disk: &mut Disk) {
     disk.folder("/var/lib/etcd", 0o700);
     for (name, entry) in etcd::files(0) {

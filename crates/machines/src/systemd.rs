@@ -1,8 +1,8 @@
-//! Unit files: what systemd has read of them, and which command they come to.
+//! systemd unit files: loads units and drop-ins, and resolves their command lines.
 //!
 //! Models systemd.service(5) and systemd.exec(5) for `ExecStart`, `Environment` and
-//! `EnvironmentFile`. systemd reads units when the machine boots and on `daemon-reload`, files of
-//! variables at every start.
+//! `EnvironmentFile`. systemd reads units at boot and on `daemon-reload`, and environment files at
+//! every start.
 
 use std::sync::Arc;
 
@@ -12,17 +12,17 @@ use orrery_programs::files::{Files, account};
 use orrery_programs::words_of;
 use orrery_sim::VecMap;
 
-/// Where units are; the first that has one counts.
+/// The unit search path, highest precedence first.
 const FOLDERS: [&str; 2] = ["/etc/systemd/system", "/usr/lib/systemd/system"];
-/// A command has no more words than this.
+/// Maximum number of arguments in a command.
 const WORDS_MAX: usize = 1000;
 
-/// The services that systemd knows: for each its file and its drop-ins, with their texts.
+/// The loaded services: for each, the path and text of its unit file and drop-ins.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Units(Arc<VecMap<Str, Vec<(Str, Str)>>>);
 
 impl Units {
-    /// Reads all of them.
+    /// Loads all service units from disk.
     pub fn read(files: &dyn Files) -> Self {
         let within = |folder: String| {
             let all = manifest::texts(&folder, files).into_iter();
@@ -43,19 +43,19 @@ impl Units {
         Self(Arc::new(both("").into_iter().filter_map(unit).collect()))
     }
 
-    /// The files of a service, with their texts.
+    /// Returns the path and text of a service's unit file and drop-ins.
     pub fn files(&self, name: &str) -> &[(Str, Str)] {
         self.0.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// The number of the user as whom a service runs; `None` if the machine has no such user.
+    /// Returns the UID of a service's `User`, or `None` if that user does not exist.
     pub fn user(&self, name: &str, files: &dyn Files) -> Option<u32> {
         let lines = self.files(name).iter().flat_map(|(_, text)| text.lines());
         let user = lines.rev().find_map(|line| line.trim().strip_prefix("User=")).unwrap_or("root");
         account(&text_of("/etc/passwd", files).unwrap_or_default(), user)
     }
 
-    /// The file that says how a service is started, and the words of its command.
+    /// Returns the file with the effective `ExecStart`, and its arguments with variables expanded.
     pub fn command(&self, name: &str, files: &dyn Files) -> Option<(Str, Vec<Str>)> {
         let (mut variables, mut start) = (VecMap::new(), None);
         let mut assign = |line: &str| {
@@ -90,18 +90,17 @@ impl Units {
     }
 }
 
-/// What systemd says of a service whose user does not exist.
+/// systemd's error for a service whose user does not exist.
 pub const NO_USER: &str = "Failed to determine user credentials: No such process";
 
-/// Why systemd cannot run a command, if it does not name the program where it is installed.
+/// Returns systemd's error if `command` does not run the executable at `installed`.
 pub fn not_found(command: &[Str], installed: &str) -> Option<String> {
     let program = command.first().map_or("", Str::as_str);
     (program != installed)
         .then(|| format!("Failed to locate executable {program}: No such file or directory"))
 }
 
-/// Puts the control plane on a master as somebody does who installs it by hand: as services, with
-/// the flags that kubeadm would give it.
+/// Installs the control plane "the hard way": as systemd services with kubeadm's flags.
 pub(super) fn install(about: &About, disk: &mut Disk) {
     let member = |(name, ip): &(Str, Str)| format!("{name}=https://{ip}:2380");
     let members = about.masters.iter().map(member).collect::<Vec<_>>().join(",");

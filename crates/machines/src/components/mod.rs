@@ -1,8 +1,7 @@
-//! What comes of starting a program of the control plane with the flags of its manifest, on a
-//! machine with these files.
+//! Control plane component startup: validates a component's flags and files against a machine.
 //!
-//! Models how the programs of Kubernetes and etcd read their flags and open their files. What they
-//! find wrong they say in a line of their log, and end. What is well they do elsewhere.
+//! Models how the Kubernetes components and etcd parse flags and open files. On an error they log a
+//! line and exit. Components that start successfully are simulated elsewhere.
 
 mod store;
 pub mod values;
@@ -15,18 +14,18 @@ use orrery_kubelet::workload::words;
 use orrery_programs::files::{Entry, Fault, Files};
 use orrery_sim::{Duration, Time};
 
-/// The flags that each program has.
+/// The flags that each component accepts, and other named lists.
 const FLAGS: &str = include_str!("flags.txt");
-/// How long a program takes until it has read its flags, and its files.
+/// The time from process start until flags are parsed; `FILES_OPENED` is the same for files.
 const READ: Duration = Duration::from_millis(80);
 const OPENED: Duration = Duration::from_millis(400);
-/// How long an API server tries to reach etcd.
+/// The time for which an API server tries to reach etcd.
 const UNREACHABLE: Duration = Duration::from_secs(20);
 
-/// Where etcd gives up its start, and what it calls that.
+/// The caller and message of etcd's fatal startup log line.
 const DISCOVERY: (&str, &str) = ("etcdmain/etcd.go:183", "discovery failed");
 
-/// The flags of a program, or of what others take from; none if there is no such program.
+/// Returns a named list from flags.txt with `+` includes expanded; empty for an unknown name.
 fn flags_of(program: &str) -> Vec<&'static str> {
     let of = |line: &&str| line.split_once(':').is_some_and(|(name, _)| name == program);
     let line = FLAGS.lines().find(of).and_then(|line| line.split_once(':'));
@@ -38,16 +37,16 @@ fn flags_of(program: &str) -> Vec<&'static str> {
     all.collect()
 }
 
-/// A flag as it is written.
+/// A command-line flag.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Flag {
-    /// Its name.
+    /// The name without leading dashes.
     pub name: String,
-    /// What it is set to.
+    /// The value; empty if none was given.
     pub value: String,
 }
 
-/// Reads the flags of a command.
+/// Parses the flags of a command line.
 pub fn flags(words: &[Str]) -> Vec<Flag> {
     let mut rest = words.iter().peekable();
     let mut all = Vec::new();
@@ -67,12 +66,12 @@ pub fn flags(words: &[Str]) -> Vec<Flag> {
     all
 }
 
-/// A line in the log of a container.
+/// Formats a klog line for a container log.
 fn log(level: char, from: &str, text: &str, at: Time) -> String {
     klog::line(level, at, 1, from, text)
 }
 
-/// A program that has read its flags ends with a complaint.
+/// Returns the failure of a component that parsed its flags and then logs "command failed".
 fn failed(name: &str, why: &str, after: Duration, now: Time) -> Failure {
     let mut lines = Vec::new();
     if name != "kube-apiserver" {
@@ -84,7 +83,8 @@ fn failed(name: &str, why: &str, after: Duration, now: Time) -> Failure {
     Failure { after, code: 1, lines }
 }
 
-/// A program that has led could not renew its lease, and ends. Models what OnStoppedLeading says.
+/// Returns the failure of a leader that could not renew its lease. Models the log lines of
+/// OnStoppedLeading.
 pub fn lease_lost(name: &str, started: Time, now: Time) -> Failure {
     let after = now.since(started);
     let renew = format!(
@@ -101,16 +101,16 @@ pub fn lease_lost(name: &str, started: Time, now: Time) -> Failure {
     Failure { after, code: 1, lines }
 }
 
-/// What comes of starting the program `name` in a pod at `now`.
+/// Runs the startup checks of component `name` in `pod` at `now`.
 ///
 /// # Errors
 ///
-/// How it fails.
+/// Returns the exit code and log lines if the component fails to start.
 pub fn start(name: &str, pod: &Typed<Pod>, files: &dyn Files, now: Time) -> Result<(), Failure> {
     let Some(container) = pod.spec.containers.first() else { return Ok(()) };
     let words = words(container, &[]);
     let program = words.first().map(|word| word.rsplit('/').next().unwrap_or_default());
-    // What has no image is a service.
+    // A container without an image represents a systemd service.
     if let Some(why) = super::systemd::not_found(&words, &format!("/usr/local/bin/{name}"))
         .filter(|_| container.image.is_empty())
     {
@@ -170,7 +170,7 @@ pub fn start(name: &str, pod: &Typed<Pod>, files: &dyn Files, now: Time) -> Resu
     store::trouble(name, &given, &visible, now).map_or(Ok(()), Err)
 }
 
-/// How a program ends whose user does not exist, or may not write to the folder of its data.
+/// Returns the failure if the user does not exist or cannot write to the data directory.
 fn unfit_user(given: &[Flag], visible: &Visible<'_>) -> Option<Failure> {
     let Some(user) = visible.user() else {
         let lines = vec![(Duration::ZERO, super::systemd::NO_USER.to_owned())];
@@ -182,7 +182,7 @@ fn unfit_user(given: &[Flag], visible: &Visible<'_>) -> Option<Failure> {
     (!entry.allows(user, &[], 7)).then(|| told("fatal", DISCOVERY, &why, OPENED))
 }
 
-/// etcd, which has these flags, ends because the disk is full.
+/// Returns the failure of an etcd with these flags whose disk is full.
 pub fn no_room(flags: &[Flag]) -> Failure {
     let given = flags.iter().find(|flag| flag.name == "data-dir");
     let folder = given.map_or("/var/lib/etcd", |flag| &flag.value);
@@ -191,7 +191,7 @@ pub fn no_room(flags: &[Flag]) -> Failure {
     told("fatal", DISCOVERY, &why, OPENED)
 }
 
-/// Whether a text is a range of addresses, such as `10.96.0.0/12`.
+/// Returns whether `text` is a CIDR, such as `10.96.0.0/12`.
 fn is_range(text: &str) -> bool {
     let Some((ip, length)) = text.split_once('/') else { return false };
     let most = match ip.parse::<std::net::IpAddr>() {
@@ -202,12 +202,12 @@ fn is_range(text: &str) -> bool {
     length.parse::<u8>().is_ok_and(|length| length <= most)
 }
 
-/// etcd ends because its flags cannot work together.
+/// Returns the failure of an etcd whose flags are inconsistent.
 pub fn unverified(why: &str) -> Failure {
     told("warn", ("etcdmain/etcd.go:75", "failed to verify flags"), why, READ)
 }
 
-/// etcd ends with a line of its own, which is JSON.
+/// Returns an etcd failure with one JSON log line.
 fn told(level: &str, (caller, text): (&str, &str), why: &str, after: Duration) -> Failure {
     let line = format!(
         "{{\"level\":\"{level}\",\"caller\":\"{caller}\",\"msg\":\"{text}\",\"error\":{}}}\n",
@@ -216,7 +216,7 @@ fn told(level: &str, (caller, text): (&str, &str), why: &str, after: Duration) -
     Failure { after, code: 1, lines: vec![(after, line)] }
 }
 
-/// The flags that name files which must be there, in the order in which they are opened.
+/// Returns the flags that name required files, in the order in which the files are opened.
 fn given_files<'a>(name: &str, given: &'a [Flag]) -> impl Iterator<Item = &'a Flag> {
     let first = match name {
         "kube-apiserver" => "service-account",
@@ -232,7 +232,7 @@ fn given_files<'a>(name: &str, given: &'a [Flag]) -> impl Iterator<Item = &'a Fl
     early.into_iter().chain(late)
 }
 
-/// What a program says of a file that is not there, if it is not.
+/// Returns the component's error if the file that a flag names cannot be read.
 fn trouble(name: &str, flag: &Flag, visible: &Visible<'_>) -> Option<String> {
     let path = &flag.value;
     let is_kubeconfig = flag.name.ends_with("kubeconfig");

@@ -1,7 +1,7 @@
-//! Whether an API server comes to an understanding with its etcd.
+//! The API server's connection to etcd at startup.
 //!
-//! Models what storagebackend/factory and gRPC say when nobody listens where etcd is looked for,
-//! and when one of the two does not believe the other's certificate.
+//! Models the errors of storagebackend/factory and gRPC when nothing listens at the etcd endpoint,
+//! or when either side does not trust the other's certificate.
 
 use super::{Flag, OPENED, UNREACHABLE, failed, log};
 use crate::Certificate;
@@ -10,11 +10,11 @@ use orrery_kubelet::cri::Failure;
 use orrery_programs::files::{Entry, Fault, Kind};
 use orrery_sim::Time;
 
-/// What the member of a master shows, and the authority that it believes.
+/// The serving certificate of the local etcd member; `ETCD_CA` is the CA that it trusts.
 const SERVER: &str = "/etc/kubernetes/pki/etcd/server.crt";
 const AUTHORITY: &str = "/etc/kubernetes/pki/etcd/ca.crt";
 
-/// How an API server with these flags ends, if it does not get at its store.
+/// Returns the failure of an API server with these flags that cannot connect to etcd.
 pub fn trouble(name: &str, given: &[Flag], visible: &Visible<'_>, now: Time) -> Option<Failure> {
     let servers = given.iter().find(|flag| flag.name == "etcd-servers")?;
     let address = servers.value.trim_start_matches("https://");
@@ -34,7 +34,7 @@ pub fn trouble(name: &str, given: &[Flag], visible: &Visible<'_>, now: Time) -> 
     Some(failure)
 }
 
-/// Why one of them ends the connection, if it does.
+/// Returns the TLS error if either side rejects the other's certificate.
 fn distrust(given: &[Flag], visible: &Visible<'_>) -> Option<&'static str> {
     let own = |name: &str| {
         let flag = given.iter().find(|flag| flag.name == name)?;

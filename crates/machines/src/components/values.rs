@@ -1,6 +1,6 @@
-//! The values of flags: which a program refuses, and which flags change nothing here.
+//! Flag value validation, and which flags the simulation honors.
 //!
-//! Models pflag, and Validate of the programs' options.
+//! Models pflag and the Validate methods of the components' options.
 
 use super::{Flag, flags_of};
 use crate::manifest::Visible;
@@ -9,7 +9,7 @@ use orrery_api::{Value, parse_duration, quote};
 use orrery_manifest as manifest;
 use orrery_programs::files::Kind;
 
-/// What the programs say of a cloud that is named in `--cloud-provider`.
+/// Returns the error for a `--cloud-provider` value other than empty or `external`.
 pub fn foreign_cloud(name: &str) -> Option<String> {
     (!matches!(name, "" | "external")).then(|| {
         format!(
@@ -20,7 +20,7 @@ pub fn foreign_cloud(name: &str) -> Option<String> {
     })
 }
 
-/// Why a value is not of the type of its flag.
+/// Returns the pflag error if a value does not parse as the flag's type.
 pub fn mistyped(Flag { name, value }: &Flag) -> Option<String> {
     let is = |list: &str| flags_of(list).contains(&name.as_str());
     let why = match name.as_str() {
@@ -36,7 +36,7 @@ pub fn mistyped(Flag { name, value }: &Flag) -> Option<String> {
     Some(format!("invalid argument {} for \"--{name}\" flag: {why}", quote(value)))
 }
 
-/// Why a program cannot work with a value.
+/// Returns the validation error if a component rejects a flag's value.
 pub fn invalid(
     program: &str,
     Flag { name, value }: &Flag,
@@ -57,7 +57,7 @@ pub fn invalid(
         "controllers" => {
             format!("{} is not in the list of known controllers", stranger("controllers")?)
         }
-        // etcd has gates of its own.
+        // etcd has its own set of feature gates.
         "feature-gates" if program != "etcd" => Gates::read(value).err()?,
         "cloud-provider" => foreign_cloud(value)?,
         "audit-policy-file" => {
@@ -70,18 +70,18 @@ pub fn invalid(
     })
 }
 
-/// The first and the last port of `30000-32767`.
+/// Parses a port range such as `30000-32767` into its first and last port.
 pub fn ports(value: &str) -> Option<(i64, i64)> {
     let (first, last) = value.split_once('-')?;
     let (first, last): (u16, u16) = (first.parse().ok()?, last.parse().ok()?);
     (0 < first && first <= last).then_some((first.into(), last.into()))
 }
 
-/// The audit policy in a file.
+/// Loads the audit policy from a file.
 ///
 /// # Errors
 ///
-/// Why it is none.
+/// Fails if the file is unreadable, malformed or has no rules.
 pub fn audit_policy(path: &str, visible: &Visible<'_>) -> Result<Value, String> {
     let Ok(Kind::Text(text)) = visible.entry(path).map(|entry| entry.kind) else {
         return Err("failed to read file".to_owned());
@@ -97,11 +97,12 @@ pub fn audit_policy(path: &str, visible: &Visible<'_>) -> Result<Value, String> 
     }
 }
 
-/// Whether `--controllers` lets the controller of this name run. Models IsControllerEnabled.
+/// Returns whether the `--controllers` value enables this controller. Models IsControllerEnabled.
 pub fn is_enabled(controller: &str, value: &str) -> bool {
     let plain = |name: &str| name.trim_end_matches("-controller").replace('-', "");
     let mut known = flags_of("controllers").into_iter();
-    // What runs in another program upstream cannot be switched off here.
+    // Controllers that upstream runs outside kube-controller-manager cannot be disabled by this
+    // flag.
     let Some(names) = known.find(|names| names.split('=').any(|it| plain(it) == plain(controller)))
     else {
         return true;
@@ -113,7 +114,7 @@ pub fn is_enabled(controller: &str, value: &str) -> bool {
     said.map_or(is_usual && value.split(',').any(|it| it == "*"), |it| !it.starts_with('-'))
 }
 
-/// Whether the simulation heeds all that a flag says.
+/// Returns whether the simulation honors a flag, including every item of a list value.
 pub fn has_effect(flag: &Flag) -> bool {
     let heeded = flags_of("heeded");
     let is_list = flag.name.ends_with("-admission-plugins")

@@ -1,8 +1,7 @@
-//! The files that kubeadm leaves on a machine.
+//! The files that kubeadm writes on a machine.
 //!
-//! Models cmd/kubeadm/app/phases (certs, kubeconfig, controlplane, etcd, kubelet): the files beside
-//! this one, with the names and addresses of a machine filled in, and the certificates of its
-//! cluster.
+//! Models cmd/kubeadm/app/phases (certs, kubeconfig, controlplane, etcd, kubelet): the templates in
+//! this directory, rendered with a machine's names and addresses, and the cluster's certificates.
 
 mod objects;
 
@@ -16,7 +15,7 @@ use orrery_sim::{Duration, Time};
 
 pub use objects::{Kept, config_map, configuration, first_token, objects, usual_terms};
 
-/// The folder whose manifests the kubelet runs.
+/// The static pod directory.
 pub const MANIFESTS: &str = "/etc/kubernetes/manifests";
 const TEMPLATES: [(&str, &str); 4] = [
     ("etcd", include_str!("etcd.yaml")),
@@ -27,14 +26,14 @@ const TEMPLATES: [(&str, &str); 4] = [
 const KUBELET_CONFIG: &str = include_str!("kubelet-config.yaml");
 const PKI: &str = "/etc/kubernetes/pki";
 
-/// What goes with a minor version of Kubernetes: the tags of etcd, CoreDNS and the sandboxes.
+/// The image tags of etcd, CoreDNS and pause for each Kubernetes minor version.
 const COMPANIONS: [(&str, [&str; 3]); 3] = [
     ("1.36", ["3.6.8-0", "v1.14.2", "3.10.2"]),
     ("1.35", ["3.6.6-0", "v1.13.1", "3.10.1"]),
     ("1.34", ["3.6.5-0", "v1.12.1", "3.10.1"]),
 ];
 
-/// The tags of etcd, CoreDNS and the sandboxes that go with a version of Kubernetes.
+/// Returns the image tags of etcd, CoreDNS and pause for a Kubernetes version.
 pub fn companions(version: &str) -> [&'static str; 3] {
     let is_of = |minor: &str| {
         version.strip_prefix(minor).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
@@ -43,7 +42,7 @@ pub fn companions(version: &str) -> [&'static str; 3] {
     known.unwrap_or(&COMPANIONS[0]).1
 }
 
-/// The images that kubeadm pulls for a master before it begins.
+/// Returns the images that kubeadm pre-pulls on a master.
 pub fn images(version: &str, repository: &str) -> Vec<String> {
     let [etcd, dns, pause] = companions(version);
     let own = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
@@ -56,13 +55,13 @@ pub fn images(version: &str, repository: &str) -> Vec<String> {
     own.into_iter().chain(others).collect()
 }
 
-/// A manifest with the server and the versions of a cluster filled in.
+/// Renders a manifest template with the cluster's API server URL and versions.
 pub fn filled(template: &str, about: &About) -> String {
     let text = template.replace("$SERVER", &about.server);
     at_version(&text, VERSION, &about.version)
 }
 
-/// A manifest with the images of another version of Kubernetes.
+/// Rewrites a manifest's image tags from one Kubernetes version to another.
 pub fn at_version(manifest: &str, from: &str, to: &str) -> String {
     let text = manifest.replace(&format!(":v{from}"), &format!(":v{to}"));
     let tags = companions(from).into_iter().zip(companions(to));
@@ -72,9 +71,9 @@ pub fn at_version(manifest: &str, from: &str, to: &str) -> String {
     tags.fold(text, other)
 }
 
-/// The manifests of a master's control plane, by the names of their pods.
+/// Returns a master's static pod manifests, by pod name.
 pub fn manifests(about: &About) -> Vec<(&'static str, String)> {
-    // Every master was told of those that were there before it.
+    // Each master's `--initial-cluster` lists itself and the masters that joined before it.
     let known = about.master.map_or(0, |at| at + 1);
     let member = |(name, ip): &(Str, Str)| format!("{name}=https://{ip}:2380");
     let members: Vec<String> = about.masters.iter().take(known).map(member).collect();
@@ -89,10 +88,10 @@ pub fn manifests(about: &About) -> Vec<(&'static str, String)> {
     TEMPLATES.iter().map(|(name, template)| (*name, whole(template))).collect()
 }
 
-/// Puts what `kubeadm init` or `kubeadm join` writes on the disk of a machine.
+/// Writes the files of `kubeadm init` or `kubeadm join`.
 pub fn install(about: &About, disk: &mut Disk) {
     if !about.has_joined {
-        // The package of the kubelet brings this folder.
+        // The kubelet package creates this directory.
         return disk.folder(MANIFESTS, 0o755);
     }
     if !about.is_by_hand() {
@@ -128,7 +127,7 @@ pub fn install(about: &About, disk: &mut Disk) {
     }
 }
 
-/// The kubeconfig of who shows a certificate that is part of it, with the key of `label`.
+/// Returns a kubeconfig with an embedded client certificate and the key seeded by `label`.
 fn with_certificate(about: &About, label: &str, certificate: Certificate) -> String {
     let (authority, user) = (Authority::of_cluster(about), certificate.subject.common.clone());
     let data = |text: String| base64::encode(text.as_bytes());
@@ -140,28 +139,28 @@ fn with_certificate(about: &About, label: &str, certificate: Certificate) -> Str
     kubeconfig(about, &authority, &user, &shown)
 }
 
-/// The kubeconfig of another user, whose certificate is good from `now` on for a time.
+/// Returns a kubeconfig for an additional user, with a certificate valid from `now` for `validity`.
 pub fn of_user(about: &About, (user, group): (&str, &str), now: Time, life: Duration) -> String {
     let client = Authority::of_cluster(about).client(now);
     let (subject, not_after) = (Name::of(group, user), now + life);
     with_certificate(about, user, Certificate { subject, not_after, ..client })
 }
 
-/// The kubeconfig of another user, who shows a token.
+/// Returns a kubeconfig for an additional user who authenticates with a token.
 pub fn with_token(about: &About, user: &str, token: &str) -> String {
     kubeconfig(about, &Authority::of_cluster(about), user, &format!("    token: {token}\n"))
 }
 
-/// What `kubeadm` writes at `now` where a master is made.
+/// Returns the files that kubeadm writes at `now` when it sets up a master.
 pub fn created(about: &About, now: Time) -> Vec<(Str, Entry)> {
     let mut disk = Disk::new(now);
     install(about, &mut disk);
     super::system::store(&mut disk);
-    // A person copies that by themselves.
+    // The user has to copy admin.conf to /root/.kube/config.
     disk.into_entries().into_iter().filter(|(path, _)| !path.starts_with("/root")).collect()
 }
 
-/// What `kubeadm join` and the kubelet that it starts write at `now`.
+/// Returns the files that `kubeadm join` and the kubelet write at `now`.
 pub fn joined(about: &About, now: Time) -> Vec<(Str, Entry)> {
     let (mut disk, authority) = (Disk::new(now), Authority::of_cluster(about));
     disk.text(&format!("{PKI}/ca.crt"), 0o644, authority.own());
@@ -169,12 +168,12 @@ pub fn joined(about: &About, now: Time) -> Vec<(Str, Entry)> {
     disk.into_entries()
 }
 
-/// The configuration of a kubelet, as kubeadm writes it.
+/// Returns the KubeletConfiguration that kubeadm writes.
 pub fn kubelet_config() -> &'static str {
     KUBELET_CONFIG
 }
 
-/// The same with the socket of a machine's runtime.
+/// Returns the KubeletConfiguration with the machine's CRI socket.
 pub fn kubelet_config_of(about: &About) -> String {
     KUBELET_CONFIG.replace(super::Engine::Containerd.socket(), about.runtime.socket())
 }
@@ -190,7 +189,7 @@ fn kubeconfig(about: &About, authority: &Authority<'_>, user: &str, shown: &str)
     )
 }
 
-/// What the kubelet needs: its configuration and its certificates.
+/// Writes the kubelet's configuration, certificates and state files.
 fn kubelet(about: &About, disk: &mut Disk) {
     const HOME: &str = "/var/lib/kubelet";
     const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
@@ -224,7 +223,7 @@ fn kubelet(about: &About, disk: &mut Disk) {
     let label = format!("server of {}", about.name);
     disk.text(&format!("{HOME}/pki/kubelet.crt"), 0o644, server.to_pem(&about.luck, &label));
     disk.text(&format!("{HOME}/pki/kubelet.key"), 0o600, key(&about.luck, &label));
-    // What the kubelet keeps to itself.
+    // These are the kubelet's checkpoint files.
     let states = [
         ("allocated_pods_state", "{\"Data\":\"{\\\"entries\\\":{}}\",\"Checksum\":1177203902}"),
         (
@@ -249,7 +248,7 @@ fn kubelet(about: &About, disk: &mut Disk) {
     folders.iter().for_each(|(name, mode)| disk.folder(&format!("{HOME}/{name}"), *mode));
 }
 
-/// The certificates of a control plane, and their keys.
+/// Writes the control plane's certificates and keys.
 fn certificates(about: &About, kubernetes: &Authority<'_>, disk: &mut Disk) {
     let now = disk.now;
     let etcd = Authority { about, name: "etcd-ca", file: "etcd/ca" };
@@ -299,21 +298,21 @@ fn certificates(about: &About, kubernetes: &Authority<'_>, disk: &mut Disk) {
     disk.text(&format!("{PKI}/sa.pub"), 0o600, public_key(&about.luck, "sa"));
 }
 
-/// Who signs certificates.
+/// A certificate authority.
 pub struct Authority<'a> {
     about: &'a About,
     name: &'a str,
-    /// The file of its own certificate, below the folder of all of them.
+    /// The base name of the CA's certificate and key, relative to the PKI directory.
     file: &'a str,
 }
 
 impl<'a> Authority<'a> {
-    /// The one that the API server and all its clients trust.
+    /// Returns the cluster CA, which the API server and all its clients trust.
     pub fn of_cluster(about: &'a About) -> Self {
         Self { about, name: "kubernetes", file: "ca" }
     }
 
-    /// Its own certificate.
+    /// Returns the CA's self-signed certificate as PEM.
     pub fn own(&self) -> String {
         let name = Name::new(self.name);
         let now = self.about.installed;
@@ -324,12 +323,12 @@ impl<'a> Authority<'a> {
         own.to_pem(&self.about.luck, self.file)
     }
 
-    /// A certificate of `now` for a client that has no name yet.
+    /// Returns a client certificate issued at `now`, with an empty subject.
     fn client(&self, now: Time) -> Certificate {
         Certificate::new(Name::default(), Name::new(self.name), Usage::Client, now)
     }
 
-    /// Signs a certificate for the key that belongs to `label`.
+    /// Signs a certificate for the key seeded by `label`, and returns it as PEM.
     fn signed(&self, label: &str, certificate: Certificate) -> String {
         let issuer = Name::new(self.name);
         Certificate { issuer, ..certificate }.to_pem(&self.about.luck, label)

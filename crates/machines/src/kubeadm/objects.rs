@@ -1,8 +1,8 @@
-//! What kubeadm keeps in the cluster itself: its configuration, that of the kubelets, what machines
-//! are told that want to join, and who may do so.
+//! The API objects that kubeadm creates: its own and the kubelet's ConfigMaps, cluster-info,
+//! bootstrap RBAC and add-ons.
 //!
-//! Models cmd/kubeadm/app/phases/{uploadconfig,kubelet,bootstraptoken}. A bootstrap token is a
-//! Secret, here as there.
+//! Models cmd/kubeadm/app/phases/{uploadconfig,kubelet,bootstraptoken}. As upstream, a bootstrap
+//! token is a Secret.
 
 use super::{Authority, KUBELET_CONFIG, filled};
 use crate::About;
@@ -13,12 +13,12 @@ use orrery_sim::{Duration, Time};
 const CONFIGURATION: &str = include_str!("cluster-configuration.yaml");
 const DNS: &str = include_str!("coredns.yaml");
 const PROXY: &str = include_str!("kube-proxy.yaml");
-/// Whoever shows a bootstrap token is of this group.
+/// The group that bootstrap tokens authenticate as.
 const BOOTSTRAPPERS: &str = "system:bootstrappers:kubeadm:default-node-token";
-/// How long a bootstrap token lives unless somebody says otherwise.
+/// The default lifetime of a bootstrap token.
 const TOKEN_LIFE: Duration = Duration::from_secs(24 * 3600);
 
-/// Who has which role of the whole cluster: the binding, the role, and the subject.
+/// ClusterRoleBindings: binding name, role, subject kind and subject name.
 const BINDINGS: [(&str, &str, &str, &str); 6] = [
     ("cluster-admins", "cluster-admin", "Group", "kubeadm:cluster-admins"),
     (
@@ -42,10 +42,10 @@ const BINDINGS: [(&str, &str, &str, &str); 6] = [
         "system:nodes",
     ),
 ];
-/// A subject of a role: its kind and its name.
+/// An RBAC subject: kind and name.
 type Who = (&'static str, &'static str);
 
-/// Who may read which config map: the role, its namespace, the config map, and the subjects.
+/// Roles that grant read access to a ConfigMap: role name, namespace, ConfigMap and subjects.
 const READERS: [(&str, &str, &str, &[Who]); 3] = [
     (
         "kubelet-config",
@@ -67,7 +67,7 @@ const READERS: [(&str, &str, &str, &[Who]); 3] = [
     ),
 ];
 
-/// What a token that `kubeadm` makes at `now` is for unless it is told otherwise.
+/// Returns the default expiry, usages and groups of a token created at `now`.
 pub fn usual_terms(now: Time) -> Terms {
     Terms {
         description: String::new(),
@@ -77,7 +77,7 @@ pub fn usual_terms(now: Time) -> Terms {
     }
 }
 
-/// The configuration of the cluster, as kubeadm keeps it.
+/// Returns the ClusterConfiguration as kubeadm stores it.
 pub fn configuration(about: &About) -> String {
     let endpoint = match about.masters.len() {
         0 | 1 => String::new(),
@@ -86,7 +86,7 @@ pub fn configuration(about: &About) -> String {
     filled(CONFIGURATION, about).replace("$ENDPOINT", &endpoint).replace("$VERSION", &about.version)
 }
 
-/// A text as a block of YAML, so far in.
+/// Indents every line by `depth` spaces, for a YAML block scalar.
 fn block(text: &str, depth: usize) -> String {
     text.lines().map(|line| format!("{:depth$}{line}\n", "")).collect()
 }
@@ -108,23 +108,23 @@ fn binding(kind: &str, meta: &str, role: (&str, &str), who: &[(&str, &str)]) -> 
     )
 }
 
-/// The bootstrap token that a cluster begins with.
+/// Returns the cluster's initial bootstrap token.
 pub fn first_token(about: &About) -> Token {
     Token::random(&mut about.luck.split("the first bootstrap token"))
 }
 
-/// What kubeadm keeps in a cluster, by the phases that put it there.
+/// A set of API objects that one kubeadm phase creates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kept {
-    /// CoreDNS with its Service.
+    /// CoreDNS and its Service.
     Dns,
-    /// kube-proxy for every node.
+    /// The kube-proxy DaemonSet.
     Proxy,
-    /// What machines are told that want to join, and who may do so.
+    /// The cluster-info ConfigMap and the bootstrap RBAC rules.
     Discovery,
-    /// The configuration of kubelets.
+    /// The kubelet-config ConfigMap.
     Kubelets,
-    /// Its own, which is there when all the rest is.
+    /// The kubeadm-config ConfigMap. It is created last, so its presence implies all the others.
     Configuration,
 }
 
@@ -132,14 +132,14 @@ impl Kept {
     const ALL: [Self; 5] =
         [Self::Dns, Self::Proxy, Self::Discovery, Self::Kubelets, Self::Configuration];
 
-    /// The manifests.
+    /// Returns the objects as YAML.
     pub fn manifests(self, master: &About) -> String {
         match self {
             Self::Dns => filled(DNS, master),
             Self::Proxy => filled(PROXY, master),
             Self::Discovery => discovery(master),
             Self::Kubelets => {
-                // They are told of the runtime by a file of their own machine.
+                // Each kubelet gets its CRI socket from a per-node file instead.
                 let socket = "unix:///var/run/containerd/containerd.sock";
                 let text = KUBELET_CONFIG.replace(socket, "\"\"");
                 config_map("kube-system", "kubelet-config", "kubelet", &text)
@@ -152,7 +152,7 @@ impl Kept {
     }
 }
 
-/// The manifest of a config map with one text.
+/// Returns the manifest of a ConfigMap with one key.
 pub fn config_map(namespace: &str, name: &str, key: &str, text: &str) -> String {
     format!(
         "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {name}\n  namespace: \
@@ -161,7 +161,7 @@ pub fn config_map(namespace: &str, name: &str, key: &str, text: &str) -> String 
     )
 }
 
-/// What machines are told that want to join, and the roles that kubeadm gives.
+/// Returns the manifests of the cluster-info ConfigMap and kubeadm's RBAC objects.
 fn discovery(master: &About) -> String {
     let authority = base64::encode(Authority::of_cluster(master).own().as_bytes());
     let info = format!(
@@ -191,7 +191,8 @@ fn discovery(master: &About) -> String {
     all.join("---\n")
 }
 
-/// Everything that kubeadm keeps in a cluster, as manifests, with a first bootstrap token.
+/// Returns the manifests of all objects that kubeadm creates, including the initial bootstrap
+/// token.
 pub fn objects(master: &About) -> String {
     let token = first_token(master).manifest(&usual_terms(master.installed));
     let all = Kept::ALL.iter().map(|kept| kept.manifests(master));
@@ -214,7 +215,7 @@ mod tests {
             .collect();
         let has = |name: &str| names.iter().any(|known| known == name);
         assert!(has("cluster-info") && has("coredns") && has("kubeadm:get-nodes"), "{names:?}");
-        let last = documents.last().expect("there are some");
+        let last = documents.last().expect("the manifest list is not empty");
         let text = last.value.at_path(&["data", "ClusterConfiguration"]).text();
         assert!(text.contains("kubernetesVersion: v1.36.2\n"), "{text}");
     }

@@ -1,7 +1,7 @@
-//! `crictl`: what the container runtime of a machine knows, whatever the API says.
+//! `crictl`: the container runtime's view of a node, independent of the API server.
 //!
-//! Models cri-tools v1.36 with containerd. It works as long as containerd does, be there a kubelet
-//! and an API server or not.
+//! Models cri-tools v1.36 with containerd. It works whenever containerd runs, even without a
+//! kubelet or API server.
 
 use super::text::{ago, size, table};
 use super::{Deed, Look, Outcome, pods};
@@ -11,16 +11,16 @@ use orrery_kubelet::{Kubelet, Seen};
 use orrery_programs::regex::Regex;
 use orrery_sim::{SharedSort, Time};
 
-/// What stands in columns of identities.
+/// The length of truncated IDs in tables.
 const SHORT: usize = 13;
 
-/// The arguments of a command: flags, and the words without one.
+/// The flags and positional arguments of a crictl command.
 pub struct Args<'a> {
     all: &'a [&'a str],
 }
 
 impl<'a> Args<'a> {
-    /// Flags that have a value.
+    /// Flags that take a value.
     const VALUED: [&'static str; 14] = [
         "--image",
         "--label",
@@ -56,7 +56,8 @@ impl<'a> Args<'a> {
         at.and_then(|at| self.all.get(at + 1).copied()).or(inline)
     }
 
-    /// The words without flags.
+    /// Returns the positional arguments. Flags in `VALUE_FLAGS` are dropped anywhere; other flags
+    /// only before the first positional argument.
     pub fn words(&self) -> Vec<&'a str> {
         let mut words = Vec::new();
         let mut rest = self.all.iter();
@@ -71,7 +72,7 @@ impl<'a> Args<'a> {
     }
 }
 
-/// `crictl COMMAND`.
+/// Runs `crictl COMMAND`.
 pub fn crictl(args: &[&str], look: &Look<'_>) -> Outcome {
     let at = args.iter().position(|arg| !arg.starts_with('-'));
     let Some((command, rest)) = at.and_then(|at| args[at..].split_first()) else {
@@ -127,7 +128,7 @@ const HELP: &str = "NAME:\n   crictl - client for CRI\n\nUSAGE:\n   crictl [glob
     stop     Stop one or more running containers\n   version  Display runtime version \
     information\n";
 
-/// A complaint of crictl's own.
+/// Returns a failure with an error line in crictl's log format.
 pub fn complaint(text: &str, now: Time) -> Outcome {
     let time = Timestamp::at(now);
     let text = Value::from(text).to_json();
@@ -143,12 +144,12 @@ fn missing(id: &str, now: Time) -> Outcome {
     complaint(&why, now)
 }
 
-/// The first digits of an identity.
+/// Truncates an ID for display.
 pub fn short(id: impl ToString) -> String {
     id.to_string().chars().take(SHORT).collect()
 }
 
-/// How a run is.
+/// Returns the CRI state name of a container.
 pub fn state(run: &Container) -> &'static str {
     match (run.is_running(), run.exited()) {
         (true, _) => "Running",
@@ -157,17 +158,18 @@ pub fn state(run: &Container) -> &'static str {
     }
 }
 
-/// Whether a text has what `--name` looks for, which is a regular expression.
+/// Returns whether `text` matches the `--name` regular expression; an empty pattern matches all.
 fn fits(text: &str, pattern: &str) -> bool {
     pattern.is_empty() || Regex::new(pattern, true, false).is_some_and(|regex| regex.is_in(text))
 }
 
-/// When a run was made, for the order in which runs are shown.
+/// Returns the time shown as CREATED and used for sorting: the container's start, or else the
+/// pod's.
 fn since(seen: &Seen<'_>, run: &Container) -> Time {
     run.times().map_or(seen.since(), |(started, _)| started)
 }
 
-/// The digest in the name of an image.
+/// Strips everything up to `sha256:` from an image reference.
 pub fn digest(image: &str) -> &str {
     image.rsplit_once("sha256:").map_or(image, |(_, digest)| digest)
 }
@@ -284,7 +286,7 @@ fn images(args: &Args<'_>, kubelet: &Kubelet) -> Outcome {
     Outcome::said(table(&rows))
 }
 
-/// `crictl info`: whether the runtime and its network are ready.
+/// Runs `crictl info`, which reports the RuntimeReady and NetworkReady conditions.
 fn info(look: &Look<'_>) -> Outcome {
     let trouble = look.kubelet.and_then(|kubelet| kubelet.runtime().trouble(look.now));
     let condition = |kind: &str, trouble: Option<(&str, &str)>| {
@@ -339,7 +341,7 @@ fn inspect(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     Outcome::said(text)
 }
 
-/// What `crictl inspect` tells of a container, as far as it is simulated.
+/// Returns the simulated subset of the `crictl inspect` output for a container.
 fn status(seen: &Seen<'_>, run: &Container) -> Value {
     let (key, times) = (seen.key(), run.times());
     let time = |at: Option<Time>| {

@@ -1,7 +1,7 @@
-//! `ctr`: the containers of a machine as containerd itself names them.
+//! `ctr`: containerd's own client.
 //!
-//! Models containerd 2's ctr. Containers of pods are in the namespace `k8s.io`, or in `moby` where
-//! Docker has made them.
+//! Models containerd 2's ctr. Pod containers are in the namespace `k8s.io`, or in `moby` if Docker
+//! created them.
 
 use super::foreign::{self, Listed};
 use super::{Deed, Look, Outcome, crictl};
@@ -11,7 +11,7 @@ use orrery_sim::{Duration, SharedSort};
 const RUNTIME: &str = "io.containerd.runc.v2";
 const MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";
 
-/// Rows in columns, with so many spaces between them, behind the last one, too.
+/// Formats rows as columns, padding each with `gap` spaces, including the last.
 fn columns(rows: &[Vec<String>], gap: usize) -> String {
     let count = rows.first().map_or(0, Vec::len);
     let width = |at: usize| {
@@ -26,17 +26,17 @@ fn columns(rows: &[Vec<String>], gap: usize) -> String {
     rows.iter().map(line).collect()
 }
 
-/// The namespace of containerd that has the containers of pods.
+/// Returns the containerd namespace that holds pod containers.
 pub fn namespace_of_pods(look: &Look<'_>) -> &'static str {
     if look.about.runtime == Engine::Docker { "moby" } else { "k8s.io" }
 }
 
-/// A row of texts.
+/// Converts cells to an owned table row.
 pub fn head<const N: usize>(names: [&str; N]) -> Vec<String> {
     names.map(str::to_owned).to_vec()
 }
 
-/// The namespace that flags name, and the words beside them.
+/// Removes global flags from `args`, and returns the namespace and the remaining arguments.
 pub fn words<'a>(args: &[&'a str], otherwise: &'a str) -> (&'a str, Vec<&'a str>) {
     let (mut namespace, mut words, mut rest) = (otherwise, Vec::new(), args.iter());
     while let Some(arg) = rest.next() {
@@ -52,7 +52,7 @@ pub fn words<'a>(args: &[&'a str], otherwise: &'a str) -> (&'a str, Vec<&'a str>
     (namespace, words)
 }
 
-/// `ctr [-n NAMESPACE] COMMAND`.
+/// Runs `ctr [-n NAMESPACE] COMMAND`.
 pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
     let (namespace, words) = words(args, "default");
     let socket = "/run/containerd/containerd.sock";
@@ -114,7 +114,7 @@ pub fn ctr(args: &[&str], look: &Look<'_>) -> Outcome {
     }
 }
 
-/// The commands that change something.
+/// Runs the subcommands that change state.
 fn change(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let plain: Vec<&str> = words.iter().copied().filter(|word| !word.starts_with('-')).collect();
     Ok(match plain[..] {
@@ -150,7 +150,7 @@ fn change(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, S
     })
 }
 
-/// `2.9 MiB`, as images are measured.
+/// Formats a size in binary units, such as `2.9 MiB`.
 fn binary(bytes: u64) -> String {
     let (mut value, mut unit) = (bytes as f64, 0);
     while value >= 1024.0 && unit < 3 {

@@ -1,7 +1,6 @@
-//! `docker` and `nerdctl`, which was made to be used like it.
+//! `docker` and the Docker-compatible `nerdctl`.
 //!
-//! Docker shows the containers of pods among all others; nerdctl shows those of one namespace of
-//! containerd.
+//! Docker lists pod containers together with all others; nerdctl lists one containerd namespace.
 
 use super::ctr::{self, head};
 use super::foreign::{self, Listed};
@@ -11,10 +10,10 @@ use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
 use orrery_sim::{Duration, SharedSort};
 
-/// Flags that have a value.
+/// Flags that take a value.
 const VALUED: [&str; 8] = ["--env", "--name", "--network", "--restart", "--tail", "-e", "-p", "-v"];
 
-/// Whether the runtime of a machine comes with this client.
+/// Returns whether the machine's runtime ships with this client.
 pub fn is_installed(client: &str, look: &Look<'_>) -> bool {
     matches!(
         (look.about.runtime, client),
@@ -22,7 +21,7 @@ pub fn is_installed(client: &str, look: &Look<'_>) -> bool {
     )
 }
 
-/// `docker COMMAND`.
+/// Runs `docker COMMAND`.
 pub fn docker(args: &[&str], look: &Look<'_>) -> Outcome {
     const DOWN: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \
                         docker daemon running?\n";
@@ -37,7 +36,7 @@ pub fn docker(args: &[&str], look: &Look<'_>) -> Outcome {
     }
 }
 
-/// `nerdctl [-n NAMESPACE] COMMAND`.
+/// Runs `nerdctl [-n NAMESPACE] COMMAND`.
 pub fn nerdctl(args: &[&str], look: &Look<'_>) -> Outcome {
     let ((namespace, words), socket) = (ctr::words(args, "default"), Engine::Containerd.socket());
     let done = match look.is_runtime_down() {
@@ -49,7 +48,7 @@ pub fn nerdctl(args: &[&str], look: &Look<'_>) -> Outcome {
     done.unwrap_or_else(|why| Outcome::failed(1, format!("FATA[0000] {why}\n")))
 }
 
-// long: one arm a command.
+// long: one match arm per subcommand.
 fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let (command, rest) = match words {
         ["container", "ls", rest @ ..] => ("ps", rest),
@@ -124,7 +123,7 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
     })
 }
 
-/// The values of the flags with these names, be they written with `=` or apart.
+/// Returns the values of the named flags, in either `--flag=value` or `--flag value` form.
 fn values<'a>(flags: &[&'a str], names: &[&str]) -> Vec<&'a str> {
     let apart = flags.windows(2).map(|pair| (pair[0], pair[1]));
     let all = apart.chain(flags.iter().filter_map(|flag| flag.split_once('=')));

@@ -1,5 +1,5 @@
-//! Containers as the clients of a runtime list them: those of pods, and those that a person has
-//! made past Kubernetes, of which the kubelet and `crictl` know nothing.
+//! Container operations shared by `ctr`, `nerdctl` and `docker`. They cover pod containers, and
+//! unmanaged containers, which the kubelet and `crictl` do not see.
 
 use super::{Deed, Look, Outcome, ctr, processes};
 use crate::containers::Foreign;
@@ -9,31 +9,31 @@ use orrery_kubelet::Seen;
 use orrery_kubelet::cri::{Engine, Reference, digest_text, resolve};
 use orrery_sim::{Duration, Fingerprint, Time};
 
-/// How many containers people may make on one machine.
+/// Maximum number of unmanaged containers per machine.
 const MADE_MAX: usize = 50;
-/// How long somebody waits for a program, and how long one may take to stop.
+/// The time limit for attached runs and exec, and the grace period for stop.
 pub const PATIENCE: Duration = Duration::from_secs(10);
 const PAUSE: &str = "registry.k8s.io/pause:3.10.2";
 
-/// A container.
+/// A container as runtime clients list it.
 #[derive(Clone, Debug, Default)]
 pub struct Listed {
-    /// Its namespace in containerd.
+    /// The containerd namespace.
     pub namespace: String,
     pub id: String,
     pub name: String,
     pub image: String,
     pub command: String,
     pub since: Time,
-    /// Its exit code and when it ended, if it has.
+    /// The exit code and exit time; `None` if it has not exited.
     pub ended: Option<(i32, Time)>,
-    /// Its pod and its name there, if the kubelet has made it.
+    /// The pod UID and container name, if the kubelet created it.
     pub pod: Option<(Uid, Str)>,
-    /// The container itself, if a person has made it.
+    /// The container's state, if it was created outside Kubernetes.
     pub own: Option<Foreign>,
 }
 
-/// The containers that people have made.
+/// Lists the unmanaged containers of all namespaces.
 pub fn all(look: &Look<'_>) -> Vec<Listed> {
     let listed = |it: &Foreign| Listed {
         namespace: it.namespace.clone(),
@@ -49,7 +49,7 @@ pub fn all(look: &Look<'_>) -> Vec<Listed> {
     look.containers.iter().map(listed).collect()
 }
 
-/// All containers of a namespace.
+/// Lists the pod containers and unmanaged containers of a namespace.
 pub fn with_pods(namespace: &str, look: &Look<'_>) -> Vec<Listed> {
     let kubelet = look.kubelet.filter(|_| namespace == ctr::namespace_of_pods(look));
     let pods =
@@ -57,7 +57,7 @@ pub fn with_pods(namespace: &str, look: &Look<'_>) -> Vec<Listed> {
     pods.chain(all(look).into_iter().filter(|it| it.namespace == namespace)).collect()
 }
 
-/// The pause container of a pod, and its others.
+/// Lists a pod's pause container and its other containers.
 fn of_pod(seen: &Seen<'_>, look: &Look<'_>) -> Vec<Listed> {
     let (namespace, pod) = (seen.key().namespace(), seen.key().name());
     let name = |container: &str, attempt: u32| match look.about.runtime {
@@ -87,7 +87,7 @@ fn of_pod(seen: &Seen<'_>, look: &Look<'_>) -> Vec<Listed> {
     pause.into_iter().chain(others).collect()
 }
 
-/// The container of this name, or whose identity begins so.
+/// Finds a container by name or ID prefix.
 pub fn called(namespace: &str, word: &str, look: &Look<'_>) -> Result<Listed, String> {
     let found = with_pods(namespace, look)
         .into_iter()
@@ -95,7 +95,7 @@ pub fn called(namespace: &str, word: &str, look: &Look<'_>) -> Result<Listed, St
     found.ok_or_else(|| format!("No such container: {word}"))
 }
 
-/// The whole name and the digest of an image, or why its registry does not have it.
+/// Returns an image's fully qualified name and digest, or the registry's error.
 pub fn find(image: &str) -> Result<(Str, String), String> {
     let reference = Reference::parse(image)?;
     let found = resolve(&reference).map_err(|error| error.0.to_string())?;
@@ -103,7 +103,7 @@ pub fn find(image: &str) -> Result<(Str, String), String> {
     Ok((reference.full().into(), format!("sha256:{}", super::crictl::digest(&digest))))
 }
 
-/// A container that begins now. Without a name it is called after its identity.
+/// Creates and starts a container. An empty name is derived from the image and the ID.
 pub fn new(
     (namespace, name): (&str, &str),
     (image, args): (&str, &[&str]),
@@ -123,7 +123,8 @@ pub fn new(
     Foreign::start((namespace, id, &name), (find(image)?.0, args), variables, look.now)
 }
 
-/// Somebody stays with a new container until it ends, and then has it removed if `is_removed`.
+/// Waits for a new container to exit, for at most `TIMEOUT`, and removes it on exit if
+/// `auto_remove`.
 pub fn attend(mut new: Foreign, is_removed: bool, look: &Look<'_>) -> Outcome {
     new.advance(look.now + PATIENCE);
     let mut outcome = Outcome::said(new.log());
@@ -138,7 +139,7 @@ pub fn attend(mut new: Foreign, is_removed: bool, look: &Look<'_>) -> Outcome {
 }
 
 impl Listed {
-    /// Ends it, by force after `grace`.
+    /// Stops the container, killing it after `grace`.
     pub fn stop(self, grace: Duration, look: &Look<'_>, outcome: &mut Outcome) {
         outcome.deeds.extend(self.pod.map(|(pod, name)| Deed::StopContainer(pod, name)));
         if let Some(mut own) = self.own {
@@ -147,7 +148,8 @@ impl Listed {
         }
     }
 
-    /// Removes it. What the kubelet has made only ends, for the kubelet removes that itself.
+    /// Returns the effect that removes the container. A pod container is only stopped, because the
+    /// kubelet removes it.
     pub fn removed(self, is_forced: bool) -> Result<Deed, String> {
         match self.pod {
             _ if self.ended.is_none() && !is_forced => {

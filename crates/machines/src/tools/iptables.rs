@@ -1,18 +1,18 @@
-//! `iptables`, `iptables-save` and `nft`: the rules that a machine's packets meet.
+//! `iptables`, `iptables-save` and `nft`: lists a node's packet filter rules.
 //!
-//! Models iptables 1.8.9 (nf_tables) and nft 1.0.6, as far as they tell. The rules themselves are
-//! kube-proxy's, and change with the Services.
+//! Models the read-only commands of iptables 1.8.9 (nf_tables) and nft 1.0.6. The rules come from
+//! kube-proxy and follow the Services.
 
 use super::{Look, Outcome};
 use orrery_api::Timestamp;
 use orrery_proxy::iptables::{Table, Tables};
 use orrery_proxy::{Agent, Rules};
 
-/// What is said to who wants to change rules by hand.
+/// The error for commands that would modify rules.
 const FIXED: &str = "the rules follow the Services here, and are not changed by hand: that is not \
                      simulated\n";
 
-/// The tables of the machine: those that kube-proxy has written, or empty ones.
+/// Returns the tables that kube-proxy has programmed, or empty ones.
 fn tables(look: &Look<'_>) -> [Table; 3] {
     match look.proxy.map(Agent::rules) {
         Some(Rules::Iptables(tables)) => tables.on_node(),
@@ -20,7 +20,7 @@ fn tables(look: &Look<'_>) -> [Table; 3] {
     }
 }
 
-/// `Wed Dec 23 16:55:24 2026`.
+/// Formats the current time like `Wed Dec 23 16:55:24 2026`.
 fn date(look: &Look<'_>) -> String {
     let text = Timestamp::at(look.now).rfc1123();
     match text.split_whitespace().collect::<Vec<_>>()[..] {
@@ -31,14 +31,14 @@ fn date(look: &Look<'_>) -> String {
     }
 }
 
-/// The value behind a flag, in a word of its own or in the same.
+/// Returns a flag's value, given as the next argument or as `--long=value`.
 fn flag<'a>(args: &[&'a str], short: &str, long: &str) -> Option<&'a str> {
     let at = args.iter().position(|arg| *arg == short || *arg == long);
     let inline = args.iter().find_map(|arg| arg.strip_prefix(long)?.strip_prefix('='));
     at.and_then(|at| args.get(at + 1).copied()).or(inline)
 }
 
-/// `iptables-save [-t TABLE]`.
+/// Runs `iptables-save [-t TABLE]`.
 pub fn save(args: &[&str], look: &Look<'_>) -> Outcome {
     let (wanted, date) = (flag(args, "-t", "--table"), date(look));
     let shown = tables(look).into_iter().filter(|table| wanted.is_none_or(|it| it == table.name));
@@ -50,7 +50,7 @@ pub fn save(args: &[&str], look: &Look<'_>) -> Outcome {
     Outcome::said(shown.map(text).collect::<String>())
 }
 
-/// `iptables [-t TABLE] (-L|-S) [CHAIN] [-n]`.
+/// Runs `iptables [-t TABLE] (-L|-S) [CHAIN] [-n]`.
 pub fn iptables(args: &[&str], look: &Look<'_>) -> Outcome {
     let name = flag(args, "-t", "--table").unwrap_or("filter");
     let Some(table) = tables(look).into_iter().find(|table| table.name == name) else {
@@ -88,7 +88,7 @@ pub fn iptables(args: &[&str], look: &Look<'_>) -> Outcome {
     }
 }
 
-/// `nft list (tables|ruleset|table FAMILY NAME)`.
+/// Runs `nft list (tables|ruleset|table FAMILY NAME)`.
 pub fn nft(args: &[&str], look: &Look<'_>) -> Outcome {
     let table = match look.proxy.map(Agent::rules) {
         Some(Rules::Nftables(table)) => Some(table),

@@ -1,7 +1,7 @@
-//! `journalctl`: what the services of a machine have said.
+//! `journalctl`: the logs of a machine's systemd services.
 //!
-//! Models systemd-journald with the lines of klog. No line is kept: those that tell of pods are
-//! worked out from what is there of them, and so there are none about pods that are gone.
+//! Models systemd-journald with klog lines. No lines are stored: pod-related lines are derived from
+//! current pod state, so deleted pods leave none.
 
 use super::text::journal_date;
 use super::{Look, Outcome, Service, Trouble, Unit};
@@ -12,10 +12,10 @@ use orrery_kubelet::Seen;
 use orrery_kubelet::cri;
 use orrery_sim::{Duration, SharedSort, Time};
 
-/// How long the kubelet takes before it follows its pods.
+/// The delay from kubelet start until it begins syncing pods.
 const BEGIN: Duration = Duration::from_millis(900);
 
-/// A line that is still to be written out: when, and what klog prints.
+/// A klog entry that has not been formatted yet.
 struct Said {
     at: Time,
     level: char,
@@ -23,7 +23,7 @@ struct Said {
     text: String,
 }
 
-/// `journalctl [-u UNIT] [-n COUNT]`.
+/// Runs `journalctl [-u UNIT] [-n COUNT]`.
 pub fn journalctl(args: &[&str], look: &Look<'_>) -> Outcome {
     let value = |short: &str, long: &str| {
         let at = args.iter().position(|arg| *arg == short || *arg == long);
@@ -32,7 +32,7 @@ pub fn journalctl(args: &[&str], look: &Look<'_>) -> Outcome {
         });
         at.and_then(|at| args.get(at + 1).copied()).or(inline.filter(|it| !it.is_empty()))
     };
-    // `-xeu kubelet` ends with the flag that has a value.
+    // In bundled flags such as `-xeu kubelet`, the flag that takes a value comes last.
     let bundled = args
         .windows(2)
         .find(|pair| pair[0].starts_with('-') && pair[0].ends_with('u'))
@@ -52,7 +52,7 @@ pub fn journalctl(args: &[&str], look: &Look<'_>) -> Outcome {
     Outcome::said(shown.iter().map(|line| format!("{line}\n")).collect::<String>())
 }
 
-/// What a service has said, and what systemd has said of it.
+/// Returns a unit's journal: its own output and systemd's messages about it.
 pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
     let Some(&Service { started, stopped, ref trouble, .. }) = look.service(unit) else {
         return Vec::new();
@@ -104,17 +104,18 @@ pub fn lines(unit: Unit, look: &Look<'_>) -> Vec<Str> {
     lines
 }
 
-/// A line of klog in the journal of a host, of the service of this name and number.
+/// Formats a klog entry as a journal line with this host, service name and PID.
 fn line(Said { at, level, from, text }: &Said, (host, name, pid): (&str, &str, u32)) -> Str {
     let line = klog::line(*level, *at, pid, from, text);
     format!("{} {host} {name}[{pid}]: {}", journal_date(*at), line.trim_end()).into()
 }
 
-/// What it says again and again of files that are no manifests.
+/// Appends the kubelet's recurring errors about a missing static pod directory or invalid
+/// manifests.
 fn unreadable(look: &Look<'_>, started: Time, all: &mut Vec<Said>) {
-    /// How often all files are read.
+    /// The interval at which the kubelet rescans the directory.
     const SCAN: Duration = Duration::from_secs(20);
-    /// Older lines nobody reads.
+    /// Maximum number of repetitions; older ones are omitted.
     const LINES_MAX: usize = 50;
     if look.files.entry(look.folder).is_err() && !look.folder.is_empty() {
         let text = format!(
@@ -144,7 +145,7 @@ fn unreadable(look: &Look<'_>, started: Time, all: &mut Vec<Said>) {
     }
 }
 
-/// What the kubelet has said since it started.
+/// Returns the kubelet's log entries since `started`.
 fn kubelet(look: &Look<'_>, started: Time) -> Vec<Said> {
     let info = |after: u64, from, text: &str| {
         let at = started + Duration::from_millis(after);
@@ -165,11 +166,11 @@ fn kubelet(look: &Look<'_>, started: Time) -> Vec<Said> {
     all
 }
 
-/// What it says again and again while no API server answers.
+/// Appends the kubelet's recurring errors while no API server responds.
 fn cut_off(look: &Look<'_>, started: Time, all: &mut Vec<Said>) {
-    /// How long it waits before it tries again.
+    /// The retry interval.
     const AGAIN: Duration = Duration::from_secs(7);
-    /// Older lines nobody reads.
+    /// Maximum number of repetitions; older ones are omitted.
     const TIMES_MAX: usize = 20;
     let Some((kubelet, since)) = look.kubelet.and_then(|it| Some((it, it.cut_off()?))) else {
         return;
@@ -227,7 +228,7 @@ fn cut_off(look: &Look<'_>, started: Time, all: &mut Vec<Said>) {
     }
 }
 
-/// What it has said of one pod.
+/// Appends the kubelet's log entries about one pod.
 fn pod(seen: &Seen<'_>, from: Time, all: &mut Vec<Said>) {
     let (key, uid) = (seen.key(), seen.uid_text());
     let (name, since) = (key.name(), seen.since().max(from));

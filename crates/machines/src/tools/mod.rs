@@ -1,8 +1,11 @@
-//! The programs that tell of the machine they run on, or work for it.
+//! Command-line tools that inspect and administer a machine: `systemctl`, `crictl`, `kubeadm` and
+//! others.
 //!
-//! Each is a function of its words and of a [`Look`] at the machine; what it wants done it leaves
-//! as a [`Deed`]. Invariant: whatever is typed, the answer is bounded and takes no longer than the
-//! real one.
+//! Each tool is a function of its arguments and a [`MachineContext`], and returns its side effects
+//! as [`Effect`]s.
+//!
+//! Invariant: for any input, the output is bounded and the command takes no longer than the real
+//! one.
 
 mod crictl;
 mod ctr;
@@ -33,127 +36,118 @@ use orrery_sim::{Duration, Rng, Time};
 
 pub use service::{Service, Trouble, Unit};
 
-/// A machine at a moment, as its tools find it.
+/// A read-only view of a machine at one point in time, passed to every tool.
 #[derive(Clone, Copy)]
 pub struct Look<'a> {
-    /// The moment.
     pub now: Time,
-    /// When the machine was installed.
     pub installed: Time,
-    /// Its name.
     pub hostname: &'a Str,
-    /// Its address.
     pub ip: &'a Str,
-    /// Where the numbers in keys come from.
+    /// The source of key material.
     pub luck: &'a Rng,
-    /// What the addresses of its pods begin with.
+    /// The first three octets of the node's pod CIDR.
     pub pods: [u8; 3],
-    /// How many bytes of memory it has.
+    /// Total memory in bytes.
     pub memory: u64,
-    /// Its services.
+    /// The systemd services.
     pub services: &'a [Service],
-    /// Whether containerd runs without its plugin for the CRI.
+    /// True if containerd runs with its CRI plugin disabled.
     pub lacks_cri: bool,
-    /// The containers that people have made past Kubernetes.
+    /// The containers created outside Kubernetes.
     pub containers: &'a [Foreign],
-    /// The kubelet that runs, or that ran last.
+    /// The running kubelet, or the last one that ran.
     pub kubelet: Option<&'a Kubelet>,
-    /// Who has written the rules of its kernel, if anybody has.
+    /// The kube-proxy that programmed the node's packet rules, if any.
     pub proxy: Option<&'a proxy::Agent>,
-    /// Its files.
     pub files: &'a dyn Files,
-    /// The folder of static pods that its kubelet reads.
+    /// The kubelet's static pod directory.
     pub folder: &'a str,
-    /// What systemd has read of its unit files.
+    /// The unit files as systemd last loaded them.
     pub units: &'a super::systemd::Units,
-    /// The folder in which the tool is started.
+    /// The tool's working directory.
     pub here: &'a str,
-    /// What the machine is.
     pub about: &'a About,
-    /// The objects of the cluster, for who has the right kubeconfig; none while no API server
-    /// answers.
+    /// A lookup of the cluster's objects, for tools with a suitable kubeconfig. Yields `None` while
+    /// no API server responds.
     pub objects: &'a dyn Fn(Resource) -> Option<&'a Collection>,
-    /// What is piped into it.
+    /// Piped standard input, if any.
     pub input: Option<&'a str>,
 }
 
-/// What a tool wants done to the machine.
+/// A change to the machine that a tool requests.
 #[derive(Clone, Debug)]
 pub enum Deed {
-    /// It is to be switched off.
     PowerOff,
-    /// It is to be switched off and on.
     Reboot,
-    /// systemd is to read its unit files anew.
+    /// `systemctl daemon-reload`.
     Reload,
-    /// Its runtime is to have this image.
+    /// An image pull into the container runtime.
     Pull(Str),
-    /// A service is to run.
+    /// A service start.
     Start(Unit),
-    /// A service is to end.
+    /// A service stop.
     Stop(Unit),
-    /// A program is to be run in a container of a pod.
+    /// A command to run in a pod's container: pod UID, container name and arguments.
     Exec(Uid, Str, Vec<Str>),
-    /// A file is to have this text.
+    /// A write of text to a file: path and contents.
     Write(String, Str),
-    /// This is to be at a path.
+    /// A file or directory to create or replace at a path.
     Put(Str, Entry),
-    /// What is at a path is to go, with all that is in it.
+    /// A recursive removal of a path.
     Remove(String),
-    /// No pod is to be left of those that the kubelet has run, nor anything of etcd.
+    /// The removal of all pods that the kubelet has run, and of the etcd member's state.
     Clear,
-    /// A container of a pod is to end.
+    /// A stop of a pod's container: pod UID and container name.
     StopContainer(Uid, Str),
-    /// A container outside Kubernetes is to be so from now on.
+    /// An insert or update of an unmanaged container.
     Keep(Foreign),
-    /// The one with this namespace and identity is to go.
+    /// The removal of an unmanaged container: containerd namespace and ID.
     Discard(String, String),
 }
 
-/// What came of a tool.
+/// The result of running a tool.
 #[derive(Clone, Debug, Default)]
 pub struct Outcome {
-    /// What it has printed.
+    /// The text written to stdout and stderr, in order.
     pub said: Vec<(Stream, String)>,
-    /// Its exit code.
+    /// The exit code.
     pub code: i32,
-    /// How long it took.
+    /// The simulated run time.
     pub takes: Duration,
-    /// What it wants done.
     pub deeds: Vec<Deed>,
-    /// It goes on as this script of the shell, which says everything.
+    /// A shell script that the command continues as, and that produces all of its output.
     pub script: Option<Str>,
 }
 
 impl Outcome {
-    /// A tool has printed this, and all is well.
+    /// Returns a successful result that prints `text` to stdout.
     pub fn said(text: impl Into<String>) -> Self {
         Self { said: vec![(Stream::Out, text.into())], ..Self::default() }
     }
 
-    /// It has complained, and ends with this code.
+    /// Returns a result that prints `text` to stderr and exits with `code`.
     pub fn failed(code: i32, text: impl Into<String>) -> Self {
         Self { said: vec![(Stream::Err, text.into())], code, ..Self::default() }
     }
 
-    /// It wants this done, and says nothing.
+    /// Returns a successful result with one effect and no output.
     pub fn does(deed: Deed) -> Self {
         Self { deeds: vec![deed], ..Self::default() }
     }
 }
 
 impl Look<'_> {
-    /// How a service is, if the machine has it.
+    /// Returns the state of a service, if the machine has it.
     fn service(&self, unit: Unit) -> Option<&Service> {
         self.services.iter().find(|service| service.unit == unit)
     }
 
-    /// Whether its container runtime has been stopped.
+    /// Returns whether the container runtime is stopped.
     pub fn is_runtime_down(&self) -> bool {
         self.services.iter().any(|it| matches!(it.unit, Unit::Runtime(_)) && it.stopped.is_some())
     }
 
-    /// Why a client of the CRI gets no answer at the socket of the runtime, if it gets none.
+    /// Returns the error that a CRI client gets at `socket`, if the runtime is unavailable.
     pub fn outage(&self, socket: &str) -> Option<String> {
         match self.is_runtime_down() {
             true => Some(runtime::nobody_at(socket)),
@@ -161,13 +155,13 @@ impl Look<'_> {
         }
     }
 
-    /// The text of a file.
+    /// Reads a text file, resolving `name` against the working directory.
     fn read(&self, name: &str) -> Option<Str> {
         super::text_of(&whole(self.here, name), self.files)
     }
 }
 
-/// Runs a tool by its words.
+/// Runs the tool named by the first element of `argv`.
 pub fn run(words: &[Str], look: &Look<'_>) -> Outcome {
     let Some((name, args)) = words.split_first() else { return Outcome::default() };
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();

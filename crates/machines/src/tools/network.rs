@@ -1,10 +1,10 @@
-//! `ss` and `ip`: who listens on a machine, and its network.
+//! `ss` and `ip`: a machine's listening sockets, addresses and routes.
 //!
 //! Models iproute2 6.1 on a node with a bridge for its pods.
 
 use super::{Look, Outcome, processes};
 
-/// Who listens on a node: the program, the address (empty for the machine's own) and the port.
+/// Listening sockets: program, address (empty for the node's IP) and port.
 const LISTENERS: [(&str, &str, u16); 14] = [
     ("containerd", "127.0.0.1", 34_379),
     ("etcd", "", 2379),
@@ -22,7 +22,7 @@ const LISTENERS: [(&str, &str, u16); 14] = [
     ("sshd", "[::]", 22),
 ];
 
-/// `ss -lntp`: the programs that listen, with their ports.
+/// Runs `ss -lntp`, which lists the listening sockets of running programs.
 pub fn ss(args: &[&str], look: &Look<'_>) -> Outcome {
     let has = |letter| args.iter().any(|arg| arg.starts_with('-') && arg.contains(letter));
     let mut out = "State  Recv-Q Send-Q Local Address:Port  Peer Address:PortProcess\n".to_owned();
@@ -44,13 +44,13 @@ pub fn ss(args: &[&str], look: &Look<'_>) -> Outcome {
     Outcome::said(out)
 }
 
-/// `ip [-br] (addr|link|route)`.
+/// Runs `ip [-br] (addr|link|route)`.
 pub fn ip(args: &[&str], look: &Look<'_>) -> Outcome {
     let is_brief = args.iter().any(|arg| ["-br", "-brief"].contains(arg));
     let words: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
     let [a, b, c] = look.pods;
     let (ip, gateway) = (look.ip, format!("{a}.{b}.{c}.1"));
-    // The bridge is there from the first pod on.
+    // The bridge exists only while a pod sandbox has an address on it.
     let has_pods = look.kubelet.is_some_and(|kubelet| {
         kubelet.seen().any(|seen| seen.sandbox().is_some_and(|sandbox| sandbox.octet.is_some()))
     });

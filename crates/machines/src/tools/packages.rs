@@ -1,7 +1,7 @@
-//! `apt-get`, `apt-mark` and `apt-cache`, for the packages of Kubernetes.
+//! `apt-get`, `apt-mark` and `apt-cache` for the Kubernetes packages.
 //!
-//! Models apt 2.6 as far as people upgrade a node with it. A new version is on the disk at once;
-//! what runs goes on as it was until it is started again.
+//! Models apt 2.6 as far as a node upgrade needs it. A new version is on disk immediately; running
+//! processes keep the old one until restarted.
 
 use super::{Deed, Look, Outcome};
 use crate::packages::{NAMES, Package, SOURCES, STATUS, available, installed, number, written};
@@ -12,10 +12,10 @@ const READ: &str = "Reading package lists... Done\nBuilding dependency tree... D
                     information... Done\n";
 const HELD: &str = "E: Held packages were changed and -y was used without \
                     --allow-change-held-packages.\n";
-/// How long a package takes.
+/// The time to install one package.
 const EACH: Duration = Duration::from_secs(2);
 
-/// Runs one of them by its words.
+/// Runs the apt tool `name`.
 pub fn run(name: &str, args: &[&str], look: &Look<'_>) -> Outcome {
     let words: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
     let Some((command, names)) = words.split_first() else {
@@ -51,7 +51,7 @@ fn update(look: &Look<'_>) -> Outcome {
     Outcome { takes: EACH, ..Outcome::said(out + "Reading package lists... Done\n") }
 }
 
-/// What `kubelet=1.36.2-*` means: a package and the version that it is to have.
+/// Resolves a spec such as `kubelet=1.36.2-*` to a package name and version.
 fn wanted(word: &str, all: &[String]) -> Result<(String, String), String> {
     let (name, pattern) = word.split_once('=').unwrap_or((word, "*"));
     if !NAMES.contains(&name) {
@@ -64,7 +64,7 @@ fn wanted(word: &str, all: &[String]) -> Result<(String, String), String> {
     }
 }
 
-/// What a command prints, and what it complains of, before it fails.
+/// Returns a failure with this stdout and stderr, and exit code 100.
 fn refused(said: String, why: String) -> Outcome {
     let said = vec![(Stream::Out, said), (Stream::Err, why)];
     Outcome { said, code: 100, ..Outcome::default() }
@@ -111,7 +111,7 @@ fn install(names: &[&str], args: &[&str], look: &Look<'_>) -> Outcome {
     unpack(out, chosen, packages)
 }
 
-/// Puts other versions of packages in the place of those that are there.
+/// Installs the chosen package versions over the existing ones.
 fn unpack(mut out: String, chosen: Vec<(String, String)>, mut packages: Vec<Package>) -> Outcome {
     for (name, wanted) in &chosen {
         let before = packages.iter().find(|package| package.name == *name);
@@ -157,7 +157,7 @@ fn mark(command: &str, names: &[&str], look: &Look<'_>) -> Outcome {
     Outcome { deeds: vec![Deed::Write(STATUS.to_owned(), text)], ..Outcome::said(out) }
 }
 
-/// The repository of a version.
+/// Returns the URL of the repository that has `version`.
 fn repository(version: &str) -> String {
     let (major, minor, _) = number(version);
     format!("https://pkgs.k8s.io/core:/stable:/v{major}.{minor}/deb ")

@@ -1,4 +1,4 @@
-//! More of `crictl`: sandboxes, images, what containers take, and what it refuses.
+//! `crictl inspectp`, `inspecti` and `stats`, and the errors of `crictl rm` and `rmi`.
 
 use super::crictl::{Args, complaint, digest, short, state};
 use super::text::{size, table};
@@ -7,7 +7,7 @@ use orrery_api::{Timestamp, Value, quote};
 use orrery_kubelet::Kubelet;
 use orrery_sim::{Fingerprint, SharedSort, Time};
 
-/// `crictl inspectp ID...`: how a sandbox is, as far as it is simulated.
+/// Runs `crictl inspectp ID...`, which prints the simulated subset of a sandbox's status.
 pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, look: &Look<'_>) -> Outcome {
     let mut text = String::new();
     for id in args.words() {
@@ -53,7 +53,7 @@ pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, look: &Look<'_>) -> Outcome {
     Outcome::said(text)
 }
 
-/// `crictl inspecti IMAGE...`.
+/// Runs `crictl inspecti IMAGE...`.
 pub fn image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     let all = kubelet.runtime().images.list();
     let mut text = String::new();
@@ -78,8 +78,8 @@ pub fn image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     Outcome::said(text)
 }
 
-/// `crictl stats [ID]`: what containers take. Departure: the processor is the mean since
-/// the start, and the numbers of the disk are made up.
+/// Runs `crictl stats [ID]`. Departure: CPU usage is the mean since the container started, and the
+/// disk figures are invented.
 pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     let used = kubelet.clone().used(now);
     let id = args.words().first().copied().unwrap_or_default();
@@ -107,7 +107,7 @@ pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     Outcome::said(table(&rows))
 }
 
-/// What `crictl rm` and `rmi` say where there is nothing to do.
+/// Returns the error of `crictl rm` or `rmi` for a missing target or a running container.
 pub fn refused(command: &str, args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Option<Outcome> {
     let words = args.words();
     let wanted = *words.first()?;

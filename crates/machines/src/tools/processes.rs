@@ -1,7 +1,6 @@
-//! `ps`, `free` and `uptime`: what runs on a machine, and what that takes.
+//! `ps`, `free` and `uptime`: a machine's processes and memory usage.
 //!
-//! Models procps. The processes are those of systemd, of the services, and of every container with
-//! its shim.
+//! Models procps. The process list has systemd, the services, and every container with its shim.
 
 use super::{Look, Outcome, Service, ctr, foreign};
 use orrery_kubelet::Seen;
@@ -10,20 +9,18 @@ use orrery_kubelet::cri::{self, Container};
 use orrery_kubelet::workload;
 use orrery_sim::{Duration, SharedSort, Time};
 
-/// A process.
+/// An entry in the process list.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Process {
-    /// Its number.
     pub pid: u32,
-    /// That of the one that has started it.
+    /// The parent's PID.
     pub parent: u32,
-    /// Since when it runs.
     pub since: Time,
-    /// What it is called with.
+    /// The full command line.
     pub command: String,
 }
 
-/// What a container runs.
+/// Returns a container's command line.
 pub fn command(seen: &Seen<'_>, run: &Container) -> String {
     let spec = &seen.pod().spec;
     let all = spec.init_containers.iter().chain(spec.containers.iter());
@@ -32,7 +29,7 @@ pub fn command(seen: &Seen<'_>, run: &Container) -> String {
     words.flatten().map(|word| word.to_string()).collect::<Vec<_>>().join(" ")
 }
 
-/// All processes of a machine.
+/// Returns all processes of a machine, sorted by PID.
 pub fn all(look: &Look<'_>) -> Vec<Process> {
     let one = |name: &str, parent, since, command: String| Process {
         pid: cri::pid(name, since),
@@ -74,7 +71,7 @@ pub fn all(look: &Look<'_>) -> Vec<Process> {
     all
 }
 
-/// `ps [aux|ax|-ef|axo pid,ppid,args]`.
+/// Runs `ps [aux|ax|-ef|axo pid,ppid,args]`.
 pub fn ps(args: &[&str], look: &Look<'_>) -> Outcome {
     let letters: String = args.iter().map(|arg| arg.trim_start_matches('-')).collect();
     let columns = args.iter().position(|arg| arg.trim_start_matches('-').ends_with('o'));
@@ -123,13 +120,13 @@ pub fn ps(args: &[&str], look: &Look<'_>) -> Outcome {
     Outcome::said(out)
 }
 
-/// The name of the program in a command.
+/// Returns the executable's base name from a command line.
 pub fn short(command: &str) -> &str {
     let program = command.split(' ').next().unwrap_or_default();
     program.rsplit('/').next().unwrap_or_default().trim_end_matches(':')
 }
 
-/// `free [-h|-m]`: the memory of the machine, as its pods and services take it.
+/// Runs `free [-h|-m]`. Used memory is estimated from the number of processes.
 pub fn free(args: &[&str], look: &Look<'_>) -> Outcome {
     let total = look.memory >> 10;
     let used = (900_000 + 20_000 * all(look).len() as u64).min(total);
@@ -156,7 +153,7 @@ pub fn free(args: &[&str], look: &Look<'_>) -> Outcome {
     ))
 }
 
-/// `uptime`.
+/// Runs `uptime`.
 pub fn uptime(look: &Look<'_>) -> Outcome {
     let up: Duration = look.now.since(look.installed);
     let minutes = up.as_secs() / 60;

@@ -1,10 +1,10 @@
-//! The services that machines have, and how each of them is.
+//! The systemd services of a machine and their state.
 
 use super::Look;
 use orrery_kubelet::cri::Engine;
 use orrery_sim::Time;
 
-/// The services of container runtimes: name, description, manual and command.
+/// The container runtime services: name, description, documentation URL and command.
 const DAEMONS: [[&str; 4]; 4] = [
     ["containerd", "containerd container runtime", "https://containerd.io", "/usr/bin/containerd"],
     [
@@ -27,47 +27,44 @@ const DAEMONS: [[&str; 4]; 4] = [
     ],
 ];
 
-/// A service of a machine.
+/// A systemd service unit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Unit {
-    /// The kubelet.
     Kubelet,
-    /// A service of the container runtime, by its place among all of those. Departure: the three
-    /// of Docker stop and start together.
+    /// A container runtime service, by index into `DAEMONS`. Departure: Docker's three services
+    /// stop and start together.
     Runtime(usize),
-    /// A program of the control plane.
+    /// A control plane component.
     Control(&'static str),
 }
 
-/// A service and how it is.
+/// The state of a service.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Service {
-    /// Which.
     pub unit: Unit,
-    /// Since when it runs, or ran last.
+    /// The start time of the current or last run.
     pub started: Time,
-    /// When it ended, if it does not run.
+    /// The stop time; `None` while running.
     pub stopped: Option<Time>,
-    /// Why it does not run although it should, if that is so.
+    /// The startup failure, if the service is in a restart loop.
     pub trouble: Option<Trouble>,
 }
 
-/// Why a service does not run that systemd starts again and again.
+/// The failure of a service that systemd keeps restarting.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Trouble {
-    /// What it says before it ends.
+    /// The message printed before the process exits.
     pub why: String,
-    /// When it was started last.
+    /// The time of the last start attempt.
     pub at: Time,
-    /// How often it has been started again.
+    /// systemd's restart counter.
     pub count: u32,
 }
 
 impl Unit {
-    /// containerd.
     pub const CONTAINERD: Self = Self::Runtime(0);
 
-    /// The services of a runtime.
+    /// Returns the units of a container runtime.
     pub fn of(engine: Engine) -> impl Iterator<Item = Self> {
         let all: &[usize] = match engine {
             Engine::Containerd => &[0],
@@ -77,7 +74,7 @@ impl Unit {
         all.iter().copied().map(Self::Runtime)
     }
 
-    /// Its name.
+    /// Returns the unit name without `.service`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Kubelet => "kubelet",
@@ -86,7 +83,7 @@ impl Unit {
         }
     }
 
-    /// What it is, and where it is described.
+    /// Returns the description and documentation URL.
     pub(super) fn about(self) -> (&'static str, &'static str) {
         match self {
             Self::Kubelet => ("kubelet: The Kubernetes Node Agent", "https://kubernetes.io/docs/"),
@@ -95,7 +92,7 @@ impl Unit {
         }
     }
 
-    /// What it is called with when it runs.
+    /// Returns the command line with variables expanded.
     pub(super) fn command(self, look: &Look<'_>) -> String {
         match self {
             Self::Runtime(at) => DAEMONS[at][3].to_owned(),
@@ -103,7 +100,7 @@ impl Unit {
         }
     }
 
-    /// Its command as it is written, with the names of variables.
+    /// Returns the `ExecStart` line with variables unexpanded.
     pub(super) fn written(self, look: &Look<'_>) -> String {
         let lines = look.units.files(self.name()).iter().flat_map(|(_, text)| text.lines());
         let last = lines.rev().find_map(|line| line.strip_prefix("ExecStart="));
@@ -112,7 +109,7 @@ impl Unit {
 }
 
 impl Service {
-    /// Its state and its substate, in systemd's words.
+    /// Returns systemd's active state and substate.
     pub fn state(&self) -> (&'static str, &'static str) {
         match (&self.trouble, self.stopped) {
             (Some(_), _) => ("activating", "auto-restart"),
@@ -123,12 +120,12 @@ impl Service {
 }
 
 impl Trouble {
-    /// Whether systemd has not even got as far as running the program.
+    /// Returns whether systemd failed before it could execute the program.
     pub(super) fn is_of_systemd(&self) -> bool {
         self.status() != "1/FAILURE"
     }
 
-    /// Its exit status, as systemd names it.
+    /// Returns the exit status as systemd prints it.
     pub(super) fn status(&self) -> &'static str {
         match self.why.as_str() {
             crate::systemd::NO_USER => "217/USER",

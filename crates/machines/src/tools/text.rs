@@ -1,16 +1,16 @@
-//! How tools write tables, times and sizes.
+//! Formatting of tables, times and sizes for the tools.
 //!
 //! Models text/tabwriter as crictl and kubeadm use it, go-units and systemd.
 
 use orrery_api::Timestamp;
 use orrery_sim::{Duration, Time};
 
-/// Rows in columns that are at least 20 wide, as crictl prints them.
+/// Formats rows as crictl does, in columns at least 20 wide.
 pub fn table(rows: &[Vec<String>]) -> String {
     columns(rows, 20)
 }
 
-/// Rows in columns that are at least so wide, with three spaces between them.
+/// Formats rows in columns at least `width_min` wide, separated by at least three spaces.
 pub fn columns(rows: &[Vec<String>], width_min: usize) -> String {
     let count = rows.iter().map(Vec::len).max().unwrap_or_default();
     let width = |at: usize| {
@@ -29,7 +29,7 @@ pub fn columns(rows: &[Vec<String>], width_min: usize) -> String {
     rows.iter().map(line).collect()
 }
 
-/// `3 minutes ago`.
+/// Formats an age like `3 minutes ago`.
 pub fn ago(time: Duration) -> String {
     let secs = time.as_secs();
     let (minutes, hours) = (secs / 60, (secs + 1800) / 3600);
@@ -47,7 +47,7 @@ pub fn ago(time: Duration) -> String {
     said + " ago"
 }
 
-/// `3min 11s`, as systemd says how long something lasts.
+/// Formats a duration as systemd does, like `3min 11s`.
 pub fn lasting(time: Duration) -> String {
     let secs = time.as_secs();
     let units = [(86_400, "day"), (3600, "h"), (60, "min"), (1, "s")];
@@ -66,13 +66,13 @@ pub fn lasting(time: Duration) -> String {
     if parts.is_empty() { "0s".to_owned() } else { parts.join(" ") }
 }
 
-/// `Wed 2026-12-23 17:26:57 UTC`.
+/// Formats a time like `Wed 2026-12-23 17:26:57 UTC`.
 pub fn date(time: Time) -> String {
     let (weekday, rest) = (Timestamp::at(time).rfc1123(), Timestamp::at(time).to_string());
     format!("{} {} UTC", &weekday[..3], rest.trim_end_matches('Z').replace('T', " "))
 }
 
-/// `Dec 23 17:26:57`, as the journal has it.
+/// Formats a time as the journal does, like `Dec 23 17:26:57`.
 pub fn journal_date(time: Time) -> String {
     let text = Timestamp::at(time).rfc1123();
     match text.split_whitespace().collect::<Vec<_>>()[..] {
@@ -81,7 +81,7 @@ pub fn journal_date(time: Time) -> String {
     }
 }
 
-/// `78.9MB`, with three digits that count.
+/// Formats a size with three significant digits, like `78.9MB`.
 pub fn size(bytes: u64) -> String {
     const UNITS: [&str; 5] = ["B", "kB", "MB", "GB", "TB"];
     let (mut value, mut unit) = (bytes as f64, 0);

@@ -1,7 +1,7 @@
-//! `systemctl`: the services of a machine.
+//! `systemctl`: inspects, starts and stops a machine's services.
 //!
-//! Models systemd 252 for the services that Kubernetes needs. Others are not simulated, and
-//! said to be unknown.
+//! Models systemd 252 for the services that Kubernetes needs. Other units are not simulated and are
+//! reported as not found.
 
 use super::journal;
 use super::processes::{self, Process};
@@ -13,7 +13,7 @@ use orrery_kubelet::cri;
 use orrery_programs::Stream;
 use orrery_sim::SharedSort;
 
-/// `systemctl COMMAND [UNIT]...`.
+/// Runs `systemctl COMMAND [UNIT]...`.
 pub fn systemctl(args: &[&str], look: &Look<'_>) -> Outcome {
     let words: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
     let Some((command, names)) = words.split_first() else {
@@ -124,7 +124,7 @@ fn one(command: &str, service: &Service, args: &[&str], look: &Look<'_>, outcome
     }
 }
 
-/// The processes of containerd: its own, if it runs, and the shims of all sandboxes.
+/// Formats containerd's cgroup: its main process, if running, and all shims.
 fn group(own: Option<u32>, look: &Look<'_>) -> String {
     let is_shim = |process: &Process| process.command.contains("containerd-shim");
     let mut all: Vec<(u32, String)> = processes::all(look)
@@ -180,7 +180,7 @@ fn status(service: &Service, args: &[&str], look: &Look<'_>) -> String {
                 lasting(look.now.since(at)),
                 lasting(at.since(started)),
             );
-            // What containerd has started goes on without it.
+            // The shims keep running after containerd stops.
             if unit == Unit::CONTAINERD {
                 out += &group(None, look);
             }

@@ -1,11 +1,11 @@
-//! `useradd`: accounts for services that are not to run as root.
+//! `useradd`: creates accounts for services that should not run as root.
 //!
-//! Models shadow-utils. Every user gets a group of the same name and number.
+//! Models shadow-utils. Every user gets a group with the same name and ID.
 
 use super::{Deed, Look, Outcome};
 use orrery_programs::files::account;
 
-/// `useradd [FLAG...] NAME`.
+/// Runs `useradd [FLAG...] NAME`.
 pub fn useradd(args: &[&str], look: &Look<'_>) -> Outcome {
     let is_name = |name: &&&str| {
         name.starts_with(char::is_alphabetic)

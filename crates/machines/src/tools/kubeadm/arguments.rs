@@ -1,25 +1,25 @@
-//! The arguments of kubeadm's commands.
+//! Argument parsing for kubeadm commands.
 //!
-//! Models spf13/pflag: flags may stand anywhere, and unknown ones are refused.
+//! Models spf13/pflag: flags may appear anywhere, and unknown flags are rejected.
 
-/// Flags that every command has; those that have a value end in `=`.
+/// Flags that every command accepts; those that take a value end in `=`.
 const COMMON: [&str; 6] = ["help|h", "kubeconfig=", "rootfs=", "v=", "vmodule=", "dry-run"];
 
-/// Arguments as they were read.
+/// Parsed arguments.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Arguments<'a> {
-    /// What is no flag.
     pub words: Vec<&'a str>,
-    /// The flags by their long names, with their values.
+    /// Long flag names with their values, in command-line order.
     flags: Vec<(&'a str, &'a str)>,
 }
 
 impl<'a> Arguments<'a> {
-    /// Reads arguments, given the flags that there are: `token=`, or `force|f` without a value.
+    /// Parses `args` against flag specs such as `token=` (takes a value) or `force|f` (boolean,
+    /// with a shorthand).
     ///
     /// # Errors
     ///
-    /// What is wrong with them.
+    /// Returns pflag's message for an unknown flag or a missing value.
     pub fn read(args: &[&'a str], known: &[&'static str]) -> Result<Self, String> {
         let find = |name: &str, is_short: bool| {
             COMMON.iter().chain(known).copied().find(|flag| {
@@ -64,18 +64,18 @@ impl<'a> Arguments<'a> {
         Ok(read)
     }
 
-    /// The value of a flag that was given last.
+    /// Returns the last value of a flag.
     pub fn text(&self, name: &str) -> Option<&'a str> {
         self.flags.iter().rev().find(|(known, _)| *known == name).map(|(_, value)| *value)
     }
 
-    /// All values of a flag, which may have several with commas between them.
+    /// Returns all values of a repeatable, comma-separated flag.
     pub fn all(&self, name: &str) -> Vec<&'a str> {
         let values = self.flags.iter().filter(|(known, _)| *known == name);
         values.flat_map(|(_, value)| value.split(',')).filter(|value| !value.is_empty()).collect()
     }
 
-    /// Whether a flag is on.
+    /// Returns whether a boolean flag is set.
     pub fn has(&self, name: &str) -> bool {
         self.text(name).is_some_and(|value| value != "false")
     }

@@ -1,14 +1,14 @@
-//! `kubeadm certs`: how long the certificates of a master are valid, and new ones.
+//! `kubeadm certs`: checks the expiration of a master's certificates and renews them.
 //!
 //! Models cmd/kubeadm/app/cmd/certs.go and phases/certs/renewal. A renewed certificate is the old
-//! one with later dates and another signature.
+//! one with new dates and a new signature.
 
 use super::{Deed, Look, Outcome, is_answered, reading, unknown};
 use crate::{Certificate, certificate};
 use orrery_api::{Timestamp, base64};
 use orrery_sim::{Duration, Rng, Time};
 
-/// A certificate: its name, its file below /etc/kubernetes, its authority, and what it is for.
+/// A renewable certificate: name, path under /etc/kubernetes, CA and description.
 type Kept = (&'static str, &'static str, &'static str, &'static str);
 
 const CERTIFICATES: [Kept; 11] = [
@@ -69,10 +69,10 @@ const AUTHORITIES: [(&str, &str); 3] = [
     ("etcd-ca", "pki/etcd/ca.crt"),
     ("front-proxy-ca", "pki/front-proxy-ca.crt"),
 ];
-/// What stands before a certificate in a kubeconfig.
+/// The key that precedes an embedded certificate in a kubeconfig.
 const EMBEDDED: &str = "client-certificate-data: ";
 
-/// `kubeadm certs COMMAND`.
+/// Runs `kubeadm certs COMMAND`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     match args {
         ["check-expiration", ..] => Ok(check(look)),
@@ -91,14 +91,14 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     }
 }
 
-/// A key by which masters share their certificates, and the luck that is left.
+/// Generates a `--certificate-key`, and returns it with the RNG for further use.
 pub fn random_key(look: &Look<'_>) -> (String, Rng) {
     let mut luck = look.luck.split(&format!("certificate key of {}", look.now.as_micros()));
     let key = (0..4).map(|_| format!("{:016x}", luck.next_u64())).collect();
     (key, luck)
 }
 
-/// What kubeadm says first: it asks the cluster how it was set up.
+/// Returns the opening lines, which report reading the configuration from the cluster.
 fn head(phase: &str, look: &Look<'_>) -> String {
     let fallen = format!(
         "[{phase}] Error reading configuration from the Cluster. Falling back to default \
@@ -108,7 +108,7 @@ fn head(phase: &str, look: &Look<'_>) -> String {
     format!("{}{fallen}\n", reading(phase))
 }
 
-/// The certificate in a file, or in the kubeconfig that it is.
+/// Returns a file's text and its certificate; the file is PEM or a kubeconfig.
 fn read(file: &str, look: &Look<'_>) -> Option<(String, Certificate)> {
     let text = look.read(&format!("/etc/kubernetes/{file}"))?;
     let pem = match text.split_once(EMBEDDED) {
@@ -120,7 +120,7 @@ fn read(file: &str, look: &Look<'_>) -> Option<(String, Certificate)> {
     Some((text.to_string(), Certificate::read(&pem)?))
 }
 
-/// `Dec 23, 2027 16:52 UTC`, and how long that is from now.
+/// Formats an expiry date, like `Dec 23, 2027 16:52 UTC`, and the residual time.
 fn expiry(until: Time, now: Time) -> (String, String) {
     let text = Timestamp::at(until).rfc1123();
     let date = match text.split_whitespace().collect::<Vec<_>>()[..] {
@@ -167,7 +167,7 @@ fn check(look: &Look<'_>) -> Outcome {
     Outcome::said(out)
 }
 
-/// Renews one certificate, or all.
+/// Renews one certificate, or all if `wanted` is `None`.
 fn renew(wanted: Option<&Kept>, look: &Look<'_>) -> Outcome {
     let mut outcome = Outcome::said(head("renew", look));
     let mut say = |text: String| outcome.said.push((orrery_programs::Stream::Out, text));
@@ -190,7 +190,7 @@ fn renew(wanted: Option<&Kept>, look: &Look<'_>) -> Outcome {
     outcome
 }
 
-/// Renews the certificate of this name, if it is there.
+/// Returns the write that renews the named certificate, or `None` if it is missing.
 pub fn renewed(name: &str, look: &Look<'_>) -> Option<Deed> {
     let (_, file, ..) = CERTIFICATES.iter().find(|(known, ..)| *known == name)?;
     let (text, old) = read(file, look)?;

@@ -1,4 +1,4 @@
-//! `kubeadm config`: which images a version needs, and what a configuration looks like.
+//! `kubeadm config`: lists and pulls images, and prints default configurations.
 //!
 //! Models cmd/kubeadm/app/cmd/config.go and app/images.
 
@@ -9,7 +9,7 @@ use orrery_sim::Duration;
 const INIT: &str = include_str!("init-defaults.yaml");
 const JOIN: &str = include_str!("join-defaults.yaml");
 
-/// `kubeadm config COMMAND`.
+/// Runs `kubeadm config COMMAND`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     match args {
         ["images", verb @ ("list" | "pull"), rest @ ..] => images(verb, rest, look),
@@ -21,7 +21,7 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     }
 }
 
-/// Warnings of who has no way to the internet and asks there for the newest version.
+/// Returns the warnings printed when a version label cannot be resolved without internet access.
 pub fn offline(label: &str, look: &Look<'_>) -> String {
     let url = format!("https://dl.k8s.io/release/{label}.txt");
     let text = format!(

@@ -1,8 +1,8 @@
-//! `kubeadm init`: a machine becomes the master of a new cluster.
+//! `kubeadm init`: makes a machine the first master of a new cluster.
 //!
-//! Models cmd/kubeadm/app/cmd/init.go and its phases. The files are those of any master; the
-//! kubelet starts the control plane from them, and that makes what every cluster begins with.
-//! Departure: which machines can be masters is said when the cluster is made.
+//! Models cmd/kubeadm/app/cmd/init.go and its phases. It writes the standard master files; the
+//! kubelet starts the control plane from them, which then creates the cluster's initial objects.
+//! Departure: the machines that can be masters are fixed when the simulated cluster is created.
 
 use super::phase;
 use super::preflight::{self, Check};
@@ -32,7 +32,7 @@ const FLAGS: [&str; 15] = [
     "token-ttl=",
     "upload-certs",
 ];
-/// What is asked of a machine that is to be a master.
+/// The preflight checks.
 const CHECKS: [Check; 12] = [
     Check::Free("6443"),
     Check::Free("10259"),
@@ -49,11 +49,12 @@ const CHECKS: [Check; 12] = [
 ];
 const BEGINS: &str = include_str!("init-begins.txt");
 const ENDS: &str = include_str!("init-ends.txt");
-/// What it says without `--upload-certs`, and with it how other masters join.
+/// The line printed without `--upload-certs`. With that flag, `JOIN_MASTERS_OUTPUT` explains how
+/// other masters join.
 const SKIPPED: &str = "[upload-certs] Skipping phase. Please see --upload-certs\n";
 const MASTERS: &str = include_str!("init-masters.txt");
 
-/// `kubeadm init`.
+/// Runs `kubeadm init`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     match args {
         ["phase", "is-ready", ..] => {
@@ -77,7 +78,7 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
         Err(outcome) => return Ok(outcome),
     };
     if look.about.master != Some(0) || is_answered(look) {
-        return Err("only the first master can found a cluster here, and only while there is none"
+        return Err("init is simulated only on the first master, and only if no cluster exists"
             .to_owned());
     }
     if number(version) > number(&own) {
@@ -109,7 +110,7 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     Ok(finish(script, given.has("upload-certs"), version, look))
 }
 
-/// The last phases, and how other machines can join.
+/// Appends the final phases and the join instructions.
 fn finish(script: Script, uploads_certs: bool, version: &str, look: &Look<'_>) -> Outcome {
     let fill = |text: &str| filled(text, version, look);
     let ends = fill(ENDS);
@@ -147,7 +148,7 @@ fn filled(text: &str, version: &str, look: &Look<'_>) -> String {
     values.iter().fold(text.to_owned(), |text, (name, value)| text.replace(name, value))
 }
 
-/// Writes what a master has, and starts the kubelet.
+/// Writes the master's files and restarts the kubelet.
 fn start(version: &str, look: &Look<'_>) -> Outcome {
     let version = version.trim_start_matches('v').into();
     let about = About { version, has_joined: true, ..look.about.clone() };

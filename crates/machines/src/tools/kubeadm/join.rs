@@ -1,7 +1,7 @@
-//! `kubeadm join`: a machine becomes a node.
+//! `kubeadm join`: adds a machine to the cluster as a node.
 //!
-//! Models cmd/kubeadm/app/cmd/join.go, its phases and discovery/token. The kubelet that is started
-//! then registers the node by itself.
+//! Models cmd/kubeadm/app/cmd/join.go, its phases and discovery/token. The started kubelet then
+//! registers the Node itself.
 
 use super::script::{Script, quoted};
 use super::token::authority_hash;
@@ -36,15 +36,15 @@ const FLAGS: [&str; 15] = [
     "tls-bootstrap-token=",
     "token=",
 ];
-/// The kubeconfig by which the kubelet asks for its certificate.
+/// The kubeconfig that the kubelet uses for TLS bootstrap.
 const BOOTSTRAP: &str = "/etc/kubernetes/bootstrap-kubelet.conf";
-/// How often kubeadm asks for what it needs to trust the server, five seconds apart.
+/// Maximum number of discovery retries, five seconds apart.
 const TRIES: u32 = 60;
 const FAREWELL: &str = "\nThis node has joined the cluster:\n* Certificate signing request was sent \
     to apiserver and a response was received.\n* The Kubelet was informed of the new secure \
     connection details.\n\nRun 'kubectl get nodes' on the control-plane to see this node join the \
     cluster.\n\n";
-/// What kubeadm says while it waits for the kubelet.
+/// The line printed while kubeadm waits for the kubelet.
 pub const HEALTH: &str = "[kubelet-check] Waiting for a healthy kubelet at \
                       http://127.0.0.1:10248/healthz. This can take up to 4m0s\n";
 const UNHEALTHY: &str = "\nUnfortunately, an error has occurred, likely caused by:\n\t- The kubelet \
@@ -53,14 +53,14 @@ const UNHEALTHY: &str = "\nUnfortunately, an error has occurred, likely caused b
     troubleshoot the error with the following commands:\n\t- 'systemctl status kubelet'\n\t- \
     'journalctl -xeu kubelet'\n\n";
 
-/// What kubeadm is told of the cluster.
+/// The parameters of token-based discovery.
 struct Discovery<'a> {
     endpoint: &'a str,
     token: Token,
     hashes: Vec<&'a str>,
 }
 
-/// `kubeadm join ENDPOINT --token TOKEN --discovery-token-ca-cert-hash HASH`.
+/// Runs `kubeadm join ENDPOINT --token TOKEN --discovery-token-ca-cert-hash HASH`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let (phase, args) = match args {
         ["phase", name, rest @ ..] => (Some(name), rest),
@@ -118,7 +118,7 @@ fn discovery<'a>(given: &Arguments<'a>) -> Result<Discovery<'a>, String> {
     Ok(Discovery { endpoint, token, hashes })
 }
 
-/// Looks at the machine, and then for the cluster until it is found.
+/// Runs the preflight checks, then retries discovery until it succeeds or gives up.
 fn check(given: &Arguments<'_>, args: &[&str], look: &Look<'_>) -> Outcome {
     let script = Script::default().say("[preflight] Running pre-flight checks\n");
     let ignored = given.all("ignore-preflight-errors");
@@ -139,7 +139,7 @@ fn check(given: &Arguments<'_>, args: &[&str], look: &Look<'_>) -> Outcome {
     script.say(&reading("preflight")).complain(&warning).outcome()
 }
 
-/// Whether the cluster can be trusted. What is wrong for now ends with 1, what stays wrong with 2.
+/// Validates the cluster's identity. Exits with 1 on a retryable error and 2 on a permanent one.
 fn discover(discovery: &Discovery<'_>, look: &Look<'_>) -> Outcome {
     let Discovery { endpoint, token, hashes } = discovery;
     let failed = |code: i32, why: &str| {
@@ -189,7 +189,7 @@ fn discover(discovery: &Discovery<'_>, look: &Look<'_>) -> Outcome {
     Outcome::default()
 }
 
-/// Writes what the kubelet needs, and starts it.
+/// Writes the kubelet's files and restarts it.
 fn start(discovery: &Discovery<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     if !is_answered(look) {
         let path = format!("/api/v1/nodes/{}", look.hostname);
@@ -228,7 +228,7 @@ fn start(discovery: &Discovery<'_>, look: &Look<'_>) -> Result<Outcome, String> 
     Ok(Outcome { deeds, ..script.outcome() })
 }
 
-/// The kubeconfig of whoever has nothing but a bootstrap token.
+/// Returns a kubeconfig that authenticates with a bootstrap token.
 fn bootstrap_kubeconfig(token: &Token, look: &Look<'_>) -> String {
     let authority = base64::encode(Authority::of_cluster(look.about).own().as_bytes());
     format!(
@@ -241,7 +241,7 @@ fn bootstrap_kubeconfig(token: &Token, look: &Look<'_>) -> String {
     )
 }
 
-/// What the kubelet asks a certificate with.
+/// Returns the manifest of the kubelet's CertificateSigningRequest.
 fn signing_request(look: &Look<'_>) -> String {
     let part = |kind: u8, text: &str| {
         let pair =
@@ -264,7 +264,7 @@ fn signing_request(look: &Look<'_>) -> String {
     )
 }
 
-/// Waits until the kubelet is well and has its certificate.
+/// Waits until the kubelet is healthy and has completed TLS bootstrap.
 fn wait(look: &Look<'_>) -> Outcome {
     let runs = look.service(Unit::Kubelet).is_some_and(|service| service.stopped.is_none());
     let script = Script::default().say(HEALTH);

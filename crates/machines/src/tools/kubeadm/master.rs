@@ -1,8 +1,8 @@
-//! `kubeadm join --control-plane`: a machine becomes another master.
+//! `kubeadm join --control-plane`: adds a machine to the cluster as another master.
 //!
-//! Models cmd/kubeadm/app/cmd/phases/join and phases/copycerts. The authorities come from a Secret
-//! for which one needs the key. Departure: only a machine that has been a master before can become
-//! one again; what is in the Secret is luck of the right length, which the key accounts for.
+//! Models cmd/kubeadm/app/cmd/phases/join and phases/copycerts. The CAs come from a Secret that
+//! requires the certificate key. Departure: only a former master can join as a master, and the
+//! Secret holds random bytes of the right length, seeded by the key.
 
 use super::certs;
 use super::join::HEALTH;
@@ -19,7 +19,7 @@ use orrery_sim::Duration;
 
 const SECRET: &str = "kubeadm-certs";
 const PKI: &str = "/etc/kubernetes/pki";
-/// What masters have in common.
+/// The CA and service account files that all masters share.
 const SHARED: [&str; 8] = [
     "ca.crt",
     "ca.key",
@@ -45,7 +45,7 @@ const NOT_READY: &str = "\nOne or more conditions for hosting a new control plan
     satisfied.\n\n$WHY\n\nPlease ensure that:\n* The cluster has a stable controlPlaneEndpoint \
     address.\n* The certificates that must be shared among control plane instances are provided.\n\n";
 
-/// A file as the Secret has it that holds the authorities for who has the key.
+/// Returns the fake ciphertext of a shared file in the kubeadm-certs Secret, in base64.
 fn sealed(name: &str, key: &str, look: &Look<'_>) -> String {
     let mut luck = look.luck.split(&format!("{name} sealed with {key}"));
     let len = look.read(&format!("{PKI}/{name}")).map_or(1_100, |text| text.len()) / 3 * 3;
@@ -53,12 +53,12 @@ fn sealed(name: &str, key: &str, look: &Look<'_>) -> String {
     base64::encode(&bytes)
 }
 
-/// The beginning of the first file, by which a key is known to be the right one.
+/// Returns the start of the first file's ciphertext, which verifies a certificate key.
 fn proof(key: &str, look: &Look<'_>) -> String {
     sealed(SHARED[0], key, look).chars().take(64).collect()
 }
 
-/// `kubeadm init phase upload-certs --upload-certs`.
+/// Runs `kubeadm init phase upload-certs --upload-certs`.
 pub fn upload(given: &Arguments<'_>, look: &Look<'_>) -> Outcome {
     let head = Script::default();
     if !given.has("upload-certs") {
@@ -90,11 +90,12 @@ pub fn upload(given: &Arguments<'_>, look: &Look<'_>) -> Outcome {
     .outcome()
 }
 
-/// Whether the machine can become a master, looked at when it is known to trust the cluster.
+/// Runs the control plane preflight checks, after discovery has succeeded.
 ///
 /// # Errors
 ///
-/// Why it cannot.
+/// Fails if the cluster has no `controlPlaneEndpoint`, `--certificate-key` is missing, or the
+/// machine was never a master.
 pub fn check(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     let failed = |why: &str| format!("error execution phase preflight: {why}");
     let not_ready = |why: &str| failed(&NOT_READY.replace("$WHY", why));
@@ -154,7 +155,8 @@ pub fn check(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> 
     Ok(script.outcome())
 }
 
-/// The files of another master; its manifests come when etcd knows of it.
+/// Returns the writes for either the static pod manifests or all other master files. The manifests
+/// are written only after the etcd member has been added.
 fn files(look: &Look<'_>, are_manifests: bool) -> Vec<Deed> {
     let version = configured_version(&cluster_configuration(look)).into();
     let about = About { version, has_joined: true, ..look.about.clone() };
@@ -169,7 +171,7 @@ fn filled(text: &str, look: &Look<'_>) -> String {
     text.replace("$NAME", look.hostname).replace("$IP", look.ip).replace("$ENDPOINT", endpoint)
 }
 
-/// Gets the certificates, and tells etcd of a new member.
+/// Writes the certificates and other files, and adds the etcd member.
 pub fn prepare(look: &Look<'_>) -> Outcome {
     let others = look.about.masters.iter().filter(|(_, ip)| ip != look.ip);
     let others: Vec<String> = others.map(|(_, ip)| format!("https://{ip}:2379")).collect();
@@ -189,7 +191,7 @@ pub fn prepare(look: &Look<'_>) -> Outcome {
     Outcome { deeds: files(look, false), ..script.outcome() }
 }
 
-/// Starts the kubelet, and with it the control plane.
+/// Writes the manifests and restarts the kubelet, which starts the control plane.
 pub fn start(look: &Look<'_>) -> Outcome {
     let mut deeds = files(look, true);
     deeds.extend([Deed::Stop(Unit::Kubelet), Deed::Start(Unit::Kubelet)]);

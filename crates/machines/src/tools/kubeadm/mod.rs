@@ -1,9 +1,10 @@
-//! `kubeadm`: clusters are made, joined, upgraded and left with it.
+//! `kubeadm`: initializes, joins, upgrades and resets nodes.
 //!
-//! Models cmd/kubeadm/app/cmd, one file a command. What takes time or asks the API server is done
-//! by a [`Script`], phase by phase; each phase is a command of its own, as in the original. What a
-//! phase has to know of the cluster it reads from the objects that an API server answers with.
-//! Invariant: whatever is typed, nothing is done to a machine but what the command says.
+//! Models cmd/kubeadm/app/cmd, with one file per command. Work that takes time or calls the API
+//! server runs as a [`Script`], phase by phase; as upstream, each phase is its own subcommand.
+//! Phases read cluster state from the objects that the API server serves.
+//!
+//! Invariant: for any input, a machine is changed only as the command specifies.
 
 mod arguments;
 mod certs;
@@ -27,12 +28,12 @@ use orrery_kubelet::cri;
 use orrery_sim::Duration;
 use script::Script;
 
-/// How it is used.
+/// The usage text.
 const HELP: &str = include_str!("help.txt");
 const TRACE: &str = "To see the stack trace of this error execute with --v=5 or higher\n";
-/// How wide the columns of its tables are at least.
+/// The minimum column width of kubeadm's tables.
 const WIDTH_MIN: usize = 10;
-/// The ports of the control plane and of the kubelet, by who listens there.
+/// The ports of the control plane components and the kubelet.
 const PORTS: [(&str, &str); 6] = [
     ("kube-apiserver", "6443"),
     ("kube-scheduler", "10259"),
@@ -42,7 +43,7 @@ const PORTS: [(&str, &str); 6] = [
     ("etcd", "2380"),
 ];
 
-/// `kubeadm COMMAND`.
+/// Runs `kubeadm COMMAND`.
 pub fn kubeadm(args: &[&str], look: &Look<'_>) -> Outcome {
     let outcome = match args {
         [] | ["help" | "--help" | "-h", ..] => Ok(Outcome::said(HELP)),
@@ -64,12 +65,12 @@ pub fn kubeadm(args: &[&str], look: &Look<'_>) -> Outcome {
     outcome.unwrap_or_else(|why| Outcome::failed(1, error(&why)))
 }
 
-/// What kubeadm says before it ends without having done its work.
+/// Formats a fatal error as kubeadm prints it.
 fn error(why: &str) -> String {
     format!("error: {why}\n{TRACE}")
 }
 
-/// There is no such command below another.
+/// Returns the error for an unknown or missing subcommand of `parent`.
 fn unknown(name: Option<&&str>, of: &str) -> String {
     match name {
         Some(name) => format!("unknown command {} for {}", quote(name), quote(of)),
@@ -77,7 +78,7 @@ fn unknown(name: Option<&&str>, of: &str) -> String {
     }
 }
 
-/// `kubeadm version [-o short]`.
+/// Runs `kubeadm version [-o short]`.
 fn version(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let version = own_version(look);
     let minor = version.split('.').nth(1).unwrap_or_default().to_owned();
@@ -101,7 +102,7 @@ fn version(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     Ok(Outcome::said(text))
 }
 
-/// `kubeadm kubeconfig user --client-name NAME [--org GROUP]`.
+/// Runs `kubeadm kubeconfig user --client-name NAME [--org GROUP]`.
 fn user(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let ["user", args @ ..] = args else {
         return Err(unknown(args.first(), "kubeadm kubeconfig"));
@@ -128,17 +129,17 @@ fn user(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     Ok(Outcome::said(files::of_user(look.about, (name, group), look.now, life)))
 }
 
-/// The version of the kubeadm that is installed, such as `1.36.2`.
+/// Returns the installed kubeadm version, such as `1.36.2`.
 fn own_version(look: &Look<'_>) -> String {
     packages::version("kubeadm", look.files)
 }
 
-/// A warning in a line of its own.
+/// Formats a klog warning line.
 fn warning(from: &str, text: &str, look: &Look<'_>) -> String {
     klog::line('W', look.now, cri::pid("kubeadm", look.now), from, text)
 }
 
-/// What kubeadm says when it reads how the cluster was set up.
+/// Returns the lines that kubeadm prints when it reads the kubeadm-config ConfigMap.
 fn reading(phase: &str) -> String {
     format!(
         "[{phase}] Reading configuration from the \"kubeadm-config\" ConfigMap in namespace \
@@ -147,13 +148,13 @@ fn reading(phase: &str) -> String {
     )
 }
 
-/// An object of the cluster, if an API server answers and has it.
+/// Returns an API object, or `None` if it is absent or no API server responds.
 fn object(resource: Resource, namespace: &str, name: &str, look: &Look<'_>) -> Option<Value> {
     Some((look.objects)(resource)?.get(&Key::new(namespace, name))?.to_value())
 }
 
-/// Whether kubeadm gets an answer from an API server: one runs, and on a master the certificate
-/// that it shows is good.
+/// Returns whether an API server is running and, on a master, its serving certificate is currently
+/// valid.
 fn is_answered(look: &Look<'_>) -> bool {
     let shown = look.read("/etc/kubernetes/pki/apiserver.crt");
     let is_good = |text: orrery_api::Str| {
@@ -162,39 +163,39 @@ fn is_answered(look: &Look<'_>) -> bool {
     (look.objects)(Resource::NODES).is_some() && shown.is_none_or(is_good)
 }
 
-/// What a client says of an API server that does not answer.
+/// Returns the client's "connection refused" error for a GET of `path`.
 fn unanswered(path: &str, look: &Look<'_>) -> String {
     let server = &look.about.server;
     let address = server.trim_start_matches("https://");
     format!("Get \"{server}{path}\": dial tcp {address}: connect: connection refused")
 }
 
-/// The configuration of the cluster, as it is kept there.
+/// Returns the ClusterConfiguration from the kubeadm-config ConfigMap, or else the initial one.
 fn cluster_configuration(look: &Look<'_>) -> String {
     let map = object(Resource::CONFIGMAPS, "kube-system", "kubeadm-config", look);
     let text = map.map(|map| map.at_path(&["data", "ClusterConfiguration"]).text().to_owned());
     text.filter(|text| !text.is_empty()).unwrap_or_else(|| files::configuration(look.about))
 }
 
-/// The version in a configuration of the cluster, such as `1.36.2`.
+/// Returns the `kubernetesVersion` of a ClusterConfiguration, such as `1.36.2`.
 fn configured_version(configuration: &str) -> String {
     let line = configuration.lines().find_map(|line| line.strip_prefix("kubernetesVersion: "));
     line.unwrap_or(VERSION).trim_start_matches('v').to_owned()
 }
 
-/// Whether the machine is a master.
+/// Returns whether the machine has a kube-apiserver manifest.
 fn is_master(look: &Look<'_>) -> bool {
     look.files.entry("/etc/kubernetes/manifests/kube-apiserver.yaml").is_ok()
 }
 
-/// The ports on which somebody listens, of those that kubeadm looks at.
+/// Returns those of `PORTS` that are in use.
 fn used_ports(look: &Look<'_>) -> Vec<&'static str> {
     let all = processes::all(look);
     let runs = |name: &str| all.iter().any(|process| processes::short(&process.command) == name);
     PORTS.iter().filter(|(name, _)| runs(name)).map(|(_, port)| *port).collect()
 }
 
-/// How long something still lasts, in one unit. Models ShortHumanDuration.
+/// Formats a duration in a single unit. Models ShortHumanDuration.
 fn left(time: Duration) -> String {
     let secs = time.as_secs();
     match secs {

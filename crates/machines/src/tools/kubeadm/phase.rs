@@ -1,6 +1,7 @@
-//! `kubeadm init phase`: single files of a master, made again when they are lost or spoilt.
+//! `kubeadm init phase`: runs single init phases, for example to regenerate lost or corrupt files.
 //!
-//! Models cmd/kubeadm/app/cmd/phases/init. What is there already stays, but for the manifests.
+//! Models cmd/kubeadm/app/cmd/phases/init. Existing certificates and kubeconfigs are kept;
+//! manifests and kubelet files are overwritten.
 
 use super::config::offline;
 use super::script::{ADMIN, Script, quoted};
@@ -14,7 +15,7 @@ use orrery_programs::files::Entry;
 use orrery_sim::Duration;
 
 const PKI: &str = "/etc/kubernetes/pki";
-/// The certificates in their order: their phases and their files, and whether they are authorities.
+/// The certificates in generation order: phase name, file base name, and whether it is a CA.
 const CERTIFICATES: [(&str, &str, bool); 10] = [
     ("ca", "ca", true),
     ("apiserver", "apiserver", false),
@@ -54,7 +55,8 @@ const DISCOVERY: &str = "[bootstrap-token] Configuring bootstrap tokens, cluster
 const PUBLIC: &str = "[bootstrap-token] Creating the \"cluster-info\" ConfigMap in the \"kube-public\" \
                       namespace\n";
 
-/// The files of a master as they would be made now.
+/// The state of a phase that writes files: freshly generated master files, and the effects and
+/// output so far.
 struct Making<'a, 'b> {
     look: &'a Look<'b>,
     files: Vec<(Str, Entry)>,
@@ -62,11 +64,11 @@ struct Making<'a, 'b> {
     said: String,
 }
 
-/// `kubeadm init phase PHASE [PART]`.
+/// Runs `kubeadm init phase PHASE [PART]`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let given = Arguments::read(args, &FLAGS)?;
     if look.about.master.is_none() {
-        return Err("only a master has these files; this machine is to be a worker".to_owned());
+        return Err("init phases run only on a master; this machine is a worker".to_owned());
     }
     let own = own_version(look);
     let version = given.text("kubernetes-version").map_or(&*own, |it| it.trim_start_matches('v'));
@@ -105,7 +107,7 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let Making { deeds, said, .. } = making;
     let script = match given.text("kubernetes-version") {
         Some(_) => Script::default(),
-        // It looks for the newest version first.
+        // Without `--kubernetes-version`, kubeadm first tries to look up the latest version online.
         None => Script::default().rest(Duration::from_secs(5)).complain(&offline("stable-1", look)),
     };
     Ok(Outcome { deeds, ..script.say(&said).outcome() })
@@ -120,7 +122,7 @@ impl Making<'_, '_> {
         self.look.files.entry(path).is_ok()
     }
 
-    /// Writes a file as it would be made now.
+    /// Writes the freshly generated file at `path`.
     fn put(&mut self, path: &str) {
         let made = self.files.iter().find(|(known, _)| *known == path);
         self.deeds.extend(made.map(|(path, entry)| Deed::Put(path.clone(), entry.clone())));
@@ -159,7 +161,7 @@ impl Making<'_, '_> {
         Ok(())
     }
 
-    /// What a certificate of a server is good for.
+    /// Returns the line that lists a serving certificate's SANs; empty for other certificates.
     fn names(&self, name: &str, file: &str) -> String {
         let (host, ip) = (self.look.hostname, self.look.ip);
         let (names, addresses) = match name {
@@ -233,7 +235,7 @@ impl Making<'_, '_> {
     }
 }
 
-/// Has the API server keep what belongs to a phase.
+/// Appends a server-side apply of a phase's API objects.
 fn apply(script: Script, kept: Kept, about: &About) -> Script {
     script.manifest(ADMIN, "apply --server-side --force-conflicts", &kept.manifests(about))
 }
@@ -269,7 +271,7 @@ fn addons(part: &str, about: &About) -> Outcome {
     script.outcome()
 }
 
-/// Labels and taints the node of a master.
+/// Labels and taints the Node of a master.
 fn mark(look: &Look<'_>) -> Outcome {
     const ROLE: &str = "node-role.kubernetes.io/control-plane";
     const BALANCERS: &str = "node.kubernetes.io/exclude-from-external-load-balancers";

@@ -1,10 +1,11 @@
-//! What kubeadm looks at before it changes a machine.
+//! kubeadm's preflight checks.
 //!
-//! Models cmd/kubeadm/app/preflight/checks.go: the checks that can fail here, in their order.
+//! Models cmd/kubeadm/app/preflight/checks.go: the checks that can fail in the simulation, in
+//! upstream's order.
 
 use super::{Look, used_ports};
 
-/// What kubeadm says of a runtime that does not answer, if it does not.
+/// Returns kubeadm's error if the container runtime is unavailable.
 pub fn no_runtime(look: &Look<'_>) -> Option<String> {
     let why = look.outage(&format!("/var{}", look.about.runtime.socket()))?;
     Some(format!("failed to create new CRI runtime service: {why}"))
@@ -12,26 +13,26 @@ pub fn no_runtime(look: &Look<'_>) -> Option<String> {
 const ADVICE: &str = "[preflight] If you know what you are doing, you can make a check non-fatal with \
                       `--ignore-preflight-errors=...`\n";
 
-/// How kubeadm ends when a check has failed.
+/// The final error when a check has failed.
 pub const FAILED: &str = "error execution phase preflight: preflight checks failed";
 
-/// A check that has failed: its name, and why.
+/// A failed check: its name and message.
 pub type Failure = (String, String);
 
-/// What is asked of a machine.
+/// A preflight check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Check {
-    /// That there is no such file.
+    /// The file must not exist.
     NoFile(&'static str),
-    /// That a folder is empty.
+    /// The directory must be empty or absent.
     Empty(&'static str),
-    /// That nobody listens at a port.
+    /// The port must not be in use.
     Free(&'static str),
-    /// That containerd runs.
+    /// The container runtime must serve the CRI.
     Runtime,
 }
 
-/// What is asked of a machine that is to join.
+/// The checks of `kubeadm join`.
 pub const JOIN: [Check; 5] = [
     Check::NoFile("/etc/kubernetes/kubelet.conf"),
     Check::NoFile("/etc/kubernetes/bootstrap-kubelet.conf"),
@@ -40,7 +41,7 @@ pub const JOIN: [Check; 5] = [
     Check::NoFile("/etc/kubernetes/pki/ca.crt"),
 ];
 
-/// What kubeadm says in a phase before it pulls images.
+/// Returns the lines that a phase prints before it pulls images.
 pub fn pulling(phase: &str) -> String {
     format!(
         "[{phase}] Pulling images required for setting up a Kubernetes cluster\n[{phase}] This might \
@@ -78,20 +79,20 @@ impl Check {
     }
 }
 
-/// Looks at everything. What is to be ignored is only warned of.
+/// Runs the checks and returns the warnings for ignored failures.
 ///
 /// # Errors
 ///
-/// What is said when something else has failed.
+/// Returns the full report if a check that is not ignored fails.
 pub fn run(checks: &[Check], ignored: &[&str], look: &Look<'_>) -> Result<String, String> {
     judge(checks.iter().filter_map(|check| check.failure(look)), ignored)
 }
 
-/// Says what has failed.
+/// Formats failures, and returns the warnings for those that are ignored.
 ///
 /// # Errors
 ///
-/// What is said when something is not to be ignored.
+/// Returns the full report if a failure is not ignored.
 pub fn judge(failures: impl Iterator<Item = Failure>, ignored: &[&str]) -> Result<String, String> {
     let is_ignored =
         |name: &str| ignored.iter().any(|it| *it == "all" || it.eq_ignore_ascii_case(name));

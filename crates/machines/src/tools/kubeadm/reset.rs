@@ -1,7 +1,7 @@
-//! `kubeadm reset`: a machine forgets that it was a node.
+//! `kubeadm reset`: reverts `kubeadm init` or `kubeadm join` on a machine.
 //!
-//! Models cmd/kubeadm/app/cmd/reset.go and its phases. The Node stays in the cluster, and so do
-//! the pod network and the rules on the machine.
+//! Models cmd/kubeadm/app/cmd/reset.go and its phases. The Node object, the CNI configuration and
+//! the packet filter rules remain.
 
 use super::preflight;
 use super::script::{ADMIN, Script};
@@ -36,7 +36,7 @@ const FAREWELL: &str = "\nThe reset process does not perform cleanup of CNI plug
     this cleanup manually, please see:\n    \
     https://k8s.io/docs/reference/setup-tools/kubeadm/kubeadm-reset/\n\n";
 
-/// `kubeadm reset [-f]`.
+/// Runs `kubeadm reset [-f]`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let (phase, args) = match args {
         ["phase", name, rest @ ..] => (Some(name), rest),
@@ -61,7 +61,7 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     }
 }
 
-/// Asks the cluster how it was set up, if the machine can.
+/// Returns the notice about reading kubeadm-config, or nothing if admin.conf is missing.
 fn known(look: &Look<'_>) -> String {
     match look.files.entry(ADMIN) {
         Ok(_) => reading("reset"),
@@ -69,7 +69,7 @@ fn known(look: &Look<'_>) -> String {
     }
 }
 
-/// A question that is to be answered with yes, in a phase of `action`.
+/// Appends a confirmation prompt for `action`; the script fails unless the user enters yes.
 pub fn ask(script: Script, action: &str) -> Script {
     let why = "error execution phase preflight: won't proceed; the user didn't answer (Y|y) in order to \
                continue";
@@ -99,13 +99,13 @@ fn confirm(script: Script, given: &Arguments<'_>, look: &Look<'_>) -> Script {
     script.say("[preflight] Running pre-flight checks\n")
 }
 
-/// What is in a folder is to go.
+/// Returns the effects that delete the contents of `dir`.
 fn emptied(folder: &str, look: &Look<'_>) -> Vec<Deed> {
     let all = look.files.list(folder).unwrap_or_default().into_iter();
     all.map(|(name, _)| Deed::Remove(format!("{folder}/{name}"))).collect()
 }
 
-/// The member of etcd on a master leaves the others, and its data goes.
+/// Removes this master's etcd member from the cluster, and deletes its data.
 fn leave_store(look: &Look<'_>) -> Outcome {
     let is_known = look.files.entry(ADMIN).is_ok() && is_answered(look);
     let mut script = Script::default();
@@ -126,7 +126,7 @@ fn leave_store(look: &Look<'_>) -> Outcome {
     Outcome { deeds: emptied(STORE, look), ..script.say(&said).outcome() }
 }
 
-/// Ends everything that the kubelet has had run, and takes away its files.
+/// Stops the kubelet, removes its containers and deletes the node's Kubernetes files.
 fn clean(given: &Arguments<'_>, look: &Look<'_>) -> Outcome {
     let mut folders = vec![MANIFESTS, KUBELET, given.text("cert-dir").unwrap_or(PKI)];
     folders.extend(given.has("cleanup-tmp-dir").then_some(TEMPORARY));

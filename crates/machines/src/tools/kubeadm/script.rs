@@ -1,26 +1,26 @@
-//! What kubeadm does one thing after another: a script for the shell of its machine.
+//! kubeadm's phase runner: builds a script for the machine's shell.
 //!
-//! Models the workflows of phases in cmd/kubeadm/app/cmd/phases/workflow. What it wants of the API
-//! server is asked by `kubectl`, so that it takes its time, needs rights and can fail; what takes
-//! time lets others work.
+//! Models cmd/kubeadm/app/cmd/phases/workflow. API requests go through `kubectl`, so they take
+//! time, need RBAC permissions and can fail. The rest of the simulation runs while the script
+//! waits.
 
 use super::Outcome;
 use orrery_sim::Duration;
 
-/// The kubeconfig with which kubeadm works on a master.
+/// The kubeconfig that kubeadm uses on a master.
 pub const ADMIN: &str = "/etc/kubernetes/admin.conf";
 
-/// A script that is being written.
+/// A shell script builder.
 #[derive(Clone, Default, Debug)]
 pub struct Script(String);
 
-/// A text as one word of the shell.
+/// Quotes `text` as a single shell word.
 pub fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', "'\\''"))
 }
 
 impl Script {
-    /// Prints a text as it is.
+    /// Prints `text` verbatim to stdout.
     pub fn say(mut self, text: &str) -> Self {
         if !text.is_empty() {
             self.0 += &format!("printf %s {}\n", quoted(text));
@@ -28,7 +28,7 @@ impl Script {
         self
     }
 
-    /// Complains.
+    /// Prints `text` verbatim to stderr.
     pub fn complain(mut self, text: &str) -> Self {
         if !text.is_empty() {
             self.0 += &format!("printf %s {} >&2\n", quoted(text));
@@ -36,11 +36,12 @@ impl Script {
         self
     }
 
-    /// Goes on with warnings after checks, or ends with `why` if one of them has failed.
+    /// Prints the warnings of preflight checks that passed.
     ///
     /// # Errors
     ///
-    /// What comes of a program that ends like this.
+    /// If a check failed, returns the finished script, which prints the report and fails with
+    /// `reason`.
     pub fn checked(self, found: Result<String, String>, why: &str) -> Result<Self, Outcome> {
         match found {
             Ok(warnings) => Ok(self.complain(&warnings)),
@@ -48,26 +49,25 @@ impl Script {
         }
     }
 
-    /// Waits.
     pub fn rest(mut self, time: Duration) -> Self {
         self.0 += &format!("sleep {}.{:03}\n", time.as_secs(), time.as_millis() % 1000);
         self
     }
 
-    /// Does what a line of the shell says.
+    /// Appends a line of shell code.
     pub fn run(mut self, line: &str) -> Self {
         self.0 += line;
         self.0.push('\n');
         self
     }
 
-    /// Goes on with a part of kubeadm itself, and ends if that fails.
+    /// Runs a kubeadm subcommand, and exits if it fails.
     pub fn go_on(self, words: &[&str]) -> Self {
         let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
         self.run(&format!("kubeadm {} || exit $?", words.join(" ")))
     }
 
-    /// Has `kubectl` do something with a manifest, and says nothing of it.
+    /// Pipes a manifest to `kubectl VERB -f -`, discarding stdout, and exits if it fails.
     pub fn manifest(self, config: &str, verb: &str, manifest: &str) -> Self {
         let manifest = quoted(manifest);
         self.run(&format!(
@@ -75,12 +75,12 @@ impl Script {
         ))
     }
 
-    /// Ends with a complaint, as kubeadm does.
+    /// Prints a fatal error in kubeadm's format and exits with 1.
     pub fn fail(self, why: &str) -> Self {
         self.complain(&super::error(why)).run("exit 1")
     }
 
-    /// What comes of a program that goes on like this.
+    /// Returns a tool result that runs this script.
     pub fn outcome(self) -> Outcome {
         Outcome { script: Some(self.0.into()), ..Outcome::default() }
     }

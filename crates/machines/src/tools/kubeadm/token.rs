@@ -1,6 +1,6 @@
-//! `kubeadm token`: who may join the cluster.
+//! `kubeadm token`: manages bootstrap tokens.
 //!
-//! Models cmd/kubeadm/app/cmd/token.go. A token is a Secret, made and deleted as any other.
+//! Models cmd/kubeadm/app/cmd/token.go. A token is a Secret, created and deleted like any other.
 
 use sha2::{Digest, Sha256};
 
@@ -16,7 +16,7 @@ use orrery_sim::Duration;
 const PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\.([a-z0-9]{16})\\\\z";
 const ID_PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\z";
 
-/// `kubeadm token COMMAND`.
+/// Runs `kubeadm token COMMAND`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     match args {
         ["generate", ..] => Ok(Outcome::said(format!("{}\n", random(look)))),
@@ -32,7 +32,7 @@ fn random(look: &Look<'_>) -> Token {
     Token::random(&mut luck.split(look.hostname))
 }
 
-/// Why the cluster cannot be asked, if that is so.
+/// Returns the error if admin.conf is missing or the API server is unreachable.
 fn trouble(look: &Look<'_>) -> Option<String> {
     if look.files.entry(ADMIN).is_err() {
         return Some(format!(
@@ -45,7 +45,7 @@ fn trouble(look: &Look<'_>) -> Option<String> {
     })
 }
 
-/// `24h0m0s`, and zero for a token that stays for ever.
+/// Parses a duration such as `24h0m0s`. As a TTL, zero means that the token never expires.
 pub fn life(text: &str, flag: &str) -> Result<Duration, String> {
     let wrong = || {
         format!(
@@ -67,7 +67,7 @@ pub fn life(text: &str, flag: &str) -> Result<Duration, String> {
         seconds = seconds.saturating_add(number.saturating_mul(length));
         rest = &rest[digits + 1..];
     }
-    // A hundred years are for ever.
+    // Durations are capped at 100 years, which is effectively forever.
     Ok(Duration::from_secs(seconds.min(100 * 365 * 86_400)))
 }
 
@@ -141,7 +141,7 @@ fn create(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     Ok(script.say(&format!("{said}\n")).outcome())
 }
 
-/// The line by which a machine joins, with the space at its end.
+/// Returns the `kubeadm join` command line, with a trailing space.
 fn join_command(token: &Token, look: &Look<'_>) -> String {
     let server = look.about.server.trim_start_matches("https://");
     format!(
@@ -150,7 +150,7 @@ fn join_command(token: &Token, look: &Look<'_>) -> String {
     )
 }
 
-/// What the certificate of the cluster's authority is known by: a hash of its public key.
+/// Returns the `--discovery-token-ca-cert-hash`: the SHA-256 of the cluster CA's public key.
 pub fn authority_hash(look: &Look<'_>) -> String {
     let own = Authority::of_cluster(look.about).own();
     let key = || {

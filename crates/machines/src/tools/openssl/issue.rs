@@ -1,4 +1,4 @@
-//! Requests for certificates, and certificates that are signed on a machine.
+//! `openssl req`, `x509 -req`, `ca` and `verify`: certificate requests, signing and verification.
 //!
 //! Models apps/req.c, apps/x509.c and apps/ca.c.
 
@@ -14,22 +14,21 @@ use orrery_sim::{Duration, Fingerprint, Time};
 
 const REQUEST: &str = "CERTIFICATE REQUEST";
 const ALTERNATIVES: [u8; 3] = [0x55, 0x1d, 0x11];
-/// extensionRequest, the attribute of a request that holds extensions.
+/// The OID of extensionRequest, the request attribute that holds extensions.
 const EXTENSIONS: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x09, 0x0e];
 
-/// A request, taken apart.
+/// A parsed PKCS #10 certificate request.
 #[derive(Clone, Debug, Default)]
 pub struct Request {
-    /// Whom it is for.
     pub subject: Subject,
-    /// The public half of the key, as it is written.
+    /// The DER-encoded public key.
     key: Vec<u8>,
-    /// The extensions that it asks for, as they are written.
+    /// The DER-encoded requested extensions.
     extensions: Vec<Vec<u8>>,
 }
 
 impl Request {
-    /// Reads a PEM text.
+    /// Parses a PEM request.
     pub fn read(text: &str) -> Option<Self> {
         let bytes = der::of_pem(REQUEST, text)?;
         let (_, whole, _) = der::split(&bytes)?;
@@ -65,7 +64,7 @@ impl Request {
     }
 }
 
-/// The extension with other names: `DNS:a,IP:10.0.0.1`.
+/// Encodes a subjectAltName extension from text such as `DNS:a,IP:10.0.0.1`.
 fn alternatives(text: &str) -> Vec<u8> {
     let names = text.split(',').filter_map(|name| {
         let (kind, name) = name.trim().split_once(':')?;
@@ -84,7 +83,7 @@ fn alternatives(text: &str) -> Vec<u8> {
     der::sequence(&[der::value(tag::OID, &ALTERNATIVES), der::value(tag::OCTETS, &names)])
 }
 
-/// What a file of extensions says of a key, with `@section` put together from its entries.
+/// Returns the value of `key` in an OpenSSL configuration file, expanding `@section` references.
 fn configured(text: &str, key: &str) -> Option<String> {
     let entries = || text.lines().filter_map(|line| line.split('#').next()?.split_once('='));
     let (_, value) = entries().find(|(name, _)| name.trim() == key)?;
@@ -102,7 +101,7 @@ fn configured(text: &str, key: &str) -> Option<String> {
     Some(inside.filter_map(name).collect::<Vec<_>>().join(","))
 }
 
-/// `openssl req`: a request, shown or made, or a certificate that signs itself.
+/// Runs `openssl req`, which prints or creates a request, or creates a self-signed certificate.
 pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     if !args.has("-new") && !args.has("-x509") && args.value("-newkey").is_none() {
         return show(args, look);
@@ -112,7 +111,7 @@ pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let subject = match given {
         Some(Err(why)) => return Outcome::failed(1, why),
         Some(Ok(subject)) => subject,
-        // Departure: nobody is asked for the parts of a name.
+        // Departure: there are no prompts for the subject; OpenSSL's defaults are used.
         None => {
             Subject::parse("/C=AU/ST=Some-State/O=Internet Widgits Pty Ltd").unwrap_or_default()
         }
@@ -189,7 +188,7 @@ fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     outcome
 }
 
-/// What a certificate is to say beside its request.
+/// The certificate fields that the issuer chooses.
 struct Issue {
     serial: u64,
     not_before: Time,
@@ -213,7 +212,7 @@ impl Issue {
         }
     }
 
-    /// The certificate, signed by who has this name and the key whose public half this is.
+    /// Returns the PEM certificate signed by `issuer`, whose key is identified by `signer_key`.
     fn sign(&self, request: &Request, issuer: &Subject, by: &[u8]) -> String {
         let mut extensions = self.extensions.clone();
         if self.usage == Usage::Authority {
@@ -244,7 +243,7 @@ impl Issue {
     }
 }
 
-/// The number of such a key.
+/// Extracts the RSA modulus from a DER-encoded public key.
 pub fn modulus_of(public: &[u8]) -> Option<Vec<u8>> {
     let (_, parts, _) = der::split(public)?;
     let bits = der::all(parts).get(1)?.1.get(1..)?;
@@ -252,21 +251,22 @@ pub fn modulus_of(public: &[u8]) -> Option<Vec<u8>> {
     der::split(numbers).map(|(_, number, _)| number.to_vec())
 }
 
-/// The signature under a certificate or a request.
+/// Extracts the signature from a PEM certificate or request.
 pub fn seal_of(kind: &str, text: &str) -> Option<Vec<u8>> {
     let bytes = der::of_pem(kind, text)?;
     let (_, whole, _) = der::split(&bytes)?;
     der::all(whole).get(2)?.1.get(1..).map(<[u8]>::to_vec)
 }
 
-/// By what the key of an authority is known in what it signs: the cluster's own by nothing.
+/// Returns the bytes that identify a CA's key in simulated signatures: empty for the cluster's own
+/// CAs, and otherwise the public key.
 pub fn known_as(key: &[u8], look: &Look<'_>) -> Vec<u8> {
     let own = ["ca", "etcd/ca", "front-proxy-ca"];
     let is_own = own.iter().any(|label| certificate::public_of(look.luck, label) == key);
     if is_own { Vec::new() } else { key.to_vec() }
 }
 
-/// `openssl x509 -req` and `openssl ca`: signs a request with the key of an authority.
+/// Runs `openssl x509 -req` or `openssl ca`, which sign a request with a CA key.
 pub fn sign(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let is_ca = args.has("-keyfile");
     let (ca, ca_key) = if is_ca { ("-cert", "-keyfile") } else { ("-CA", "-CAkey") };
@@ -328,8 +328,8 @@ pub fn sign(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     outcome
 }
 
-/// The parts of a certificate: its subject is the sixth, its key the seventh, and extensions are
-/// the last, if it has any.
+/// Returns the TBSCertificate field at index `at`: 5 is the subject, 6 the public key, and 7 the
+/// extensions, if any.
 pub fn part_of(text: &str, at: usize) -> Option<Vec<u8>> {
     let bytes = der::of_pem("CERTIFICATE", text)?;
     let (_, whole, _) = der::split(&bytes)?;
@@ -337,27 +337,27 @@ pub fn part_of(text: &str, at: usize) -> Option<Vec<u8>> {
     der::all(inner).get(at).map(|(tag, body)| der::value(*tag, body))
 }
 
-/// The number that its issuer has given a certificate.
+/// Returns a certificate's serial number.
 pub fn serial_of(text: &str) -> Option<Vec<u8>> {
     part_of(text, 1).and_then(|number| Some(der::split(&number)?.1.to_vec()))
 }
 
-/// Whom a certificate is for.
+/// Returns a certificate's subject.
 pub fn subject_of(text: &str) -> Option<Subject> {
     part_of(text, 5).and_then(|name| Some(Subject::read(der::split(&name)?.1)))
 }
 
-/// Who has signed it.
+/// Returns a certificate's issuer.
 pub fn issuer_of(text: &str) -> Option<Subject> {
     part_of(text, 3).and_then(|name| Some(Subject::read(der::split(&name)?.1)))
 }
 
-/// The public half of the key that a certificate is for.
+/// Returns a certificate's DER-encoded public key.
 pub fn public_in(text: &str) -> Option<Vec<u8>> {
     part_of(text, 6)
 }
 
-/// What OpenSSL's libraries add about a signature of another key.
+/// The error stack that OpenSSL prints for a signature by the wrong key.
 const BAD_SIGNATURE: [&str; 4] = [
     "0200008A:rsa routines:RSA_padding_check_PKCS1_type_1:invalid padding:../crypto/rsa/rsa_pk1.c:75",
     "02000072:rsa routines:rsa_ossl_public_decrypt:padding check failed:../crypto/rsa/rsa_ossl.c:598",
@@ -366,7 +366,7 @@ const BAD_SIGNATURE: [&str; 4] = [
     "06880006:asn1 encoding routines:ASN1_item_verify_ctx:EVP lib:../crypto/asn1/a_verify.c:217",
 ];
 
-/// `openssl verify -CAfile AUTHORITY CERTIFICATE...`.
+/// Runs `openssl verify -CAfile AUTHORITY CERTIFICATE...`.
 pub fn verify(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let authority = args.value("-CAfile").and_then(|name| look.read(name)).unwrap_or_default();
     let (name, key) = (subject_of(&authority), public_in(&authority).unwrap_or_default());
@@ -381,7 +381,8 @@ pub fn verify(args: &Args<'_>, look: &Look<'_>) -> Outcome {
         let expired = Certificate::read(&text).is_some_and(|it| it.not_after < look.now);
         let is_named = issuer_of(&text) == name;
         let is_signed = is_named && is_signed_by(&text, &known_as(&key, look));
-        // Only among their extensions do certificates say which key of that name has signed them.
+        // Without extensions there is no authority key ID, so OpenSSL matches the issuer by name
+        // alone and then fails on the signature.
         let is_other = is_named && part_of(&text, 7).is_none();
         let why = match (is_signed, expired) {
             (true, false) => {

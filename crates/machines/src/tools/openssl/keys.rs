@@ -1,4 +1,5 @@
-//! Keys: made, shown, and known by their public number.
+//! `openssl genrsa`, `genpkey`, `rsa` and `pkey`: generates and prints RSA keys, identified by
+//! modulus.
 
 use super::super::{Deed, Look, Outcome};
 use super::Args;
@@ -8,7 +9,7 @@ use crate::der::{self, tag};
 const OPENSSL: &str = "PRIVATE KEY";
 const TRADITIONAL: &str = "RSA PRIVATE KEY";
 
-/// The public number of a key that a PEM text holds.
+/// Extracts the modulus from a PEM private key in PKCS #1 or PKCS #8 form.
 pub fn modulus(text: &str) -> Option<Vec<u8>> {
     let inner = match der::of_pem(TRADITIONAL, text) {
         Some(bytes) => bytes,
@@ -22,7 +23,7 @@ pub fn modulus(text: &str) -> Option<Vec<u8>> {
     der::all(parts).get(1).map(|(_, number)| number.to_vec())
 }
 
-/// A new key, as OpenSSL 3 writes it. No two are the same.
+/// Generates a PKCS #8 private key, as OpenSSL 3 does, seeded by file name, host and time.
 pub fn fresh(look: &Look<'_>, name: &str) -> String {
     let label = format!("{name} on {} at {}", look.hostname, look.now.as_micros());
     let inner = der::of_pem(TRADITIONAL, &certificate::key(look.luck, &label)).unwrap_or_default();
@@ -34,13 +35,13 @@ pub fn fresh(look: &Look<'_>, name: &str) -> String {
     der::to_pem(OPENSSL, &der::sequence(&parts))
 }
 
-/// The public half of the key in a PEM text, as certificates hold it.
+/// Returns the DER-encoded public key of a PEM private key.
 pub fn public(text: &str) -> Option<Vec<u8>> {
     let number = modulus(text)?;
     Some(certificate::public(&number))
 }
 
-/// `openssl genrsa [-out FILE] [BITS]` and `openssl genpkey -algorithm RSA`.
+/// Runs `openssl genrsa [-out FILE] [BITS]` or `openssl genpkey -algorithm RSA`.
 pub fn make(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let name = args.value("-out");
     let text = fresh(look, name.unwrap_or_default());
@@ -50,7 +51,7 @@ pub fn make(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     }
 }
 
-/// `openssl rsa` and `openssl pkey`: shows a key.
+/// Runs `openssl rsa` or `openssl pkey`, which print a key.
 pub fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let (file, text) = args.input(look);
     let Some(text) = text else {
@@ -79,7 +80,7 @@ pub fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
 }
 
 impl Args<'_> {
-    /// Writes what was made to the file that a flag names, or prints it.
+    /// Writes `text` to the file that `flag` names, or to stdout if the flag is absent.
     pub fn write(&self, look: &Look<'_>, flag: &str, text: String) -> Outcome {
         match self.value(flag) {
             Some(name) => {

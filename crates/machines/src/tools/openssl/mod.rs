@@ -1,7 +1,7 @@
-//! `openssl`: keys, requests and certificates, shown and made.
+//! `openssl`: generates and prints keys, certificate requests and certificates.
 //!
-//! Models openssl 3.0 as far as people use it beside Kubernetes: how long the certificates of a
-//! node are valid and for whom, and certificates for users, signed with the key of the cluster.
+//! Models openssl 3.0 as far as Kubernetes administration needs it: inspecting the validity and
+//! subjects of a node's certificates, and signing user certificates with the cluster CA.
 
 mod issue;
 mod keys;
@@ -17,11 +17,11 @@ use orrery_api::{Str, Timestamp};
 use orrery_programs::Stream;
 use orrery_sim::Time;
 
-/// The arguments of a command.
+/// The arguments of an openssl subcommand.
 struct Args<'a>(&'a [&'a str]);
 
 impl<'a> Args<'a> {
-    /// Flags without a value.
+    /// Flags that take no value.
     const SWITCHES: [&'static str; 34] = [
         "-CAcreateserial",
         "-batch",
@@ -68,7 +68,7 @@ impl<'a> Args<'a> {
         self.0.get(at + 1).copied()
     }
 
-    /// The words that belong to no flag.
+    /// Returns the arguments that are neither flags nor flag values.
     fn words(&self) -> Vec<&'a str> {
         let mut words = Vec::new();
         let mut rest = self.0.iter();
@@ -82,7 +82,7 @@ impl<'a> Args<'a> {
         words
     }
 
-    /// The file that is read, and its text; without one it is what is piped in.
+    /// Returns the name and contents of the `-in` file, or of stdin by default.
     fn input(&self, look: &Look<'_>) -> (&'a str, Option<Str>) {
         let name = self.value("-in").unwrap_or("<stdin>");
         let text = match name {
@@ -93,7 +93,7 @@ impl<'a> Args<'a> {
     }
 }
 
-/// Bytes in hexadecimal.
+/// Formats bytes as lowercase hexadecimal.
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().fold(String::new(), |mut text, byte| {
         _ = write!(text, "{byte:02x}");
@@ -101,7 +101,7 @@ fn hex(bytes: &[u8]) -> String {
     })
 }
 
-/// `Dec 23 16:47:04 2026 GMT`.
+/// Formats a time like `Dec 23 16:47:04 2026 GMT`.
 fn date(time: Time) -> String {
     let text = Timestamp::at(time).rfc1123();
     match text.split_whitespace().collect::<Vec<_>>()[..] {
@@ -112,7 +112,7 @@ fn date(time: Time) -> String {
     }
 }
 
-/// `openssl COMMAND`.
+/// Runs `openssl COMMAND`.
 pub fn openssl(args: &[&str], look: &Look<'_>) -> Outcome {
     let Some((command, args)) = args.split_first() else {
         return Outcome::failed(1, "openssl: name a command, such as x509\n");
@@ -133,7 +133,8 @@ pub fn openssl(args: &[&str], look: &Look<'_>) -> Outcome {
     }
 }
 
-/// `openssl s_client -connect HOST:PORT`: the certificate of a server on this machine.
+/// Runs `openssl s_client -connect HOST:PORT`, which prints the certificate of a server on this
+/// machine.
 fn connect(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     const SERVERS: [(&str, &str); 4] = [
         ("6443", "/etc/kubernetes/pki/apiserver.crt"),
@@ -157,7 +158,7 @@ fn connect(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     ))
 }
 
-/// `openssl x509`: shows a certificate.
+/// Runs `openssl x509`, which prints a certificate.
 fn x509(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let (file, text) = args.input(look);
     let Some(text) = text else {

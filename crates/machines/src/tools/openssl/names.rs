@@ -1,8 +1,8 @@
-//! Names in certificates, with their parts in the order in which somebody has written them.
+//! X.509 distinguished names that preserve the order of their attributes.
 
 use crate::der::{self, tag};
 
-/// The parts of a name that people write, by their numbers in X.520.
+/// Common attribute names, with the last arc of their X.520 OIDs.
 const KINDS: [(&str, u8); 8] = [
     ("CN", 3),
     ("serialNumber", 5),
@@ -14,16 +14,16 @@ const KINDS: [(&str, u8); 8] = [
     ("OU", 11),
 ];
 
-/// Whom a certificate is for, or who has signed it.
+/// The subject or issuer of a certificate.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Subject(Vec<(u8, String)>);
 
 impl Subject {
-    /// Reads `/CN=ellie/O=dev`.
+    /// Parses a name such as `/CN=ellie/O=dev`.
     ///
     /// # Errors
     ///
-    /// What openssl says of it.
+    /// Returns openssl's message for a malformed name or an unknown attribute.
     pub fn parse(text: &str) -> Result<Self, String> {
         let Some(text) = text.strip_prefix('/') else {
             let hint = "name is expected to be in the format /type0=value0/type1=value1/type2=... \
@@ -33,7 +33,7 @@ impl Subject {
         let mut parts: Vec<(u8, String)> = Vec::new();
         for part in text.split('/').filter(|part| !part.is_empty()) {
             let Some((kind, value)) = part.split_once('=') else {
-                // A slash within a value, as in `/O=a/b`.
+                // A part without `=` continues the previous value, as in `/O=a/b`.
                 if let Some((_, value)) = parts.last_mut() {
                     *value += &format!("/{part}");
                 }
@@ -51,7 +51,7 @@ impl Subject {
         Ok(Self(parts))
     }
 
-    /// Reads one as it is in a certificate: what is in its sequence.
+    /// Decodes a name from the contents of its DER SEQUENCE.
     pub fn read(bytes: &[u8]) -> Self {
         let pair = |set: (u8, &[u8])| {
             let (_, pair, _) = der::split(set.1)?;
@@ -65,7 +65,7 @@ impl Subject {
         Self(der::all(bytes).into_iter().filter_map(pair).collect())
     }
 
-    /// The same as it is written into a certificate.
+    /// Encodes the name as a DER SEQUENCE.
     pub fn to_der(&self) -> Vec<u8> {
         let part = |(number, text): &(u8, String)| {
             let pair = [
@@ -78,7 +78,7 @@ impl Subject {
     }
 }
 
-/// As openssl 3.0 shows it: `CN = ellie, O = dev`.
+/// Formats the name as openssl 3.0 does: `CN = ellie, O = dev`.
 impl std::fmt::Display for Subject {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         for (at, (number, text)) in self.0.iter().enumerate() {
@@ -96,10 +96,10 @@ mod tests {
     #[test]
     fn names_keep_their_order() {
         let check = |text: &str, expected: &str| {
-            let subject = Subject::parse(text).expect("it is a name");
+            let subject = Subject::parse(text).expect("the name is valid");
             assert_eq!(subject.to_string(), expected);
             let bytes = subject.to_der();
-            let (_, inside, _) = der::split(&bytes).expect("it is whole");
+            let (_, inside, _) = der::split(&bytes).expect("the DER is complete");
             assert_eq!(Subject::read(inside), subject);
         };
         check("/CN=ellie/O=dev", "CN = ellie, O = dev");

@@ -1,7 +1,7 @@
-//! A certificate in words, as `openssl x509 -text` and `-ext` print it.
+//! `openssl x509 -text` and `-ext`: the human-readable form of certificates and requests.
 //!
-//! Models crypto/x509/t_x509.c and v3_prn.c of OpenSSL 3.0, for the extensions that the
-//! certificates of a cluster have.
+//! Models crypto/x509/t_x509.c and v3_prn.c of OpenSSL 3.0, for the extensions in a cluster's
+//! certificates.
 
 use std::fmt::Write as _;
 
@@ -9,16 +9,16 @@ use super::names::Subject;
 use super::{date, issue};
 use crate::{Certificate, der};
 
-/// An extension as it is printed.
+/// A formatted extension.
 struct Extension {
-    /// What `-ext` calls it.
+    /// The name that `-ext` accepts.
     short: &'static str,
-    /// `X509v3 Key Usage: critical`.
+    /// The heading, such as `X509v3 Key Usage: critical`.
     title: String,
     body: String,
 }
 
-/// What a key may be used for, by the bits that say so.
+/// The key usage names, in bit order.
 const USES: [&str; 7] = [
     "Digital Signature",
     "Non Repudiation",
@@ -29,20 +29,20 @@ const USES: [&str; 7] = [
     "CRL Sign",
 ];
 
-/// Bytes in pairs of digits, with colons between them.
+/// Formats bytes as colon-separated hexadecimal.
 fn colons(bytes: &[u8]) -> String {
     let pairs: Vec<String> = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
     pairs.join(":")
 }
 
-/// The same over lines of `count` bytes each.
+/// Formats bytes as colon-separated hexadecimal, `count` per line.
 fn lines(bytes: &[u8], count: usize, indent: usize) -> String {
     let lines: Vec<String> =
         bytes.chunks(count).map(|line| format!("{:indent$}{}", "", colons(line))).collect();
     lines.join(":\n") + "\n"
 }
 
-/// The extensions of a certificate, in its order.
+/// Returns a certificate's extensions in their encoded order.
 fn extensions(text: &str) -> Vec<Extension> {
     let all = issue::part_of(text, 7).unwrap_or_default();
     let inside = der::split(&all).and_then(|(_, list, _)| der::split(list)).map(|it| it.1);
@@ -106,7 +106,8 @@ fn purposes(value: &[u8]) -> String {
     der::all(value).into_iter().map(name).collect::<Vec<_>>().join(", ")
 }
 
-/// What `-ext` prints of the extensions that it names.
+/// Returns the `-ext` output for the comma-separated names in `wanted`, or `None` if the
+/// certificate has no extensions.
 pub fn some(text: &str, wanted: &str) -> Option<String> {
     let all = extensions(text);
     let is_wanted = |one: &&Extension| wanted.split(',').any(|name| name == one.short);
@@ -114,7 +115,7 @@ pub fn some(text: &str, wanted: &str) -> Option<String> {
     (!all.is_empty()).then(|| all.iter().filter(is_wanted).map(line).collect())
 }
 
-/// What `-text` prints.
+/// Returns the `-text` output for a certificate.
 pub fn whole(text: &str, certificate: &Certificate) -> String {
     let serial = issue::serial_of(text).unwrap_or_default();
     let number = serial.iter().fold(0_u128, |number, byte| number << 8 | u128::from(*byte));
@@ -123,7 +124,7 @@ pub fn whole(text: &str, certificate: &Certificate) -> String {
         _ => format!("\n            {}", colons(&serial)),
     };
     let all = extensions(text);
-    // Such as have none OpenSSL makes in the first form there was.
+    // OpenSSL issues certificates without extensions as version 1.
     let version = if all.is_empty() { "1 (0x0)" } else { "3 (0x2)" };
     let mut out = format!(
         "Certificate:\n    Data:\n        Version: {version}\n        Serial Number:{serial}\n        \
@@ -147,8 +148,7 @@ pub fn whole(text: &str, certificate: &Certificate) -> String {
     out + &seal(&issue::seal_of("CERTIFICATE", text).unwrap_or_default())
 }
 
-/// What `openssl req -text` prints of a request: whom it is for, its key, what it asks for beside
-/// them, and its signature.
+/// Returns the `openssl req -text` output: subject, public key, requested extensions and signature.
 pub fn request(subject: &Subject, modulus: &[u8], wanted: &[Vec<u8>], signature: &[u8]) -> String {
     let mut out = format!(
         "Certificate Request:\n    Data:\n        Version: 1 (0x0)\n        Subject: {subject}\n{}\

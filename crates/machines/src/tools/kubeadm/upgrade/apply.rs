@@ -1,4 +1,4 @@
-//! `kubeadm upgrade apply`: the first master, and what the cluster has of a version.
+//! `kubeadm upgrade apply`: upgrades the first master, the cluster configuration and the add-ons.
 //!
 //! Models cmd/kubeadm/app/cmd/phases/upgrade/apply.
 
@@ -25,7 +25,7 @@ const RULES: &str = "[upgrade/bootstrap-token] Configuring bootstrap token and c
     [bootstrap-token] Configured RBAC rules to allow the API server kubelet client certificate to access \
     the kubelet API\n";
 
-/// `kubeadm upgrade apply VERSION`, or one of its phases.
+/// Runs `kubeadm upgrade apply VERSION`, or one of its phases.
 pub fn run(
     phase: Option<&str>,
     args: &[&str],
@@ -61,7 +61,7 @@ pub fn run(
     }
 }
 
-/// The phases of a master's control plane.
+/// Appends the phases that upgrade each control plane component.
 pub fn control_plane(script: Script, version: &str, look: &Look<'_>) -> Script {
     let (since, version) = (stamp(look), format!("v{version}"));
     let folder = format!(
@@ -117,7 +117,7 @@ fn whole(
         .outcome())
 }
 
-/// Looks whether the cluster can be upgraded, and asks whether it is to be.
+/// Checks that the cluster can be upgraded, and prompts for confirmation.
 fn preflight(version: &str, given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     let failed = |why: &str| format!("error execution phase preflight: {why}");
     let script = Script::default().say(
@@ -147,7 +147,7 @@ fn preflight(version: &str, given: &Arguments<'_>, look: &Look<'_>) -> Result<Ou
     Ok(script.say(&pulling("upgrade/preflight")).rest(Duration::from_secs(2)).outcome())
 }
 
-/// Notes the new version in the cluster.
+/// Writes the new version to the kubeadm-config ConfigMap.
 fn upload(version: &str, look: &Look<'_>) -> Outcome {
     let line = |line: &str| match line.starts_with("kubernetesVersion: ") {
         true => format!("kubernetesVersion: v{version}\n"),
@@ -169,7 +169,7 @@ fn upload(version: &str, look: &Look<'_>) -> Outcome {
         .outcome()
 }
 
-/// Gives CoreDNS and kube-proxy the images of a version.
+/// Appends the commands that set the CoreDNS and kube-proxy images for `version`.
 pub fn addons(script: Script, version: &str) -> Script {
     let dns = format!("coredns=registry.k8s.io/coredns/coredns:{}", companions(version)[1]);
     let proxy = format!("kube-proxy=registry.k8s.io/kube-proxy:v{version}");

@@ -1,7 +1,7 @@
-//! A component of the control plane gets another image.
+//! Static pod upgrade of one control plane component.
 //!
-//! Models cmd/kubeadm/app/phases/upgrade/staticpods.go: its certificates are renewed, its manifest
-//! is replaced, and the kubelet starts it anew.
+//! Models cmd/kubeadm/app/phases/upgrade/staticpods.go: certificates are renewed, the manifest is
+//! replaced, and the kubelet restarts the pod.
 
 use super::{TEMPORARY, state};
 use crate::kubeadm::companions;
@@ -11,7 +11,7 @@ use crate::{MANIFESTS, etcd};
 use orrery_api::{Resource, quote};
 use orrery_programs::files::Entry;
 
-/// The components, in the order in which they are upgraded, with the certificates of each.
+/// The components in upgrade order, each with its certificates.
 pub const ALL: [(&str, &[&str]); 4] = [
     ("etcd", &["etcd-server", "etcd-peer", "etcd-healthcheck-client"]),
     (
@@ -22,12 +22,12 @@ pub const ALL: [(&str, &[&str]); 4] = [
     ("kube-scheduler", &["scheduler.conf"]),
 ];
 
-/// The image tag of a component in a version of Kubernetes.
+/// Returns a component's image tag for a Kubernetes version.
 fn tag_in(name: &str, version: &str) -> String {
     if name == "etcd" { companions(version)[0].to_owned() } else { format!("v{version}") }
 }
 
-/// The manifest of a component, and what it is to be in a version.
+/// Returns a component's current manifest and its manifest for `version`.
 pub fn manifests(name: &str, version: &str, look: &Look<'_>) -> Option<(String, String)> {
     let old = look.read(&format!("{MANIFESTS}/{name}.yaml"))?.to_string();
     let tag = tag_in(name, version);
@@ -42,7 +42,7 @@ pub fn manifests(name: &str, version: &str, look: &Look<'_>) -> Option<(String, 
     Some((old, new))
 }
 
-/// Replaces the manifest of a component, and waits until its pod is another.
+/// Replaces a component's manifest, and waits until its pod runs the new image.
 pub fn upgrade(name: &str, version: &str, stamp: &str, look: &Look<'_>) -> Result<Outcome, String> {
     let path = format!("{MANIFESTS}/{name}.yaml");
     let Some((old, new)) = manifests(name, version, look) else {
@@ -93,21 +93,21 @@ pub fn upgrade(name: &str, version: &str, stamp: &str, look: &Look<'_>) -> Resul
     Ok(Outcome { deeds, ..script.outcome() })
 }
 
-/// Waits until a component runs with the image of a version.
+/// Returns a shell loop that waits until a component runs the image for `version`.
 pub fn running(name: &str, version: &str) -> String {
     format!("until kubeadm upgrade apply phase is-ready {name} v{version}; do sleep 1; done")
 }
 
-/// What kubeadm keeps of the data of etcd.
+/// Returns the effects that write kubeadm's backup of the etcd data directory.
 fn store(stamp: &str) -> [Deed; 3] {
     let [database, log] = etcd::files(0);
-    // The next log is made before it is needed.
+    // etcd preallocates the next WAL segment.
     let next = ("member/wal/0.tmp", log.1.clone());
     let folder = format!("{TEMPORARY}/kubeadm-backup-etcd-{stamp}/etcd");
     [database, next, log].map(|(name, entry)| Deed::Put(format!("{folder}/{name}").into(), entry))
 }
 
-/// Whether the pod of a component runs with the image of a version.
+/// Returns whether a component's pod is running with the image for `version`.
 pub fn is_ready(name: &str, version: &str, look: &Look<'_>) -> bool {
     let pod = object(Resource::PODS, "kube-system", &format!("{name}-{}", look.hostname), look);
     let Some(pod) = pod else { return false };

@@ -1,12 +1,12 @@
-//! `kubeadm upgrade diff`: how the manifests of a master would change.
+//! `kubeadm upgrade diff`: shows how a master's static pod manifests would change.
 //!
-//! Models cmd/kubeadm/app/cmd/upgrade/diff.go, which shows no lines around what differs.
+//! Models cmd/kubeadm/app/cmd/upgrade/diff.go, which prints no context lines.
 
 use super::{component, state, unread};
 use crate::MANIFESTS;
 use crate::tools::kubeadm::{Arguments, Look, Outcome, reading};
 
-/// `kubeadm upgrade diff VERSION`.
+/// Runs `kubeadm upgrade diff VERSION`.
 pub fn run(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     let Some(version) = given.words.first() else {
         return Err(
@@ -26,7 +26,7 @@ pub fn run(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     Ok(Outcome::said(out))
 }
 
-/// How two texts with as many lines differ.
+/// Returns the unified diff of two texts with the same number of lines.
 fn between(path: &str, old: &str, new: &str) -> String {
     let pairs: Vec<(usize, (&str, &str))> =
         (1..).zip(old.lines().zip(new.lines())).filter(|(_, (old, new))| old != new).collect();

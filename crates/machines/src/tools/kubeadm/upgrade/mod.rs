@@ -1,7 +1,7 @@
-//! `kubeadm upgrade`: a cluster goes from one version to the next, master by master, node by node.
+//! `kubeadm upgrade`: upgrades a cluster to the next version, one node at a time.
 //!
-//! Models cmd/kubeadm/app/cmd/upgrade. New images come with new manifests of static pods, one after
-//! another; the kubelet itself is upgraded by its package.
+//! Models cmd/kubeadm/app/cmd/upgrade. Static pod manifests get their new images one by one; the
+//! kubelet itself is upgraded through its package.
 
 mod apply;
 mod component;
@@ -34,11 +34,11 @@ const FLAGS: [&str; 15] = [
     "skip-phases=",
     "yes|y",
 ];
-/// Where kubeadm puts what it replaces.
+/// The directory for backups of replaced files.
 const TEMPORARY: &str = "/etc/kubernetes/tmp";
 const KUBELET_CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
-/// `kubeadm upgrade COMMAND`.
+/// Runs `kubeadm upgrade COMMAND`.
 pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let Some((command, args)) = args.split_first() else {
         return Err(unknown(None, "kubeadm upgrade"));
@@ -63,20 +63,21 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     }
 }
 
-/// Why a phase cannot read how the cluster was set up, if that is so.
+/// Returns a phase's error if the API server is unreachable, so that kubeadm-config cannot be
+/// fetched.
 fn unread(phase: &str, look: &Look<'_>) -> Option<String> {
     let path = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config?timeout=10s";
     let why = || format!("[{phase}] FATAL: failed to get config map: {}", unanswered(path, look));
     (!is_answered(look)).then(why)
 }
 
-/// A moment as names of folders have it: `2026-12-23-17-13-19`.
+/// Formats the current time for directory names, like `2026-12-23-17-13-19`.
 fn stamp(look: &Look<'_>) -> String {
     let text = Timestamp::at(look.now).to_string();
     text.trim_end_matches('Z').replace(['T', ':'], "-")
 }
 
-/// Writes the configuration of the kubelet anew, and keeps the old one.
+/// Backs up and rewrites the kubelet's configuration.
 fn kubelet(script: Script, look: &Look<'_>) -> Outcome {
     let folder = format!("{TEMPORARY}/kubeadm-kubelet-config-{}", stamp(look));
     let text = format!(

@@ -1,4 +1,4 @@
-//! `kubeadm upgrade node`: every machine after the first master.
+//! `kubeadm upgrade node`: upgrades workers and additional masters.
 //!
 //! Models cmd/kubeadm/app/cmd/phases/upgrade/node.
 
@@ -11,7 +11,7 @@ use crate::tools::kubeadm::{
 use orrery_api::quote;
 use orrery_sim::Duration;
 
-/// `kubeadm upgrade node`, or its phase for the kubelet.
+/// Runs `kubeadm upgrade node`, or its kubelet-config phase.
 pub fn run(
     phase: Option<&str>,
     args: &[&str],

@@ -1,4 +1,4 @@
-//! `kubeadm upgrade plan`: what an upgrade would bring.
+//! `kubeadm upgrade plan`: shows the current and target version of each component.
 //!
 //! Models cmd/kubeadm/app/cmd/upgrade/plan.go.
 
@@ -19,7 +19,7 @@ const STATES: &str = "\nThe table below shows the current state of component con
     kubeproxy.config.k8s.io   v1alpha1          v1alpha1            no\n\
     kubelet.config.k8s.io     v1beta1           v1beta1             no\n";
 
-/// `kubeadm upgrade plan [VERSION]`.
+/// Runs `kubeadm upgrade plan [VERSION]`.
 pub fn run(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     let head = Script::default().say("[preflight] Running pre-flight checks.\n");
     let head = head.say(&reading("upgrade/config"));
@@ -40,7 +40,7 @@ pub fn run(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     let own = own_version(look);
     let is_told = given.words.first().and_then(|version| state::wanted(version, look).ok());
     let target = is_told.clone().unwrap_or_else(|| own.clone());
-    // Without a version kubeadm asks for it on the internet, and gives up after a while.
+    // Without a version argument, kubeadm tries to look one up online and times out.
     let look_up = |script: Script, label: &str| match &is_told {
         Some(_) => script,
         None => script.rest(Duration::from_secs(3)).complain(&offline(label, look)),

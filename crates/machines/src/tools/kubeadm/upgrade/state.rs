@@ -1,4 +1,4 @@
-//! Which versions a cluster runs, and whether it may be upgraded to another.
+//! Upgrade checks: current component versions, cluster health and the version skew policy.
 //!
 //! Models cmd/kubeadm/app/phases/upgrade/{compute,health,policy,versiongetter}.go.
 
@@ -13,12 +13,12 @@ use orrery_sim::SharedSort;
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 const MANIFESTS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
-/// The tag of an image.
+/// Returns the tag of an image reference.
 pub fn tag(image: &str) -> &str {
     image.rsplit_once(':').map_or("", |(_, tag)| tag)
 }
 
-/// The nodes that have a component of the control plane, and the versions of it.
+/// Returns the node name and image tag of each pod of a control plane component.
 pub fn components(name: &str, look: &Look<'_>) -> Vec<(String, String)> {
     let pods = (look.objects)(Resource::PODS).into_iter().flat_map(|all| all.iter());
     let is_it = |pod: &Value| {
@@ -37,7 +37,7 @@ pub fn components(name: &str, look: &Look<'_>) -> Vec<(String, String)> {
     all
 }
 
-/// The nodes, and the versions of their kubelets.
+/// Returns the name and kubelet version of each node.
 pub fn kubelets(look: &Look<'_>) -> Vec<(String, String)> {
     let nodes = (look.objects)(Resource::NODES).into_iter().flat_map(|all| all.iter());
     let version = |node: Value| {
@@ -49,7 +49,7 @@ pub fn kubelets(look: &Look<'_>) -> Vec<(String, String)> {
     all
 }
 
-/// The version of CoreDNS.
+/// Returns the CoreDNS image tag.
 pub fn dns(look: &Look<'_>) -> String {
     let deployment = object(Resource::DEPLOYMENTS, "kube-system", "coredns", look);
     let deployment = deployment.unwrap_or_default();
@@ -58,19 +58,19 @@ pub fn dns(look: &Look<'_>) -> String {
     tag(&image.unwrap_or_default()).to_owned()
 }
 
-/// The version that the cluster is configured to have, such as `1.36.2`.
+/// Returns the version in the ClusterConfiguration, such as `1.36.2`.
 pub fn cluster(look: &Look<'_>) -> String {
     configured_version(&cluster_configuration(look))
 }
 
-/// Whether a node takes a pod that tolerates masters.
+/// Returns whether a node is ready and accepts a pod that tolerates only the control-plane taint.
 fn takes_pods(node: &Node) -> bool {
     let keeps_out =
         |taint: &Taint| taint.effect != "PreferNoSchedule" && taint.key != CONTROL_PLANE;
     node.is_ready() && !node.spec.taints.iter().any(keeps_out)
 }
 
-/// What is wrong with a cluster that is to be upgraded.
+/// Returns the failed cluster health checks.
 fn failures(look: &Look<'_>) -> Vec<Failure> {
     let nodes = (look.objects)(Resource::NODES).into_iter().flat_map(|all| all.iter());
     let nodes: Vec<Typed<Node>> = nodes.filter_map(Object::typed).collect();
@@ -105,22 +105,22 @@ fn failures(look: &Look<'_>) -> Vec<Failure> {
     failures
 }
 
-/// Whether the cluster is well enough, and how many seconds it took to find out.
+/// Runs the cluster health checks, and returns their duration in seconds and their warnings.
 ///
 /// # Errors
 ///
-/// What is said when it is not.
+/// The inner result is the full report if a check that is not ignored fails.
 pub fn health(ignored: &[&str], look: &Look<'_>) -> (u64, Result<String, String>) {
     let failures = failures(look);
     let is_stuck = failures.iter().any(|(name, _)| name == "CreateJob");
     (if is_stuck { 60 } else { 3 }, preflight::judge(failures.into_iter(), ignored))
 }
 
-/// Reads the version that somebody wants: `v1.36.2`, or `stable`.
+/// Resolves a version argument such as `v1.36.2` or `stable`.
 ///
 /// # Errors
 ///
-/// Why it is none.
+/// Fails if the version is malformed or too old for this kubeadm.
 pub fn wanted(text: &str, look: &Look<'_>) -> Result<String, String> {
     let own = own_version(look);
     let plain = text.strip_prefix('v').unwrap_or(text);
@@ -148,11 +148,11 @@ pub fn wanted(text: &str, look: &Look<'_>) -> Result<String, String> {
     Ok(version)
 }
 
-/// Whether a cluster of a version may become one of another by this kubeadm.
+/// Checks whether kubeadm `local_version` may upgrade the cluster from `cluster` to `target`.
 ///
 /// # Errors
 ///
-/// Why not.
+/// Lists the violated version skew rules.
 pub fn judge(wanted: &str, cluster: &str, own: &str, is_forced: bool) -> Result<(), String> {
     let name = quote(&format!("v{wanted}"));
     let (new, old, kubeadm) = (number(wanted), number(cluster), number(own));
