@@ -1,41 +1,39 @@
-//! The files that programs find, whatever holds them.
+//! The file system interface that programs use, independent of the backing store.
 //!
-//! Models what the system calls for files tell and refuse, in the words of the C library.
+//! Models the results and errors of the file system calls, with libc's error messages.
 
 use orrery_api::Str;
 use orrery_sim::Time;
 
-/// What is at a path.
+/// A file, directory or symlink with its metadata.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Entry {
-    /// What it is.
     pub kind: Kind,
-    /// Who may do what with it, as `chmod` takes it.
+    /// Permission bits, as passed to `chmod`.
     pub mode: u16,
-    /// Whose it is.
+    /// The owner's UID.
     pub owner: u32,
-    /// Whose group it is of.
+    /// The owning group's GID.
     pub group: u32,
-    /// When it was written last.
+    /// The time of the last write.
     pub changed: Time,
 }
 
-/// What is at a path.
+/// The type and content of an [`Entry`].
 #[derive(Clone, PartialEq, Debug)]
 pub enum Kind {
-    /// A file with this text.
+    /// A regular file with this content.
     Text(Str),
-    /// A file of which only the length is known.
+    /// A regular file of which only the size in bytes is stored.
     Bytes(u64),
-    /// A folder.
     Folder,
-    /// A link to another path.
+    /// A symlink with its target.
     Link(Str),
 }
 
-/// Why something cannot be done.
+/// A file system error (errno).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs)] // They are told below.
+#[allow(missing_docs)] // `message` describes each variant.
 pub enum Fault {
     Missing,
     IsFolder,
@@ -51,7 +49,7 @@ pub enum Fault {
 }
 
 impl Fault {
-    /// In the words of the C library.
+    /// Returns the `strerror` message.
     pub fn text(self) -> &'static str {
         match self {
             Self::Missing => "No such file or directory",
@@ -70,35 +68,33 @@ impl Fault {
 }
 
 impl Entry {
-    /// A file with this text.
+    /// Returns a regular file owned by root, with mode 0644.
     pub fn text(text: impl Into<Str>) -> Self {
         Self { kind: Kind::Text(text.into()), ..Self::folder() }.with_mode(0o644)
     }
 
-    /// A folder.
+    /// Returns a directory owned by root, with mode 0755.
     pub fn folder() -> Self {
         Self { kind: Kind::Folder, mode: 0o755, owner: 0, group: 0, changed: Time::default() }
     }
 
-    /// The same for others to use so.
     pub fn with_mode(self, mode: u16) -> Self {
         Self { mode, ..self }
     }
 
-    /// Whether it is a folder.
     pub fn is_folder(&self) -> bool {
         self.kind == Kind::Folder
     }
 
-    /// Whether a user with a group, and with others, may do with it what the bits of `wanted` say:
-    /// 4 is to read, 2 to write, 1 to enter.
+    /// Returns whether a user with the given primary and supplementary groups has all the
+    /// permissions in `wanted` (4 read, 2 write, 1 execute).
     pub fn allows(&self, (user, group): (u32, u32), others: &[u32], wanted: u16) -> bool {
         let is_member = self.group == group || others.contains(&self.group);
         let shift = if self.owner == user { 6 } else { 3 * u16::from(is_member) };
         user == 0 || self.mode >> shift & wanted == wanted
     }
 
-    /// How many bytes it holds.
+    /// Returns the size in bytes.
     pub fn size(&self) -> u64 {
         match &self.kind {
             Kind::Text(text) | Kind::Link(text) => text.len() as u64,
@@ -108,44 +104,43 @@ impl Entry {
     }
 }
 
-/// Files, by whole paths such as `/etc/hosts`.
+/// A file system, addressed by absolute paths such as `/etc/hosts`.
 pub trait Files {
-    /// What is at a path; links are followed.
+    /// Returns the entry at `path`, following symlinks.
     fn entry(&self, path: &str) -> Result<Entry, Fault>;
 
-    /// What is in a folder, in the order of names; links are not followed.
+    /// Lists a directory, sorted by name, without following symlinks.
     fn list(&self, path: &str) -> Result<Vec<(Str, Entry)>, Fault>;
 
-    /// Makes a file, or gives another text to one that is there.
+    /// Creates a file or replaces its content.
     fn write(&mut self, path: &str, kind: Kind) -> Result<(), Fault>;
 
-    /// Makes a folder where there is nothing.
+    /// Creates a directory; `path` must not exist.
     fn make_folder(&mut self, path: &str) -> Result<(), Fault>;
 
-    /// Takes away a file, a link or an empty folder.
+    /// Removes a file, a symlink or an empty directory.
     fn remove(&mut self, path: &str) -> Result<(), Fault>;
 
-    /// Lets others use a file otherwise.
+    /// Changes the permission bits (`chmod`).
     fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), Fault>;
 
-    /// Gives a file to a user and a group.
+    /// Changes the owner and group (`chown`).
     fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), Fault>;
 
-    /// A number that changes whenever any file does.
+    /// Returns a number that changes whenever any file changes.
     fn version(&self) -> u64;
 }
 
-/// What is on a machine although nobody has written it down there, such as the logs of its
-/// containers: it is made when somebody looks.
+/// Files that are generated on access instead of being stored, such as container logs.
 pub trait Shown: std::fmt::Debug + Send + Sync {
-    /// What is at a path, be it a link.
+    /// Returns the entry at `path`, without following a symlink.
     fn entry(&self, path: &str) -> Option<Entry>;
 
-    /// What is in a folder, in the order of names.
+    /// Lists a directory, sorted by name.
     fn list(&self, path: &str) -> Vec<(Str, Entry)>;
 }
 
-/// The number that a name has in a file such as `/etc/passwd`. A number stands for itself.
+/// Looks up the ID of `name` in text formatted like `/etc/passwd`. A numeric name is its own ID.
 pub fn account(text: &str, name: &str) -> Option<u32> {
     let line = text.lines().find(|line| line.split(':').next() == Some(name));
     line.and_then(|line| line.split(':').nth(2))
@@ -155,7 +150,7 @@ pub fn account(text: &str, name: &str) -> Option<u32> {
         .or((name == "root").then_some(0))
 }
 
-/// The whole path that `name` means to somebody who works in the folder `here`.
+/// Resolves `name` against `cwd` to a normalized absolute path.
 pub fn whole(here: &str, name: &str) -> String {
     let from = if name.starts_with('/') { "" } else { here };
     let mut parts = Vec::new();
@@ -169,18 +164,18 @@ pub fn whole(here: &str, name: &str) -> String {
     format!("/{}", parts.join("/"))
 }
 
-/// The folder that a whole path lies in.
+/// Returns the parent directory of an absolute path.
 pub fn folder_of(path: &str) -> &str {
     path.rsplit_once('/').map_or("/", |(folder, _)| if folder.is_empty() { "/" } else { folder })
 }
 
-/// The whole path that another leads to, where `link` says to what a link at a path leads.
+/// Resolves all symlinks in `path`. `link` returns the target of the symlink at a path.
 ///
 /// # Errors
 ///
-/// [`Fault::Circle`] if links lead to one another.
+/// [`FsError::SymlinkLoop`] if symlinks form a cycle.
 pub fn followed(path: &str, link: impl Fn(&str) -> Option<Str>) -> Result<String, Fault> {
-    /// How many links may lead to one another.
+    /// Maximum number of symlinks followed.
     const LINKS_MAX: u32 = 16;
     let mut path = path.to_owned();
     for _ in 0..=LINKS_MAX {
@@ -194,7 +189,7 @@ pub fn followed(path: &str, link: impl Fn(&str) -> Option<Str>) -> Result<String
     Err(Fault::Circle)
 }
 
-/// To what the link at a path leads, if there is one.
+/// Returns the target of the symlink at `path`, if it is one.
 pub fn link_at(files: &dyn Files, path: &str) -> Option<Str> {
     let inside = files.list(folder_of(path)).ok()?;
     let (_, entry) = inside.into_iter().find(|(name, _)| path.rsplit('/').next() == Some(name))?;
@@ -204,9 +199,9 @@ pub fn link_at(files: &dyn Files, path: &str) -> Option<Str> {
     }
 }
 
-/// Everything below a folder, by its path from there: what is in a folder follows it.
+/// Lists `dir` recursively in pre-order, with paths relative to `dir`.
 pub fn walk(files: &dyn Files, folder: &str) -> Vec<(String, Entry)> {
-    /// Nobody looks at more.
+    /// Maximum number of entries returned.
     const FOUND_MAX: usize = 10_000;
     let entries = |folder: &str, start: &str| {
         let inside = files.list(folder).unwrap_or_default().into_iter().rev();

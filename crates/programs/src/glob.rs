@@ -1,21 +1,23 @@
-//! File names and texts with `*`, `?` and `[…]`.
+//! Glob matching with `*`, `?` and `[…]`.
 //!
-//! Models Go's path/filepath Match, which kubectl uses, and the patterns of shells, which agree on
-//! these. Invariant: matching takes time proportional to pattern times name.
+//! Models Go's path/filepath Match, which kubectl uses, and shell patterns, which agree on this
+//! syntax.
+//!
+//! Invariant: matching takes O(pattern length × name length) time.
 
-/// Whether `text` is a pattern at all.
+/// Returns whether `text` contains glob syntax.
 pub fn is_pattern(text: &str) -> bool {
-    // A bracket that nothing closes is a letter like others: the program `[` is called so.
+    // An unclosed bracket is literal, which allows the program name `[`.
     text.contains(['*', '?'])
         || text.split_once('[').is_some_and(|(_, behind)| behind.contains(']'))
 }
 
-/// Whether all of `name` matches `pattern`; what is between slashes is matched on its own.
+/// Returns whether all of `name` matches `pattern`. `*` and `?` do not match `/`.
 pub fn matches(pattern: &str, name: &str) -> bool {
     fits(pattern, name, Some('/'))
 }
 
-/// Whether all of a text matches `pattern`, where a slash is a letter like others.
+/// Returns whether all of `text` matches `pattern`, treating `/` as an ordinary character.
 pub fn matches_text(pattern: &str, text: &str) -> bool {
     fits(pattern, text, None)
 }
@@ -24,7 +26,7 @@ fn fits(pattern: &str, name: &str, border: Option<char>) -> bool {
     let (pattern, name): (Vec<char>, Vec<char>) =
         (pattern.chars().collect(), name.chars().collect());
     let (mut p, mut n) = (0, 0);
-    // Where to go on if what follows the last star does not match here.
+    // Matching backtracks to this position if the part after the last `*` fails.
     let mut retry: Option<(usize, usize)> = None;
     while n < name.len() {
         if pattern.get(p) == Some(&'*') {
@@ -46,7 +48,7 @@ fn fits(pattern: &str, name: &str, border: Option<char>) -> bool {
     pattern[p..].iter().all(|&c| c == '*')
 }
 
-/// How much of `pattern` stands for the one character `c`, if it does.
+/// Matches `c` against the first element of `pattern` and returns that element's length.
 fn one(pattern: &[char], c: char, border: Option<char>) -> Option<usize> {
     match pattern.first()? {
         '?' => (Some(c) != border).then_some(1),
@@ -64,7 +66,7 @@ fn one(pattern: &[char], c: char, border: Option<char>) -> Option<usize> {
     }
 }
 
-/// The same pattern as a regular expression; stars take as little as they can with `lazily`.
+/// Translates a glob to a regex. With `lazy`, `*` is non-greedy.
 pub fn expression(pattern: &str, lazily: bool) -> String {
     let (mut out, mut rest) = (String::new(), pattern);
     while let Some(c) = rest.chars().next() {

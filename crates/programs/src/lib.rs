@@ -1,12 +1,11 @@
-//! What runs on a machine: processes, the shell among them, and the programs every machine has.
+//! Simulated Linux userland: processes, a shell and the standard utilities.
 //!
-//! Models Linux as far as people meet it in a terminal and in containers. A process is plain data
-//! that is resumed: it prints, reads, sleeps, changes files and ends. Whose machine it is says the
-//! [`World`] around it: a person's, or that of a container, each with its files and with programs
-//! of its own.
+//! Models Linux as users see it in a terminal and in containers. A process is plain data that the
+//! scheduler resumes: it prints, reads, sleeps, changes files and exits. The [`World`] supplies the
+//! environment (the user's workstation or a container), with its own files and additional programs.
 //!
-//! Invariant: nothing runs for ever at one moment. Who never rests is resumed less and less often,
-//! and nobody holds more than [`BYTES_MAX`] of anything.
+//! Invariant: work per simulated instant is bounded. Busy processes are throttled with exponential
+//! backoff, and no buffer exceeds [`BYTES_MAX`].
 
 pub mod files;
 pub mod glob;
@@ -28,125 +27,119 @@ pub use self::tools::{names, words_of};
 use orrery_api::Str;
 use orrery_sim::{Duration, Time};
 
-/// How many bytes a text may have that is held.
+/// Maximum size of any buffered string, in bytes.
 pub const BYTES_MAX: usize = 4 << 20;
 
-/// A text with all that is `from` in it turned into `to`; nothing if that is more than is held.
+/// Replaces every `from` with `to`. Returns `None` if the result could exceed [`BYTES_MAX`].
 pub fn replaced(text: &str, from: &str, to: &str) -> Option<String> {
     let len = text.matches(from).count().saturating_mul(to.len()).saturating_add(text.len());
     (len <= BYTES_MAX).then(|| text.replace(from, to))
 }
 
-/// A stream of a program.
+/// An output stream of a program.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stream {
-    /// What it has to say.
+    /// stdout.
     Out,
-    /// What it has to complain about.
+    /// stderr.
     Err,
 }
 
-/// Whose programs a machine has: they do the same and say it differently.
+/// The implementation of the standard utilities, which determines the format of their output.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Flavour {
-    /// GNU's, as Debian has them.
+    /// GNU, as on Debian.
     #[default]
     Gnu,
-    /// Busybox's, as Alpine has them.
+    /// BusyBox, as on Alpine.
     Busybox,
 }
 
-/// Where a program finds itself.
+/// The host and user identity under which a process runs.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Place {
-    /// The name of the machine.
     pub hostname: Str,
-    /// The same with its domain.
+    /// The hostname with its domain.
     pub full_name: Str,
-    /// Its address.
+    /// The IP address of the host.
     pub address: Str,
-    /// The number of who runs programs there.
     pub user: u32,
-    /// The number of their group.
+    /// The primary group ID.
     pub group: u32,
-    /// The numbers of their other groups.
+    /// Supplementary group IDs.
     pub groups: Vec<u32>,
-    /// Whose programs it has.
     pub flavour: Flavour,
-    /// Whether a terminal is there to be typed into.
+    /// Whether a TTY is attached.
     pub has_terminal: bool,
 }
 
-/// What becomes of a program that only the world knows.
+/// The result of starting or resuming a program that the [`World`] implements.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Start {
-    /// There is none.
+    /// No such program exists.
     Missing,
-    /// It has done its work.
+    /// The program ran to completion.
     Done {
-        /// What it has printed.
         said: Vec<(Stream, String)>,
-        /// Its exit code.
+        /// The exit code.
         code: i32,
     },
-    /// It runs for a while.
+    /// The program keeps running.
     Runs {
-        /// After how long it ends by itself, and with what code.
+        /// The run time and exit code, or `None` if the program never exits by itself.
         end: Option<(Duration, i32)>,
-        /// After how long it ends once it is told to, and with what code; a program that does not
-        /// deal with that has nothing here.
+        /// The shutdown delay and exit code after SIGTERM, or `None` if the program has no handler.
         on_term: Option<(Duration, i32)>,
     },
-    /// It asks for more memory than it may have.
+    /// The program exceeds its memory limit.
     Starves,
-    /// It reads: it is to be started with all that is piped into it.
+    /// The program must be started again with all of its stdin.
     Reads,
-    /// It has printed this, a prompt last, and [`World::answer`] is to hand it the next line.
+    /// The program printed this output, ending in a prompt, and expects [`World::send_line`].
     Asks(Vec<(Stream, String)>),
-    /// The world runs it and tells the [`Machine`] what it prints and how it ends.
+    /// The world runs the program and reports its output and exit to the [`Machine`].
     Outside,
 }
 
-/// What is around processes.
+/// The environment of processes: clock, file system, output and additional programs.
 pub trait World: Files {
-    /// What time it is.
     fn now(&self) -> Time;
 
-    /// Where the process finds itself that runs at the moment.
+    /// Returns the environment of the running process.
     fn place(&self) -> &Place;
 
-    /// A process of this seat is about to run.
+    /// Switches to the environment and channel of the process that is about to run.
     fn enter(&mut self, seat: Seat);
 
-    /// A process prints to where nobody has sent it elsewhere.
+    /// Receives process output that is not redirected.
     fn print(&mut self, stream: Stream, text: &str);
 
-    /// Whether the machine has this program of those that every machine may have.
+    /// Returns whether the standard program `program` is installed.
     fn has(&self, program: &str) -> bool;
 
-    /// Whether the machine has a program of its own in place of one that every machine may have.
+    /// Returns whether the world replaces a standard program with its own implementation.
     fn has_own(&self, _program: &str) -> bool {
         false
     }
 
-    /// Starts a program that not every machine has, for the process `id`.
+    /// Starts a program that the world implements, in process `id`.
     fn start(&mut self, id: u32, words: &[Str], input: Option<&str>, shell: &Shell) -> Start;
 
-    /// Starts a program that reads, where somebody types. Most read nothing that is typed: that is
-    /// left for the shell.
+    /// Starts a program that reads stdin when stdin is interactive. By default the program gets
+    /// empty input, so typed text is left for the shell.
     fn start_typed(&mut self, id: u32, words: &[Str], shell: &Shell) -> Start {
         self.start(id, words, Some(""), shell)
     }
 
-    /// Hands a line to a program that has asked for one; none at the end of its input.
+    /// Sends a line to a program that has prompted for one. `None` is EOF.
     fn answer(&mut self, _id: u32, _line: Option<&str>) -> Start {
         Start::Missing
     }
 
-    /// The processes that are seen here: their numbers and commands.
+    /// Returns the PID and command of each visible process.
     fn processes(&self) -> Vec<(u32, Str)>;
 
-    /// What holds a path: its name, how many kilobytes it has, how many are taken, and from which
-    /// folder on.
+    /// Returns the device, total KiB, used KiB and mount point of the file system containing
+    /// `path`.
     fn device(&self, path: &str) -> (Str, u64, u64, Str);
 }

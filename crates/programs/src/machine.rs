@@ -1,8 +1,9 @@
-//! All processes of one machine, resumed in turn.
+//! The process table and round-robin scheduler of one machine.
 //!
-//! Models the scheduler of Linux and its signals, on a machine that is never busy. Invariant: what
-//! is done at one moment is bounded by [`TURNS_MAX`]; who wants to do more is put off for longer
-//! each time.
+//! Models the Linux scheduler and signals, on a machine with no CPU contention.
+//!
+//! Invariant: work per simulated instant is bounded by [`STEPS_MAX`]. Beyond that, the machine is
+//! throttled with exponential backoff.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,61 +15,60 @@ use super::shell::work::Work;
 use orrery_api::Str;
 use orrery_sim::{Duration, Time};
 
-/// How many processes there may be.
+/// Maximum number of processes; `fork` fails beyond it.
 const PROCESSES_MAX: usize = 100;
-/// How much a process does before it is another's turn.
+/// Steps a process runs before the next one is scheduled.
 const SLICE: u32 = 500;
-/// How much is done at one moment.
+/// Maximum number of steps per simulated instant.
 const TURNS_MAX: u32 = 20_000;
-/// How long who never rests is put off the first time, and at most.
+/// Initial and maximum delay for throttling busy processes.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(10), Duration::from_secs(3600));
-/// How many ends are remembered that nobody has asked for.
+/// Maximum number of unreaped exit statuses kept.
 const ENDED_MAX: usize = 1000;
-/// How many rounds of loops are gone through of many that are alike.
+/// Number of iterations of a steady loop that still run when fast-forwarding.
 const ROUNDS_KEPT: u32 = 2000;
 
-/// Where a process belongs: to which container, and to whom it speaks there.
+/// The environment a process runs in and the channel that receives its output.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Seat {
-    /// The container, by its number.
+    /// The ID of the container or host.
     pub place: u16,
-    /// Who hears what it says.
+    /// The ID of the output channel.
     pub channel: u32,
 }
 
-/// Where something that is printed goes.
+/// The destination of an output stream.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Sink {
-    /// To who hears the process.
+    /// The stdout of the attached channel.
     Out,
-    /// The same, as a complaint.
+    /// The stderr of the attached channel.
     Err,
-    /// Nowhere.
+    /// `/dev/null`.
     Nothing,
-    /// Into a pipe.
     Pipe(u32),
-    /// To the end of a file.
+    /// A file, which is appended to.
     File(Str),
 }
 
-/// The streams of a process.
+/// The standard streams of a process.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Io {
-    /// The pipe it reads from.
+    /// The pipe connected to stdin; `None` is `/dev/null`.
     pub input: Option<u32>,
-    /// Where what it says goes.
+    /// The destination of stdout.
     pub out: Sink,
-    /// Where its complaints go.
+    /// The destination of stderr.
     pub err: Sink,
 }
 
 impl Io {
-    /// The pipe it reads from.
+    /// Returns the pipe connected to stdin.
     pub fn source(&self) -> Option<u32> {
         self.input
     }
 
-    /// The pipes it writes to.
+    /// Returns the pipes connected to stdout and stderr.
     pub fn sinks(&self) -> impl Iterator<Item = u32> {
         [&self.out, &self.err].into_iter().filter_map(|sink| match sink {
             Sink::Pipe(id) => Some(*id),
@@ -77,44 +77,42 @@ impl Io {
     }
 }
 
-/// How a process ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct End {
-    /// Its exit code.
     pub code: i32,
-    /// Whether it was killed because it wanted too much memory.
     pub is_starved: bool,
 }
 
-/// All processes of one machine.
+/// The process table of one machine.
 #[derive(Clone, Default, Debug)]
 pub struct Machine {
     processes: Vec<Process>,
     pipes: Pipes,
     ended: BTreeMap<u32, End>,
     last: u32,
-    /// Until when who never rests is put off, and for how long that was.
+    /// The end and length of the current backoff, if throttled.
     pause: Option<(Time, Duration)>,
 }
 
-/// What a process reads.
+/// The stdin of a new process.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Input {
-    /// Nothing.
+    /// No input.
     Nothing,
-    /// This text.
+    /// Fixed text followed by EOF.
     Text(Str),
-    /// What is [written](Machine::write) to it.
+    /// An open pipe, fed by [`Machine::write`].
     Open,
 }
 
 impl Machine {
-    /// Starts a process that runs a program with its arguments, in the surroundings of `shell`.
+    /// Starts a process that runs `argv` with the variables and directory of `shell`. Returns its
+    /// PID.
     pub fn start(&mut self, seat: Seat, shell: Shell, words: &[Str], input: &Input) -> u32 {
         self.begin(seat, shell, Work::Words([words.to_vec()].into()), input, words.join(" ").into())
     }
 
-    /// Starts a shell that reads its lines from who types them.
+    /// Starts a shell that reads commands from stdin.
     pub fn start_shell(&mut self, seat: Seat, shell: Shell, input: &Input) -> u32 {
         let command = shell.name.clone();
         self.begin(
@@ -126,14 +124,14 @@ impl Machine {
         )
     }
 
-    /// Starts a shell that runs the texts which are [handed](Self::hand) to it. What is
-    /// [written](Self::write) to it is for its programs.
+    /// Starts a shell that runs the scripts passed to [`Self::submit`]. Input from [`Self::write`]
+    /// goes to the programs it runs.
     pub fn open_shell(&mut self, seat: Seat, shell: Shell) -> u32 {
         let command = shell.name.clone();
         self.begin(seat, shell, Work::Rest, &Input::Open, command)
     }
 
-    /// How many processes of a place never rest.
+    /// Returns the number of busy-looping processes in an environment.
     pub fn restless(&self, place: u16) -> u32 {
         if self.pause.is_none() {
             return 0;
@@ -142,14 +140,14 @@ impl Machine {
         here.filter(|process| matches!(process.job, None | Some(Job::Flood(_)))).count() as u32
     }
 
-    /// Whether a shell waits for a text to run.
+    /// Returns whether a shell is waiting for [`Self::submit`].
     pub fn is_resting(&self, id: u32) -> bool {
         self.get(id).is_some_and(|process| {
             process.job == Some(Job::Listens) && matches!(process.work.last(), Some(Work::Rest))
         })
     }
 
-    /// Hands a text to a shell that waits for one.
+    /// Submits a script to an idle shell.
     pub fn hand(&mut self, id: u32, text: Str) {
         self.pause = None;
         if let Some(process) = self.find(id) {
@@ -158,17 +156,17 @@ impl Machine {
         }
     }
 
-    /// What a process remembers.
+    /// Returns the shell state of a process.
     pub fn shell(&self, id: u32) -> Option<&Shell> {
         self.get(id).map(|process| &process.shell)
     }
 
-    /// Whether a process waits for a program that the world runs.
+    /// Returns whether a process is waiting for a program that the world runs.
     pub fn is_outside(&self, id: u32) -> bool {
         self.get(id).is_some_and(|process| process.job == Some(Job::Outside))
     }
 
-    /// The processes that a shell waits for, itself among them.
+    /// Returns the PIDs of a shell and the children it is waiting for.
     pub fn front(&self, id: u32) -> Vec<u32> {
         let children = match self.get(id).map(|process| &process.job) {
             Some(Some(Job::Children(ids))) => &ids[..],
@@ -177,14 +175,15 @@ impl Machine {
         [&[id], children].concat()
     }
 
-    /// Whether something waits for what is typed into a shell; with a shell that will run it.
+    /// Returns `Some` if a process is waiting on the stdin of shell `id`, with `true` if that
+    /// reader is a shell that runs the input.
     pub fn awaits(&self, id: u32) -> Option<bool> {
         let keyboard = self.get(id).filter(|_| !self.is_resting(id))?.first_input?;
         self.processes.iter().find_map(|process| process.reads(keyboard))
     }
 
-    /// What a shell runs goes on behind it, as after Ctrl+Z and `bg`. Returns the number of its
-    /// process if that is a new one.
+    /// Moves a shell's foreground command to the background, like Ctrl+Z and `bg`. Returns the PID
+    /// if that created a new process.
     pub fn put_behind(&mut self, id: u32, text: Str, world: &mut dyn World) -> Option<u32> {
         let at = self.processes.iter().position(|process| process.id == id)?;
         let mut process = self.processes.remove(at);
@@ -196,8 +195,7 @@ impl Machine {
         parted.map(|parted| parted.id)
     }
 
-    /// A shell waits again for a process that it had put behind itself. Returns how that was
-    /// written.
+    /// Brings background process `id` to the foreground of `shell`. Returns its command line.
     pub fn resume(&mut self, shell: u32, id: u32) -> Option<Str> {
         self.find(shell)?.resume(id)
     }
@@ -219,49 +217,48 @@ impl Machine {
         id
     }
 
-    /// Whether a process is still there.
     pub fn is_alive(&self, id: u32) -> bool {
         self.processes.iter().any(|process| process.id == id)
     }
 
-    /// How a process ended, if it has. That is told once.
+    /// Reaps a process: removes and returns its exit status, if it has exited.
     pub fn take_end(&mut self, id: u32) -> Option<End> {
         self.ended.remove(&id)
     }
 
-    /// How a process ended, if it has.
+    /// Returns the exit status of a process without reaping it.
     pub fn end(&self, id: u32) -> Option<End> {
         self.ended.get(&id).copied()
     }
 
-    /// The processes of a place: their numbers and commands.
+    /// Returns the PID and command of each process in an environment.
     pub fn processes(&self, place: u16) -> impl Iterator<Item = (u32, &Str)> {
         let here = self.processes.iter().filter(move |process| process.seat.place == place);
         here.map(|process| (process.id, &process.command))
     }
 
-    /// Writes to what a process reads.
+    /// Writes to the stdin of a process.
     pub fn write(&mut self, id: u32, text: &str) {
         if let Some(pipe) = self.find(id).and_then(|process| process.first_input) {
             self.pipes.write(pipe, text);
         }
     }
 
-    /// Nothing more will be written to a process.
+    /// Closes the stdin of a process.
     pub fn close(&mut self, id: u32) {
         if let Some(pipe) = self.find(id).and_then(|process| process.first_input) {
             self.pipes.close(pipe, false);
         }
     }
 
-    /// Somebody presses Ctrl+D: the input ends for the one program that reads it.
+    /// Handles Ctrl+D: sends EOF to the current reader only.
     pub fn end_input(&mut self, id: u32) {
         if let Some(pipe) = self.find(id).and_then(|process| process.first_input) {
             self.pipes.close(pipe, true);
         }
     }
 
-    /// A program that the world runs prints something.
+    /// Writes the output of a program that the world runs to the streams of its process.
     pub fn tell(&mut self, id: u32, stream: super::Stream, text: &str, world: &mut dyn World) {
         let Some(at) = self.processes.iter().position(|process| process.id == id) else { return };
         let mut process = self.processes.remove(at);
@@ -270,10 +267,10 @@ impl Machine {
         self.processes.insert(at, process);
     }
 
-    /// Who types presses Ctrl+C.
+    /// Handles Ctrl+C.
     pub fn interrupt(&mut self, id: u32, world: &mut dyn World) {
         let Some(at) = self.processes.iter().position(|process| process.id == id) else { return };
-        // Whoever has put it off is gone now.
+        // The interrupt ends the busy loop that caused the backoff.
         self.pause = None;
         let mut process = self.processes.remove(at);
         world.enter(process.seat);
@@ -286,7 +283,7 @@ impl Machine {
         }
     }
 
-    /// A program that the world runs has ended.
+    /// Records the exit of a program that the world runs.
     pub fn finish(&mut self, id: u32, code: i32) {
         self.pause = None;
         if let Some(process) = self.find(id) {
@@ -294,7 +291,7 @@ impl Machine {
         }
     }
 
-    /// A program that the world runs has printed a prompt, and waits for a line.
+    /// Records that a program that the world runs has printed a prompt and is waiting for a line.
     pub fn ask(&mut self, id: u32) {
         self.pause = None;
         if let Some(process) = self.find(id) {
@@ -302,7 +299,7 @@ impl Machine {
         }
     }
 
-    /// A program that the world runs lets others do its work: its process runs these words next.
+    /// Ends a program that the world runs and continues its process with `argv`.
     pub fn go_on(&mut self, id: u32, words: &[String]) {
         self.finish(id, 0);
         if let Some(process) = self.find(id) {
@@ -311,9 +308,8 @@ impl Machine {
         }
     }
 
-    /// A program that the world runs has led to another machine: the process goes on there, as a
-    /// shell that runs a text, or reads lines where there is none. Afterwards it comes back, and
-    /// the second text is printed.
+    /// Moves a process to another host, like `ssh`. `remote` holds the script to run there (`None`
+    /// for an interactive shell) and the message printed on return.
     pub fn visit(&mut self, id: u32, place: u16, shell: Shell, what: (Option<Str>, Str)) {
         self.pause = None;
         if let Some(process) = self.find(id) {
@@ -321,25 +317,26 @@ impl Machine {
         }
     }
 
-    /// Who gets a line that is typed into a shell: where that is, and what it remembers.
+    /// Returns the environment ID and shell state of the process waiting on the stdin of shell
+    /// `id`.
     pub fn reader(&self, id: u32) -> Option<(u16, &Shell)> {
         let keyboard = self.get(id).filter(|_| !self.is_resting(id))?.first_input?;
         let reader = self.processes.iter().find(|process| process.reads(keyboard).is_some())?;
         Some((reader.seat.place, &reader.shell))
     }
 
-    /// Where a process is.
+    /// Returns the environment ID of a process.
     pub fn place(&self, id: u32) -> u16 {
         self.get(id).map_or(0, |process| process.seat.place)
     }
 
-    /// The places at which processes are.
+    /// Returns the IDs of the environments that have processes.
     pub fn places(&self) -> BTreeSet<u16> {
         self.processes.iter().map(|process| process.seat.place).collect()
     }
 
-    /// A machine is gone: what was started there ends, and who had come from another is back there
-    /// after `farewell`.
+    /// Handles the loss of a host. Processes started there exit; remote sessions return to their
+    /// origin and print `close_message`.
     pub fn throw_out(&mut self, place: u16, farewell: &str, world: &mut dyn World) {
         self.pause = None;
         let (gone, stay) = std::mem::take(&mut self.processes)
@@ -357,8 +354,7 @@ impl Machine {
         }
     }
 
-    /// Tells a process something, such as `TERM`, and those it has started as well if it does not
-    /// survive that.
+    /// Sends a signal such as `TERM` to a process, and to its foreground children if it dies.
     pub fn signal(&mut self, id: u32, name: &str, is_first: bool) {
         let Some(process) = self.find(id) else { return };
         process.hear(name, is_first);
@@ -367,7 +363,7 @@ impl Machine {
         }
     }
 
-    /// Ends all processes of a place at once.
+    /// Removes all processes of an environment immediately.
     pub fn clear(&mut self, place: u16) {
         let gone = |process: &Process| process.seat.place == place;
         for process in self.processes.iter().filter(|process| gone(process)) {
@@ -376,7 +372,7 @@ impl Machine {
         self.processes.retain(|process| !gone(process));
     }
 
-    /// Ends the processes that speak to somebody who has left.
+    /// Removes the processes attached to a closed channel.
     pub fn hang_up(&mut self, channel: u32) {
         let gone = |process: &Process| process.seat.channel == channel;
         for process in self.processes.iter().filter(|process| gone(process)) {
@@ -405,7 +401,7 @@ impl Machine {
         }
     }
 
-    /// Lets processes do what they can do at this moment.
+    /// Runs processes until all are blocked or the step budget for this instant is used up.
     pub fn run(&mut self, world: &mut dyn World) {
         let now = world.now();
         if self.pause.is_some_and(|(until, _)| until > now) {
@@ -452,7 +448,7 @@ impl Machine {
         self.processes.iter().position(is_ready)
     }
 
-    /// When a process goes on by itself, if one does.
+    /// Returns the time of the next timer, if any.
     pub fn next(&self) -> Option<Time> {
         if let Some((until, _)) = self.pause {
             return Some(until);
@@ -460,7 +456,8 @@ impl Machine {
         self.processes.iter().filter_map(Process::wakes).min()
     }
 
-    /// Whether everything goes on for ever as it does, as long as no file changes.
+    /// Returns whether every process with a timer is in a loop that repeats identically until a
+    /// file changes.
     pub fn is_steady(&self, version: u64) -> bool {
         let is_steady = |process: &Process| {
             process.wakes().is_none() || process.steady.is_some_and(|(_, then)| then == version)
@@ -468,7 +465,7 @@ impl Machine {
         self.pause.is_none() && self.processes.iter().all(is_steady)
     }
 
-    /// Leaves out rounds of loops that are all alike and too long ago to matter by `until`.
+    /// Skips the iterations of steady loops that are too far before `until` to matter.
     pub fn skip(&mut self, now: Time, until: Time, version: u64) {
         if !self.is_steady(version) {
             return;

@@ -1,18 +1,19 @@
-//! Pipes: what some processes have printed and others have not read yet.
+//! Pipes: buffers between processes.
 //!
-//! Models pipe(7). Texts and files that are read from are pipes as well, which nobody writes to.
-//! Invariant: a pipe is gone when no process holds it.
+//! Models pipe(7). Here-documents and files redirected to stdin are pipes without writers.
+//!
+//! Invariant: a pipe is dropped when no process holds it.
 
 use super::BYTES_MAX;
 use super::machine::Io;
 use orrery_sim::VecMap;
 
-/// How much a pipe holds before whoever writes to it has to wait.
+/// Buffered bytes at which the writers of a bounded pipe block.
 const FULL: usize = 1 << 16;
-/// Who writes to a pipe from outside the machine.
+/// Pseudo-PID of a writer outside the machine.
 pub const OUTSIDE: u32 = 0;
 
-/// All pipes of a machine.
+/// The pipe table of a machine.
 #[derive(Clone, Default, Debug)]
 pub struct Pipes {
     all: VecMap<u32, Pipe>,
@@ -22,32 +23,32 @@ pub struct Pipes {
 #[derive(Clone, Default, Debug)]
 struct Pipe {
     text: String,
-    /// How much of it has been read.
+    /// The read offset in bytes.
     at: usize,
     writers: Vec<u32>,
     readers: Vec<u32>,
-    /// Whether who writes has to wait for who reads.
+    /// Whether writers block when the pipe is full.
     is_bounded: bool,
-    /// Whether it is closed only for the next program that reads to its end.
+    /// Whether the pipe reopens once a program has consumed the EOF.
     reopens: bool,
 }
 
 impl Pipes {
-    /// A pipe between processes.
+    /// Creates an empty pipe and returns its ID.
     pub fn open(&mut self, is_bounded: bool) -> u32 {
         self.last += 1;
         self.all.insert(self.last, Pipe { is_bounded, ..Pipe::default() });
         self.last
     }
 
-    /// A text that `reader` reads.
+    /// Creates a pipe that contains `text` and is read by `reader`.
     pub fn of(&mut self, text: String, reader: u32) -> u32 {
         let id = self.open(false);
         self.all.insert(id, Pipe { text, readers: vec![reader], ..Pipe::default() });
         id
     }
 
-    /// A process holds what its streams are.
+    /// Registers a process as reader and writer of the pipes in `io`.
     pub fn hold(&mut self, process: u32, io: &Io) {
         for id in io.sinks() {
             self.add_writer(id, process);
@@ -57,14 +58,13 @@ impl Pipes {
         }
     }
 
-    /// Somebody writes to a pipe.
     pub fn add_writer(&mut self, id: u32, process: u32) {
         if let Some(pipe) = self.all.get_mut(&id) {
             pipe.writers.push(process);
         }
     }
 
-    /// A process is gone.
+    /// Closes all pipe ends of a process.
     pub fn release(&mut self, process: u32) {
         self.all.retain(|_, pipe| {
             pipe.writers.retain(|id| *id != process);
@@ -73,8 +73,8 @@ impl Pipes {
         });
     }
 
-    /// Nobody writes to a pipe from outside any more; or, as with Ctrl+D on a terminal, not until
-    /// a program has [read to its end](Self::pass_end).
+    /// Closes the external write end. With `reopens` (Ctrl+D on a terminal), it stays closed only
+    /// until a program [consumes the EOF](Self::consume_eof).
     pub fn close(&mut self, id: u32, reopens: bool) {
         if let Some(pipe) = self.all.get_mut(&id) {
             pipe.writers.retain(|writer| *writer != OUTSIDE);
@@ -82,32 +82,32 @@ impl Pipes {
         }
     }
 
-    /// A program has read a pipe to its end.
+    /// Records that a program has read EOF, which reopens a pipe closed by Ctrl+D.
     pub fn pass_end(&mut self, id: Option<u32>) {
         if let Some(id) = id.filter(|id| self.all.get(id).is_some_and(|pipe| pipe.reopens)) {
             self.reopen(id);
         }
     }
 
-    /// Whether somebody outside the machine writes to a pipe.
+    /// Returns whether the pipe has an external writer.
     pub fn is_typed(&self, id: u32) -> bool {
         self.all.get(&id).is_some_and(|pipe| pipe.writers.contains(&OUTSIDE))
     }
 
-    /// Somebody writes to a pipe from outside again, as at first.
+    /// Reopens the external write end.
     pub fn reopen(&mut self, id: u32) {
         self.close(id, false);
         self.add_writer(id, OUTSIDE);
     }
 
-    /// Who reads what `old` does is `new` from now on as well.
+    /// Adds process `new` as a reader of every pipe that `old` reads.
     pub fn share(&mut self, old: u32, new: u32) {
         for pipe in self.all.values_mut().filter(|pipe| pipe.readers.contains(&old)) {
             pipe.readers.push(new);
         }
     }
 
-    /// A process reads no longer from a text.
+    /// Closes the read end of a process, and drops the pipe if it is then unused.
     pub fn drop_text(&mut self, id: u32, process: u32) {
         if let Some(pipe) = self.all.get_mut(&id) {
             pipe.readers.retain(|reader| *reader != process);
@@ -117,7 +117,7 @@ impl Pipes {
         }
     }
 
-    /// Writes to a pipe. Says whether anybody will ever read it.
+    /// Writes to a pipe. Returns `false` if it has no readers.
     pub fn write(&mut self, id: u32, text: &str) -> bool {
         let Some(pipe) = self.all.get_mut(&id) else { return false };
         if pipe.readers.is_empty() {
@@ -129,28 +129,28 @@ impl Pipes {
         true
     }
 
-    /// Whether a pipe has room for more.
+    /// Returns whether a writer can proceed without blocking.
     pub fn has_room(&self, id: u32) -> bool {
         self.all.get(&id).is_none_or(|pipe| !pipe.is_bounded || pipe.text.len() < FULL)
     }
 
-    /// Whether nothing will be written to a pipe any more.
+    /// Returns whether the pipe has no writers.
     pub fn is_closed(&self, id: u32) -> bool {
         self.all.get(&id).is_none_or(|pipe| pipe.writers.is_empty())
     }
 
-    /// Whether there is something to read, or nothing will come any more.
+    /// Returns whether the pipe has unread data or is closed.
     pub fn is_ready(&self, id: u32) -> bool {
         self.is_closed(id) || self.all.get(&id).is_some_and(|pipe| pipe.at < pipe.text.len())
     }
 
-    /// Whether there is a whole line to read, or nothing will come any more.
+    /// Returns whether the pipe has a complete line or is closed.
     pub fn has_line(&self, id: u32) -> bool {
         let has_line = |pipe: &Pipe| pipe.text[pipe.at..].contains('\n');
         self.is_closed(id) || self.all.get(&id).is_some_and(has_line)
     }
 
-    /// Takes all there is.
+    /// Takes all unread data.
     pub fn take(&mut self, id: u32) -> String {
         let Some(pipe) = self.all.get_mut(&id) else { return String::new() };
         let text = std::mem::take(&mut pipe.text);
@@ -158,7 +158,7 @@ impl Pipes {
         if at == 0 { text } else { text[at..].to_owned() }
     }
 
-    /// Takes a line; without its end only if that will never come.
+    /// Takes the next line. An unterminated line is returned only if the pipe is closed.
     pub fn take_line(&mut self, id: u32) -> Option<String> {
         let is_closed = self.is_closed(id);
         let pipe = self.all.get_mut(&id)?;

@@ -1,7 +1,7 @@
-//! One process: a shell, and the program that it runs at the moment.
+//! A process: a shell and the program it is currently running.
 //!
-//! Models a process of Linux as far as its streams, its waiting and its signals go. A program that
-//! is run alone is the only command of a shell that ends with it.
+//! Models the standard streams, blocking and signals of a Linux process. A standalone program is
+//! the only command of a shell that exits with it.
 
 mod reading;
 
@@ -18,90 +18,90 @@ use crate::files::{Fault, Kind};
 use orrery_api::Str;
 use orrery_sim::{Duration, Time};
 
-/// What a process finds around it while it has its turn.
+/// The machine state available to a process during its time slice.
 pub struct Kernel<'a> {
     pub world: &'a mut dyn World,
     pub pipes: &'a mut Pipes,
     pub ended: &'a mut BTreeMap<u32, End>,
     pub last: &'a mut u32,
-    /// How many more processes there may be.
+    /// The number of free slots in the process table.
     pub room: usize,
-    /// The processes that have been started.
+    /// Processes forked during this time slice.
     pub born: Vec<Process>,
-    /// What others are to be told.
+    /// Signals to deliver after this time slice, by PID.
     pub signals: Vec<(u32, Str)>,
 }
 
-/// What became of a turn.
+/// The result of one step.
 pub enum Flow {
     Goes,
     Waits,
     Ends(End),
 }
 
-/// A process.
 #[derive(Clone, Debug)]
 pub struct Process {
     pub id: u32,
     pub seat: Seat,
-    /// What `ps` shows of it.
+    /// The command line shown by `ps`.
     pub command: Str,
     pub shell: Shell,
-    /// What it still has to do, the next at the end.
+    /// The stack of pending work; the last item runs next.
     pub work: Vec<Work>,
-    /// The program that it runs.
+    /// The foreground task, if any.
     pub job: Option<Job>,
     pub io: Io,
-    /// Whether what its program printed did not fit into a file: that program has failed.
+    /// Whether a write to stdout failed with ENOSPC, which makes the current program fail.
     has_lost_output: bool,
-    /// What it read from at first.
+    /// The stdin pipe before any redirection.
     pub first_input: Option<u32>,
-    /// What it has put into the background.
     pub behind: Vec<Behind>,
-    /// How long a round of its loop takes, if all are alike, and the version of the files then.
+    /// The loop period and file system version, if all iterations of the current loop are
+    /// identical.
     pub steady: Option<(Duration, u64)>,
-    /// What substitutions have printed in this round of its loop, as a hash.
+    /// A hash of the command substitution output in the current loop iteration.
     pub caught: u64,
-    /// Signals that it deals with when it can.
+    /// Trapped signals whose handlers have not run yet.
     heard: Vec<Str>,
-    /// How it has been ended.
+    /// The exit status, once the process has been killed.
     end: Option<End>,
 }
 
-/// A program that takes time, or that reads.
+/// A foreground program or wait that can block.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Job {
-    /// One of the common programs: its words, what it has read, how much it has printed.
+    /// A standard utility: its argv, the stdin read so far (`None` until requested) and the number
+    /// of bytes already printed.
     Tool(Arc<[Str]>, Option<String>, usize),
-    /// It ends then with this code.
+    /// Exits at this time with this code.
     Until(Time, i32),
-    /// It ends when it is told to, after so long with this code.
+    /// Runs until signaled. Holds the shutdown delay and exit code if the program handles signals.
     Forever(Option<(Duration, i32)>),
-    /// It prints what is added to a file, of which it has printed so much.
+    /// `tail -f`: the path, the offset printed so far and the last file system version seen.
     Follow(Str, usize, u64),
-    /// It prints this line for ever.
+    /// Prints this text endlessly.
     Flood(Str),
-    /// The world runs it, with all that it could read.
+    /// A program that the world runs, with all of its stdin already supplied.
     Outside,
-    /// It is run by the world once all is there that it reads.
+    /// Buffers stdin until EOF, then has the world start this argv.
     Gathers(Arc<[Str]>, String),
-    /// It runs a command for what it reads.
+    /// `xargs`: its arguments and the stdin read so far.
     Args(Arc<[Str]>, String),
-    /// It waits for these processes, and ends as the last of them.
+    /// Waits for these processes and takes the exit code of the last one.
     Children(Vec<u32>),
-    /// The same, until a signal comes.
+    /// `wait`: like `WaitChildren`, but a trapped signal interrupts it.
     Waits(Vec<u32>),
-    /// It waits for a line, to set these variables.
+    /// `read`: waits for a line to assign to these variables.
     Reads(Arc<[Str]>),
-    /// A shell waits for a line.
+    /// The shell waits for input.
     Listens,
-    /// A program of the world waits for a line.
+    /// A program that the world implements waits for a line.
     Asks,
-    /// It wants more memory than there is.
+    /// Is OOM-killed at this time.
     Starves(Time),
 }
 
-/// The number of a signal.
+/// Returns the number of a signal name, defaulting to that of `TERM`.
 pub fn number_of(signal: &str) -> i32 {
     match signal {
         "HUP" => 1,
@@ -135,13 +135,13 @@ impl Process {
         }
     }
 
-    /// Whether the program it runs is all there is of it: a shell puts the last command into its
-    /// own place.
+    /// Returns whether the shell has nothing to do after the current program. A real shell would
+    /// `exec` that program.
     pub fn is_alone(&self) -> bool {
         self.shell.traps.is_empty() && self.work.iter().all(Work::is_idle)
     }
 
-    /// Whether it can do something.
+    /// Returns whether the process can make progress.
     pub fn is_ready(
         &self,
         now: Time,
@@ -160,7 +160,7 @@ impl Process {
             return false;
         }
         match &self.job {
-            // What has not asked for anything to read does not wait for it.
+            // A utility that has not requested stdin does not block on it.
             None | Some(Job::Flood(_) | Job::Tool(_, None, _)) => true,
             Some(Job::Until(time, _) | Job::Starves(time)) => *time <= now,
             Some(Job::Forever(_) | Job::Outside) => false,
@@ -175,7 +175,7 @@ impl Process {
         }
     }
 
-    /// When it goes on by itself.
+    /// Returns the time of the next timer of the process.
     pub fn wakes(&self) -> Option<Time> {
         let own = match &self.job {
             Some(Job::Until(time, _) | Job::Starves(time)) => Some(*time),
@@ -184,7 +184,7 @@ impl Process {
         own.into_iter().chain(self.deadline()).min()
     }
 
-    /// Has it sleep for longer.
+    /// Extends the current sleep.
     pub fn put_off(&mut self, by: Duration) {
         if let Some(Job::Until(time, _)) = &mut self.job {
             *time += by;
@@ -199,14 +199,14 @@ impl Process {
         self.work.iter().filter_map(deadline).min()
     }
 
-    /// The program it runs has ended.
+    /// Ends the foreground task with an exit code.
     pub fn finish(&mut self, code: i32) {
         self.job = None;
         self.shell.code = code & 0xff;
     }
 
-    /// It is told something, such as `TERM`. The first process of a container hears only what it
-    /// has a handler for.
+    /// Delivers a signal such as `TERM`. PID 1 of a container ignores signals for which it has no
+    /// handler, except `KILL`.
     pub fn hear(&mut self, signal: &str, is_first: bool) {
         let killed = End { code: 128 + number_of(signal), is_starved: false };
         if signal == "KILL" {
@@ -230,7 +230,7 @@ impl Process {
         }
     }
 
-    /// The processes that end with it, if it does.
+    /// Returns the foreground children if the process has been killed.
     pub fn followers(&self) -> Vec<u32> {
         match (&self.end, &self.job) {
             (Some(_), Some(Job::Children(ids))) => ids.clone(),
@@ -238,7 +238,8 @@ impl Process {
         }
     }
 
-    /// Whether it waits for something to read from a pipe; with a shell that reads its lines there.
+    /// Returns `Some` if the process is waiting to read `pipe`, with `true` if it is a shell
+    /// reading commands.
     pub fn reads(&self, pipe: u32) -> Option<bool> {
         let waits = match &self.job {
             Some(Job::Tool(_, input, _)) => input.is_some(),
@@ -250,8 +251,8 @@ impl Process {
         (waits && self.io.input == Some(pipe)).then_some(is_shell)
     }
 
-    /// Ctrl+C: what a shell runs that is typed into ends, and it asks for the next line. Any other
-    /// program ends itself.
+    /// Handles Ctrl+C. An interactive shell aborts its command and prompts again; any other process
+    /// exits.
     pub fn interrupt(&mut self, kernel: &mut Kernel<'_>) {
         if let Some(Job::Children(ids) | Job::Waits(ids)) = self.job.take() {
             kernel.signals.extend(ids.into_iter().map(|id| (id, Str::new_static("INT"))));
@@ -267,7 +268,7 @@ impl Process {
         self.shell.code = 128 + number_of("INT");
     }
 
-    /// Prints to wherever that goes.
+    /// Writes to the current destination of `stream`.
     pub fn print(&mut self, kernel: &mut Kernel<'_>, stream: Stream, text: &str) {
         if text.is_empty() {
             return;
@@ -299,13 +300,13 @@ impl Process {
         }
     }
 
-    /// Complains as a shell does: `sh: …`.
+    /// Prints a shell error (`sh: …`) to stderr.
     pub fn complain(&mut self, kernel: &mut Kernel<'_>, text: &str) {
         let line = format!("{}{text}\n", self.shell.prefix());
         self.print(kernel, Stream::Err, &line);
     }
 
-    /// Goes on by one step.
+    /// Runs one step.
     pub fn turn(&mut self, kernel: &mut Kernel<'_>) -> Flow {
         if let Some(end) = self.end {
             return Flow::Ends(end);
@@ -313,7 +314,7 @@ impl Process {
         if self.job.is_none() && std::mem::take(&mut self.has_lost_output) {
             self.shell.code = 1;
         }
-        // Others hear first what it has told them.
+        // The process yields so that the signals it sent are delivered first.
         if !kernel.signals.is_empty() {
             return Flow::Waits;
         }
@@ -338,7 +339,7 @@ impl Process {
             return Flow::Goes;
         }
         if let Some(script) = self.shell.traps.remove("EXIT") {
-            // What it ends with is what it had come to before.
+            // The EXIT trap does not change the exit code.
             self.work.push(Work::Code(self.shell.code));
             self.work.push(Work::source(script));
             return Flow::Goes;
@@ -346,7 +347,7 @@ impl Process {
         Flow::Ends(End { code: self.shell.code, is_starved: false })
     }
 
-    /// Lets the program go on that it runs.
+    /// Resumes the foreground task.
     fn go_on(&mut self, job: Job, kernel: &mut Kernel<'_>) -> Flow {
         let now = kernel.world.now();
         match job {
@@ -392,7 +393,7 @@ impl Process {
         Flow::Goes
     }
 
-    /// It is killed for the memory it wants; the shell that has started it goes on.
+    /// OOM-kills the current program. Its shell continues if it has more to do.
     fn starve(&mut self, kernel: &mut Kernel<'_>) -> Flow {
         if self.is_alone() {
             return Flow::Ends(End { code: 137, is_starved: true });
@@ -402,14 +403,14 @@ impl Process {
         Flow::Goes
     }
 
-    /// Prints what has been added to a file.
+    /// Prints the data appended to a file since offset `at`.
     fn follow(&mut self, path: Str, at: usize, kernel: &mut Kernel<'_>) -> Flow {
         let version = kernel.world.version();
         let text = match kernel.world.entry(&path).map(|entry| entry.kind) {
             Ok(Kind::Text(text)) => text,
             _ => Str::default(),
         };
-        // One that has become shorter is read from its beginning.
+        // A truncated file is read from the start.
         let from = if at > text.len() { 0 } else { at };
         self.print(kernel, Stream::Out, text.get(from..).unwrap_or_default());
         self.job = Some(Job::Follow(path, text.len(), version));

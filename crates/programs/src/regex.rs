@@ -1,22 +1,22 @@
-//! Regular expressions of `grep`, `sed` and `awk`.
+//! POSIX regular expressions for `grep`, `sed` and `awk`.
 //!
-//! Reads POSIX basic and extended expressions with GNU's additions and hands them to `regex-lite`,
-//! which takes time in proportion to the text, whatever the pattern. References back to groups,
-//! which cannot be had so, make an expression invalid.
+//! Translates basic and extended expressions (BRE, ERE) with GNU extensions to `regex-lite`, which
+//! runs in time linear in the text for any pattern. Backreferences cannot be matched in linear time
+//! and are rejected.
 
 use std::fmt::Write;
 use std::ops::Range;
 
-/// An expression.
+/// A compiled regular expression.
 #[derive(Clone, Debug)]
 pub struct Regex(regex_lite::Regex);
 
-/// Where groups were found; the whole match first.
+/// Byte ranges of the capture groups; index 0 is the whole match.
 pub type Groups = Vec<Option<Range<usize>>>;
 
 impl Regex {
-    /// Reads an expression: an extended one, or a basic one where `+`, `?`, `|` and brackets need
-    /// a backslash. `None` if it makes no sense.
+    /// Compiles an ERE, or a BRE (where `+`, `?`, `|`, parentheses and braces need a backslash).
+    /// Returns `None` if it is invalid.
     pub fn new(text: &str, extended: bool, folds: bool) -> Option<Self> {
         let mut reader = Reader { rest: text, extended, is_start: true, out: String::new() };
         while reader.next()?.is_some() {}
@@ -24,23 +24,22 @@ impl Regex {
         regex_lite::Regex::new(&(flags.to_owned() + &reader.out)).ok().map(Self)
     }
 
-    /// The first match at or after `from`, in bytes.
+    /// Returns the first match at or after byte offset `from`.
     pub fn find(&self, text: &str, from: usize) -> Option<Groups> {
         let found = self.0.captures_at(text, from)?;
         Some(found.iter().map(|group| group.map(|group| group.range())).collect())
     }
 
-    /// Whether it is anywhere in `text`.
     pub fn is_in(&self, text: &str) -> bool {
         self.0.is_match(text)
     }
 }
 
-/// Writes an expression as `regex-lite` reads it, a piece at a time.
+/// Translator from POSIX syntax to `regex-lite` syntax.
 struct Reader<'a> {
     rest: &'a str,
     extended: bool,
-    /// Whether an expression, a group or an alternative begins here.
+    /// Whether the position is at the start of the expression, a group or an alternative.
     is_start: bool,
     out: String,
 }
@@ -52,8 +51,8 @@ impl Reader<'_> {
         Some(c)
     }
 
-    /// Reads one piece: `Some(None)` at the end, `None` if it makes no sense.
-    #[expect(clippy::option_option, reason = "the end of a text is no mistake in it")]
+    /// Translates one token. Returns `Some(None)` at the end and `None` on a syntax error.
+    #[expect(clippy::option_option, reason = "end of input is distinct from a syntax error")]
     fn next(&mut self) -> Option<Option<()>> {
         let Some(c) = self.take() else { return Some(None) };
         let was_start = std::mem::replace(&mut self.is_start, false);
@@ -85,7 +84,7 @@ impl Reader<'_> {
         Some(Some(()))
     }
 
-    /// Whether a basic expression, a group or an alternative ends here.
+    /// Returns whether a BRE, a group or an alternative ends here.
     fn is_end(&self) -> bool {
         self.rest.is_empty() || self.rest.starts_with(r"\)") || self.rest.starts_with(r"\|")
     }
@@ -107,7 +106,7 @@ impl Reader<'_> {
         write!(self.out, "{{{count}}}").ok()
     }
 
-    /// A set of letters; no backslash means anything in it.
+    /// Translates a bracket expression, in which a backslash is literal.
     fn set(&mut self) -> Option<()> {
         self.out.push('[');
         if self.rest.starts_with('^') {
@@ -123,7 +122,7 @@ impl Reader<'_> {
             } else {
                 match self.take()? {
                     ']' if !is_first => break,
-                    // Between two letters it means all from one to the other.
+                    // A hyphen between two characters denotes a range.
                     '-' if !is_first && !self.rest.starts_with(']') => self.out.push('-'),
                     c if c.is_ascii_punctuation() => self.out.extend(['\\', c]),
                     c => self.out.push(c),
@@ -162,7 +161,7 @@ mod tests {
         check("Running|Pending", true, "web Pending", Some("Pending"));
         check("", true, "x", Some(""));
         assert!(Regex::new("(", true, false).is_none() && Regex::new("[a", true, false).is_none());
-        assert!(Regex::new("WEB", false, true).expect("one").is_in("a Web"));
+        assert!(Regex::new("WEB", false, true).expect("valid regex").is_in("a Web"));
     }
 
     #[test]
@@ -186,18 +185,18 @@ mod tests {
 
     #[test]
     fn a_pattern_that_would_take_others_for_ever_is_quick() {
-        let regex = Regex::new("(a*)*b", true, false).expect("an expression");
+        let regex = Regex::new("(a*)*b", true, false).expect("valid regex");
         assert!(!regex.is_in(&"a".repeat(200)));
-        let regex = Regex::new("^(a)*$", true, false).expect("an expression");
+        let regex = Regex::new("^(a)*$", true, false).expect("valid regex");
         assert!(regex.is_in(&"a".repeat(40_000)));
         assert!(Regex::new(&"(".repeat(10_000), true, false).is_none());
-        assert!(Regex::new(r"(a)\1", true, false).is_none(), "no references back");
+        assert!(Regex::new(r"(a)\1", true, false).is_none(), "backreferences are rejected");
     }
 
     #[test]
     fn what_is_folded_is_found_where_it_is() {
         let text = "\u{130}\u{130}KX";
-        let found = Regex::new("kx", false, true).expect("one").find(text, 0);
+        let found = Regex::new("kx", false, true).expect("valid regex").find(text, 0);
         assert_eq!(
             found.and_then(|groups| groups[0].clone()).map(|range| &text[range]),
             Some("KX")

@@ -1,4 +1,4 @@
-//! Scripts in a small world: what they print, how long they take, how they end.
+//! Tests that run scripts in a fake world and check their output, duration and exit code.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use super::{Flavour, Machine, Place, Seat, Start, Stream, World};
 use orrery_api::Str;
 use orrery_sim::{Duration, Time};
 
-/// A machine with files in memory.
+/// A world with an in-memory file system.
 struct Small {
     now: Time,
     files: BTreeMap<String, Entry>,
@@ -116,7 +116,8 @@ impl World for Small {
     }
 }
 
-/// Runs a script for so many seconds: what it prints, its code if it ends, and after how long.
+/// Runs a script for at most `secs` seconds. Returns its output and, if it exited, its exit code
+/// and run time in milliseconds.
 fn run(script: &str, dialect: Dialect, secs: u64) -> (String, Option<(i32, u64)>) {
     let (mut world, mut machine) = (Small::new(), Machine::default());
     let shell = Shell { dialect, name: "sh".into(), here: "/".into(), ..Shell::default() };
@@ -141,7 +142,7 @@ fn run(script: &str, dialect: Dialect, secs: u64) -> (String, Option<(i32, u64)>
 fn prints(script: &str, expected: &str) {
     let (said, end) = run(script, Dialect::Ash, 1000);
     assert_eq!(said, expected, "{script}");
-    assert!(end.is_some(), "it ends: {script}");
+    assert!(end.is_some(), "script exits: {script}");
 }
 
 #[track_caller]
@@ -283,7 +284,7 @@ fn a_shell_rests_until_a_line_is_whole() {
     machine.run(&mut world);
     machine.write(id, "ec");
     machine.run(&mut world);
-    assert_eq!(machine.next(), None, "nothing is due");
+    assert_eq!(machine.next(), None, "no timer is pending");
     machine.write(id, "ho hi\n");
     machine.run(&mut world);
     assert!(world.said.ends_with("hi\n"), "{:?}", world.said);
@@ -309,7 +310,7 @@ fn signals_are_heard() {
         machine.run(&mut world);
         (machine.end(id).map(|end| end.code), world.said)
     };
-    assert_eq!(killed("sleep 60", "TERM", 30), (None, String::new()), "the first process is deaf");
+    assert_eq!(killed("sleep 60", "TERM", 30), (None, String::new()), "PID 1 ignores TERM");
     assert_eq!(killed("sleep 60", "KILL", 30).0, Some(137));
     let polite = "trap 'echo bye; exit 3' TERM; while true; do sleep 1; done";
     assert_eq!(killed(polite, "TERM", 30), (Some(3), "bye\n".to_owned()));

@@ -1,4 +1,4 @@
-//! `curl` and busybox' `wget`: what they ask for, and what they print of what comes of it.
+//! `curl` and BusyBox `wget`: builds the HTTP request and prints the result.
 
 use std::net::Ipv4Addr;
 
@@ -8,42 +8,40 @@ use crate::files::{Files, Kind, whole};
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_sim::Duration;
 
-/// A request that one of the two makes.
+/// A parsed `curl` or `wget` invocation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fetch {
     is_curl: bool,
-    /// Whom it asks.
+    /// The host in the URL.
     pub host: Str,
-    /// At which port.
     pub port: u16,
-    /// Names with ports, and the addresses that they are said to have.
+    /// `--resolve` entries, as `HOST:PORT:ADDRESS`.
     resolved: Vec<Str>,
-    /// For how long it tries, if not for as long as the system does.
+    /// The client's timeout, or `None` for the system default.
     pub patience: Option<Duration>,
-    /// What it asks.
     pub request: HttpRequest,
-    /// Whether it speaks TLS, and whether it trusts whoever answers.
+    /// Whether the request uses TLS, and whether any server certificate is accepted.
     pub speaks_tls: (bool, bool),
     is_quiet: bool,
-    /// Whether errors are told although it is quiet.
+    /// Whether errors are printed even in quiet mode.
     shows_errors: bool,
-    /// Whether the head is printed, and whether the body is.
+    /// Whether to print the response headers, and whether to print the body.
     shows: (bool, bool),
-    /// Whether a code from 400 on is a failure.
+    /// Whether a status of 400 or above is a failure.
     fails: bool,
-    /// What is printed last, with `%{http_code}` filled in.
+    /// The `--write-out` format, printed last with `%{http_code}` substituted.
     format: Option<Str>,
-    /// The file that the answer goes to; `-` is where the program prints.
+    /// The output file; `-` is stdout.
     file: Option<Str>,
 }
 
-/// What `curl` says of a certificate whose authority it does not know.
+/// The error that `curl` prints for a certificate from an unknown CA.
 const UNTRUSTED: &str = "curl: (60) SSL certificate problem: unable to get local issuer certificate\n\
      More details here: https://curl.se/docs/sslcerts.html\n\ncurl failed to verify the legitimacy of \
      the server and therefore could not\nestablish a secure connection to it. To learn more about this \
      situation and\nhow to fix it, please visit the webpage mentioned above.\n";
 
-/// What a status code means.
+/// Returns the reason phrase of an HTTP status code.
 pub fn phrase(code: u16) -> &'static str {
     match code {
         200 => "OK",
@@ -65,7 +63,7 @@ pub fn phrase(code: u16) -> &'static str {
 }
 
 impl Fetch {
-    /// Reads the arguments; an error is what the program prints of them, and its exit code.
+    /// Parses the arguments. An error holds the program's message and exit code.
     pub fn read(program: &str, args: &[&str]) -> Result<Self, (&'static str, i32)> {
         let is_curl = program == "curl";
         let mut fetch = Self {
@@ -105,7 +103,7 @@ impl Fetch {
         }
     }
 
-    /// A request that a server hands on to another.
+    /// Builds the request that a proxy forwards to a backend.
     pub fn to(ip: Ipv4Addr, port: u16, request: HttpRequest) -> Self {
         Self {
             is_curl: false,
@@ -152,7 +150,7 @@ impl Fetch {
         }
     }
 
-    /// Letters that may stand together, as in `-qO-`.
+    /// Parses combined short flags such as `-qO-`.
     fn letters<'a>(&mut self, flags: &'a str, args: &mut impl Iterator<Item = &'a str>) {
         for (at, flag) in flags.char_indices() {
             let takes = if self.is_curl { "mHdXowAub" } else { "OTUPYt" };
@@ -208,7 +206,7 @@ impl Fetch {
         self.request.body = data.into();
     }
 
-    /// Takes an address apart; without `http://` it is one all the same.
+    /// Parses the URL into the request. The scheme is optional.
     fn aim(&mut self, url: &str) -> Option<()> {
         let rest = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://"));
         let is_secure = url.starts_with("https://");
@@ -234,7 +232,8 @@ impl Fetch {
         (!host.is_empty()).then_some(())
     }
 
-    /// The name or address that is connected to: what `--resolve` says of the host, or itself.
+    /// Returns the name or address to connect to: the matching `--resolve` entry, or the URL's
+    /// host.
     pub fn whom(&self) -> &str {
         let found = self.resolved.iter().find_map(|rule| {
             let mut parts = rule.trim_start_matches('+').splitn(3, ':');
@@ -245,7 +244,7 @@ impl Fetch {
         found.unwrap_or(&self.host)
     }
 
-    /// What the program prints of what came of it, and its exit code.
+    /// Returns the program's output and exit code for `result`.
     pub fn outcome(&self, heard: &Heard, here: &str, files: &mut dyn Files) -> (Said, i32) {
         match heard {
             Heard::Unknown => self.unknown_host(),
@@ -305,7 +304,7 @@ impl Fetch {
         self.complain(format!("{greeting}wget: can't connect to remote host ({ip}): {why}\n"), 1)
     }
 
-    /// What `wget` says before anything has come.
+    /// Returns the "Connecting to" line that `wget` prints first.
     fn greeting(&self, ip: Ipv4Addr) -> String {
         match self.is_quiet || self.is_curl {
             true => String::new(),
@@ -370,14 +369,14 @@ impl Fetch {
         (said, 0)
     }
 
-    /// What is printed last, with the code of the answer; zero stands for none.
+    /// Expands the `--write-out` format. A `code` of 0 means that there was no response.
     fn summary(&self, code: u16) -> Option<(Stream, String)> {
         let format = self.format.as_ref()?;
         let text = format.replace("%{http_code}", &format!("{code:03}")).replace("\\n", "\n");
         Some((Stream::Out, text))
     }
 
-    /// The file that the answer goes to, if it is not printed.
+    /// Returns the output file name, or `None` for stdout.
     fn target(&self) -> Option<&str> {
         let last = self.request.path.rsplit('/').next().filter(|name| !name.is_empty());
         match self.file.as_deref() {

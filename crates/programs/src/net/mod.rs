@@ -1,6 +1,6 @@
-//! Programs that talk to others: what they want to know, and what they print of what came of it.
+//! Network clients (`curl`, `wget`, `ping`, `nc`, DNS tools): argument parsing and output.
 //!
-//! Who is reached, and how, is decided by the world around them: a program only waits.
+//! The world resolves names and routes connections; a program only waits for the result.
 
 mod fetch;
 mod reach;
@@ -16,40 +16,40 @@ use super::{Start, Stream};
 use orrery_api::{HttpResponse, Str};
 use orrery_sim::Duration;
 
-/// What a program wants to know.
+/// The network operation that a program requests.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Want {
-    /// What answers at a port.
+    /// An HTTP request.
     Page(Arc<Fetch>),
-    /// Whether somebody is there.
+    /// A reachability check.
     Reach(Arc<Reach>),
-    /// What the DNS says: the words of `nslookup`, `dig`, `host` or `getent`.
+    /// A DNS lookup: the argv of `nslookup`, `dig`, `host` or `getent`.
     Names(Arc<[Str]>),
 }
 
-/// What came of it.
+/// The result of a [`NetRequest`].
 #[derive(Clone, PartialEq, Debug)]
 pub enum Heard {
-    /// Nobody knows the name.
+    /// The host name did not resolve.
     Unknown,
-    /// Nobody listens at this address.
+    /// The connection to this address was refused.
     Refused(Ipv4Addr),
-    /// Nobody has said anything at this address for so long.
+    /// This address did not respond within this time.
     Silent(Ipv4Addr, Duration),
-    /// Who answers at this address shows a certificate that the program does not trust.
+    /// The server presented a certificate that the client does not trust.
     Untrusted,
-    /// Somebody is there at this address.
+    /// This address is reachable.
     Reached(Ipv4Addr),
-    /// Somebody has answered at this address.
+    /// This address sent an HTTP response.
     Answer(Ipv4Addr, Arc<HttpResponse>),
-    /// What the program prints, and its exit code.
+    /// Preformatted stdout and an exit code.
     Text(String, i32),
 }
 
-/// What a program prints.
+/// The output of a program, as chunks in the order printed.
 pub type Said = Vec<(Stream, String)>;
 
-/// The address that the text of an `/etc/hosts` has for a name.
+/// Looks up `name` in the content of an `/etc/hosts` file.
 pub fn in_hosts(text: &str, name: &str) -> Option<Ipv4Addr> {
     text.lines().filter(|line| !line.starts_with('#')).find_map(|line| {
         let mut words = line.split_whitespace();
@@ -59,8 +59,8 @@ pub fn in_hosts(text: &str, name: &str) -> Option<Ipv4Addr> {
 }
 
 impl Want {
-    /// Reads a command; `None` if its program does not talk to others, and what becomes of it if it
-    /// cannot begin.
+    /// Parses a command. Returns `None` if it is not a network client, and `Err` with the program's
+    /// error output and exit code if the arguments are invalid.
     pub fn read(words: &[Str]) -> Option<Result<Self, Start>> {
         let name = words.first()?.rsplit('/').next()?;
         let args: Vec<&str> = words[1..].iter().map(Str::as_str).collect();
@@ -80,7 +80,7 @@ impl Want {
         })
     }
 
-    /// Whom it is about; nobody where that is for the DNS to say.
+    /// Returns the host to connect to, or `None` for a DNS lookup.
     pub fn host(&self) -> Option<&str> {
         match self {
             Self::Page(fetch) => Some(fetch.whom()),
@@ -89,7 +89,7 @@ impl Want {
         }
     }
 
-    /// The port it is about.
+    /// Returns the port to connect to, if any.
     pub fn port(&self) -> Option<u16> {
         match self {
             Self::Page(fetch) => Some(fetch.port),
@@ -98,7 +98,7 @@ impl Want {
         }
     }
 
-    /// For how long the program tries, if not for as long as the system does.
+    /// Returns the client's timeout, or `None` for the system default.
     pub fn patience(&self) -> Option<Duration> {
         match self {
             Self::Page(fetch) => fetch.patience,
@@ -107,7 +107,7 @@ impl Want {
         }
     }
 
-    /// What the program prints, and its exit code. What it writes into a file goes below `here`.
+    /// Returns the program's output and exit code. Output files are written relative to `cwd`.
     pub fn outcome(&self, heard: &Heard, (here, files): (&str, &mut dyn Files)) -> (Said, i32) {
         match (self, heard) {
             (_, Heard::Text(text, code)) => (vec![(Stream::Out, text.clone())], *code),

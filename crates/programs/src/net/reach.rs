@@ -1,7 +1,6 @@
-//! `ping`, `nc` and `telnet`: whether somebody can be reached.
+//! `ping`, `nc` and `telnet`: reachability checks.
 //!
-//! Models those of busybox. Departure: `ping` wants to be told how often, and `nc` says nothing to
-//! whom it reaches.
+//! Models the BusyBox versions. Departure: `ping` requires `-c`, and `nc` sends no data.
 
 use std::net::Ipv4Addr;
 
@@ -10,23 +9,22 @@ use crate::Stream;
 use orrery_api::Str;
 use orrery_sim::Duration;
 
-/// Who is to be reached, by which program.
+/// A parsed `ping`, `nc` or `telnet` invocation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Reach {
     program: Str,
-    /// Whom it wants to reach.
     pub host: Str,
-    /// At which port; `ping` needs none.
+    /// The target port; `None` for `ping`.
     pub port: Option<u16>,
-    /// For how long it tries, if not for as long as the system does.
+    /// The client's timeout, or `None` for the system default.
     pub patience: Option<Duration>,
-    /// How many packets are sent.
+    /// The number of packets that `ping` sends.
     count: u32,
     is_quiet: bool,
 }
 
 impl Reach {
-    /// Reads the arguments; an error is what is wrong with them.
+    /// Parses the arguments, or returns an error message.
     pub fn read(program: &str, args: &[&str]) -> Result<Self, &'static str> {
         let mut reach = Self {
             program: program.into(),
@@ -54,10 +52,10 @@ impl Reach {
                 _ => {}
             }
         }
-        reach.host = plain.first().copied().ok_or("whom?")?.into();
+        reach.host = plain.first().copied().ok_or("missing host operand")?.into();
         if program == "ping" {
             return match reach.count {
-                0 => Err("it would go on for ever; say how often with -c"),
+                0 => Err("endless ping is not simulated; set a count with -c"),
                 _ => Ok(reach),
             };
         }
@@ -66,7 +64,7 @@ impl Reach {
         Ok(reach)
     }
 
-    /// What the program prints of what came of it, and its exit code.
+    /// Returns the program's output and exit code for `result`.
     pub fn outcome(&self, heard: &Heard) -> (Said, i32) {
         let Self { program, host, .. } = self;
         if *heard == Heard::Unknown {

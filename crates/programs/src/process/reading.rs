@@ -1,6 +1,6 @@
-//! Programs that work on what is piped or typed into their process.
+//! Feeds stdin to programs that read it.
 //!
-//! Models a filter that reads until its input ends.
+//! Models a filter that reads until EOF.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use crate::tools::{Call, find_tool};
 use orrery_api::Str;
 
 impl Process {
-    /// Runs a program that takes no time, with what there is to read.
+    /// Runs a standard utility, which takes no simulated time, on the stdin available so far.
     pub(super) fn use_tool(
         &mut self,
         (words, mut input, mut told): (Arc<[Str]>, Option<String>, usize),
@@ -29,7 +29,7 @@ impl Process {
                 }
             }
             let is_all = self.io.input.is_none_or(|id| kernel.pipes.is_closed(id));
-            // Lines that are not whole yet are not shown.
+            // The utility sees only complete lines until EOF.
             let whole = input.as_deref().map(|text| match is_all {
                 true => text,
                 false => &text[..text.rfind('\n').map_or(0, |at| at + 1)],
@@ -49,7 +49,7 @@ impl Process {
                 input = Some(String::new());
                 continue;
             }
-            // Of what is said anew only the end is new.
+            // Each run starts from the beginning, so only output beyond `printed` bytes is new.
             if outcome.is_ok() {
                 let mut passed = 0;
                 for (stream, text) in said {
@@ -73,7 +73,7 @@ impl Process {
         self.io.input.map(|id| kernel.pipes.take(id)).unwrap_or_default()
     }
 
-    /// Reads all there is, and then runs a program with it, or for it.
+    /// Buffers stdin until EOF, then starts the program with it or runs `xargs` on it.
     pub(super) fn gather(
         &mut self,
         words: Arc<[Str]>,

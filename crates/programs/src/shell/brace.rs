@@ -1,15 +1,17 @@
-//! What becomes several words: `{a,b}` and `{1..5}`.
+//! Brace expansion: `{a,b}` and `{1..5}`.
 //!
-//! Models the brace expansion of bash. Invariant: one word becomes no more than [`WORDS_MAX`].
+//! Models brace expansion in bash.
+//!
+//! Invariant: one word expands to at most [`WORDS_MAX`] words.
 
 use super::tree::{Part, Word};
 
-/// How many words one becomes at most.
+/// Maximum number of words that one word expands to.
 const WORDS_MAX: usize = 10_000;
-/// How deep braces may nest.
+/// Maximum nesting depth of braces.
 const DEPTH_MAX: u32 = 8;
 
-/// The words that one becomes.
+/// Expands the braces in the unquoted parts of a word.
 pub fn words(word: &Word) -> Vec<Word> {
     let has_braces = |part: &Part| matches!(part, Part::Plain(text) if text.contains('{'));
     if !word.iter().any(has_braces) {
@@ -36,7 +38,7 @@ pub fn words(word: &Word) -> Vec<Word> {
     all
 }
 
-/// What a text becomes.
+/// Expands the braces in unquoted text.
 fn texts(text: &str, depth: u32) -> Vec<String> {
     let group = text.match_indices('{').find_map(|(at, _)| {
         let (inner, behind) = closed(&text[at + 1..])?;
@@ -54,7 +56,7 @@ fn texts(text: &str, depth: u32) -> Vec<String> {
     all.take(WORDS_MAX).collect()
 }
 
-/// What stands before the closing brace, and what behind it.
+/// Splits at the matching closing brace.
 fn closed(text: &str) -> Option<(&str, &str)> {
     let mut depth = 0;
     for (at, c) in text.char_indices() {

@@ -1,6 +1,6 @@
-//! The commands that a shell runs by itself, since they change what it remembers.
+//! Shell builtins: commands that the shell runs itself because they change its state.
 //!
-//! Models the special and the other builtins of POSIX sh, and those of bash that people use.
+//! Models the special and regular builtins of POSIX sh, and commonly used bash builtins.
 
 use std::sync::Arc;
 
@@ -15,19 +15,19 @@ use crate::process::{Flow, Job, Kernel, Process};
 use crate::tools::find_tool;
 use orrery_api::Str;
 
-/// What bash knows and what does nothing here.
+/// bash builtins that are accepted and do nothing.
 const QUIET: [&str; 11] = [
     "bg", "bind", "compgen", "complete", "compopt", "disown", "enable", "hash", "shopt", "ulimit",
     "umask",
 ];
 
-/// Whether a work is a loop that goes on.
+/// Returns whether `work` belongs to a running loop.
 fn is_loop(work: &Work) -> bool {
     matches!(work, Work::Condition(..) | Work::Again(..) | Work::Each(..))
 }
 
 impl Process {
-    /// Runs a builtin. Says whether it is one.
+    /// Runs a builtin. Returns `false` if `name` is not one.
     // long: one arm for each builtin.
     pub fn builtin(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let first = args.first().map(Str::as_str);
@@ -107,7 +107,7 @@ impl Process {
         true
     }
 
-    /// Leaves loops, or goes on with the next round of one.
+    /// Implements `break` and `continue` across `count` loops.
     fn jump(&mut self, ends: bool, count: u32, kernel: &mut Kernel<'_>) {
         for left in (0..count.clamp(1, 100)).rev() {
             if !self.unwind(is_loop, kernel) {
@@ -148,7 +148,7 @@ impl Process {
         let before = std::mem::replace(&mut self.shell.args, args);
         self.work.push(Work::Leave(before, Vec::new()));
         self.shell.code = 0;
-        // Whoever types is told in which file a mistake is.
+        // In an interactive shell, syntax errors name both the shell and the file.
         let file = match self.shell.dialect {
             Dialect::Typed => format!("{}: {name}", self.shell.name).into(),
             _ => name.clone(),
@@ -157,7 +157,7 @@ impl Process {
         true
     }
 
-    /// `command [-v] NAME`: runs a program whatever functions there are, or tells what it is.
+    /// Implements `command [-v] NAME`: runs a command, bypassing functions, or describes it.
     fn by_name(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let flag = args.first().map_or("", Str::as_str);
         if !matches!(flag, "-v" | "-V") {
@@ -171,7 +171,7 @@ impl Process {
         self.shell.code = 0;
         for name in &args[1..] {
             const OWN: [&str; 7] = ["cd", "echo", "test", "[", "export", "read", "set"];
-            // What `command -v` says, and what `type` does.
+            // `command -v` prints `short`; `type` prints `long`.
             let (short, long) = match self.shell.aliases.get(name) {
                 Some(text) => (format!("alias {name}='{text}'"), format!("is aliased to `{text}'")),
                 None if self.shell.functions.contains_key(name) => {
@@ -364,7 +364,7 @@ impl Process {
         }
     }
 
-    /// Reads a line into variables.
+    /// Implements `read`: reads a line of stdin into variables.
     pub fn read(&mut self, names: Arc<[Str]>, kernel: &mut Kernel<'_>) -> Flow {
         let Some(id) = self.io.input else {
             self.finish(1);
@@ -389,7 +389,7 @@ impl Process {
         Flow::Goes
     }
 
-    /// The words of a line become variables, the rest of it the last.
+    /// Splits a line at `IFS` and assigns the fields; the last variable gets the remainder.
     fn set_line(&mut self, line: &str, names: &[Str]) {
         let borders = self.shell.vars.get("IFS").map_or(" \t", |var| var.text.as_str()).to_owned();
         let is_border = |c: char| borders.contains(c);
@@ -408,7 +408,7 @@ impl Process {
     }
 }
 
-/// The names of all builtins that are there to be typed.
+/// Returns the builtin names offered for interactive use, excluding those of standard utilities.
 pub fn names() -> impl Iterator<Item = &'static str> {
     const TYPED: [&str; 16] = [
         "alias", "cd", "command", "eval", "exit", "export", "jobs", "kill", "read", "set",

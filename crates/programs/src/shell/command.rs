@@ -1,6 +1,6 @@
-//! One command: where its streams go, and who runs it.
+//! Simple command execution: redirections, command search and program startup.
 //!
-//! Models POSIX sh (2.9.1): functions, builtins, the programs of the machine, scripts.
+//! Models POSIX sh (2.9.1): functions, builtins, installed programs and scripts.
 
 use std::sync::Arc;
 
@@ -18,24 +18,25 @@ use crate::{Flavour, Start, Stream, World};
 use orrery_api::Str;
 use orrery_sim::Duration;
 
-/// Programs that a shell has within itself.
+/// Utilities that are built into the shell, so they work even when not installed.
 const OWN: [&str; 8] = ["[", "[[", "echo", "false", "printf", "pwd", "test", "true"];
-/// The folders in which programs are.
+/// Directories that contain the installed programs.
 const FOLDERS: [&str; 6] =
     ["/bin", "/sbin", "/usr/bin", "/usr/local/bin", "/usr/local/sbin", "/usr/sbin"];
 
-/// What the words of something come to.
+/// The result of expanding the words of a node.
 pub enum Reply {
     Command(Ready),
-    /// The words of a `for`.
+    /// The values of a `for` loop.
     Values(Arc<[Str]>),
-    /// What is to be run, and where its streams go.
+    /// The script to run, if any, and its redirections.
     Body(Option<Script>, Vec<Target>),
     Sum(i64),
 }
 
 impl Process {
-    /// Turns words into those that count, as far as it is known what substitutions print.
+    /// Expands the words of a node. `results` holds the output of the command substitutions run so
+    /// far.
     pub fn ready(
         &mut self,
         script: &Script,
@@ -70,8 +71,8 @@ impl Process {
         }
     }
 
-    /// Begins with something whose words are ready. `before` is the shell as it was before it, and
-    /// whether something has been run for the words.
+    /// Starts executing an expanded node. `before` is the shell state before expansion, and
+    /// `has_substituted` is whether a command substitution ran.
     pub fn go(
         &mut self,
         script: &Script,
@@ -132,7 +133,7 @@ impl Process {
         self.run_words(&words, kernel);
     }
 
-    /// Has streams go elsewhere. Says whether that could be done.
+    /// Applies redirections. Prints an error and returns `false` if one fails.
     fn redirect(&mut self, targets: &[Target], kernel: &mut Kernel<'_>) -> bool {
         let mut io = self.io.clone();
         for target in targets {
@@ -219,9 +220,9 @@ impl Process {
         Ok(Some(kernel.pipes.of(text.to_string(), self.id)))
     }
 
-    /// Runs a command by its words.
+    /// Runs `argv`: expands aliases, then tries functions, builtins and programs.
     pub fn run_words(&mut self, words: &[Str], kernel: &mut Kernel<'_>) {
-        /// How often a short name may stand for another.
+        /// Maximum number of successive alias expansions.
         const ALIASES_MAX: usize = 8;
         let mut words = words.to_vec();
         for _ in 0..ALIASES_MAX {
@@ -241,7 +242,7 @@ impl Process {
         }
     }
 
-    /// Runs a program of the machine.
+    /// Runs an installed program or an executable script.
     pub fn program(&mut self, words: &[Str], kernel: &mut Kernel<'_>) {
         let name = &words[0];
         let short = name.rsplit('/').next().unwrap_or_default().to_owned();
@@ -260,7 +261,7 @@ impl Process {
             if self.takes_time(&short, &words[1..], kernel) {
                 return;
             }
-            // Hosts are known to others than the machine.
+            // `getent hosts` needs name resolution, which the world implements.
             let asks = short == "getent" && words.get(1).is_some_and(|it| it.contains("hosts"))
                 || kernel.world.has_own(&short);
             if find_tool(&short).is_some() && !asks || short == "[[" {
@@ -271,7 +272,7 @@ impl Process {
         self.start(words, None, kernel);
     }
 
-    /// Has the world start a program.
+    /// Starts a program that the world implements.
     pub fn start(&mut self, words: &[Str], input: Option<&str>, kernel: &mut Kernel<'_>) {
         let mut start = kernel.world.start(self.id, words, input, &self.shell);
         if start == Start::Reads && self.io.input.is_some_and(|id| kernel.pipes.is_typed(id)) {
@@ -294,7 +295,7 @@ impl Process {
         }
     }
 
-    /// Hands the next line to a program of the world that has asked for one.
+    /// Sends the next line of stdin to a program that has prompted for one.
     pub fn answer(&mut self, kernel: &mut Kernel<'_>) {
         let line = self.io.input.and_then(|id| kernel.pipes.take_line(id));
         kernel.pipes.pass_end(self.io.input.filter(|_| line.is_none()));
@@ -302,7 +303,7 @@ impl Process {
         self.follow_up(start, kernel);
     }
 
-    /// Goes on as the world says of a program that runs.
+    /// Applies the program state that the world returned.
     fn follow_up(&mut self, start: Start, kernel: &mut Kernel<'_>) {
         let now = kernel.world.now();
         match start {
@@ -328,7 +329,7 @@ impl Process {
         }
     }
 
-    /// Runs a script that is a file. Says whether there is such a file.
+    /// Runs a script file. Returns `false` if the file does not exist.
     fn run_file(&mut self, words: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let path = whole(&self.shell.here, &words[0]);
         let Ok(entry) = kernel.world.entry(&path) else { return false };
@@ -342,7 +343,7 @@ impl Process {
             self.shell.code = 126;
             return true;
         }
-        // Its first line says who reads it.
+        // The shebang line names the interpreter.
         let reader = text.strip_prefix("#!").and_then(|text| text.lines().next()).map(words_of);
         let reader = reader.filter(|words| !words.is_empty()).unwrap_or_else(|| {
             vec![Str::new_static(if self.shell.dialect.is_bash() { "bash" } else { "sh" })]
@@ -351,7 +352,7 @@ impl Process {
         true
     }
 
-    /// `sh [-c SCRIPT] [FILE] [ARGUMENT]...`.
+    /// Runs a nested shell: `sh [-c SCRIPT] [FILE] [ARGUMENT]...`.
     fn inner_shell(&mut self, dialect: Dialect, words: &[Str], kernel: &mut Kernel<'_>) {
         let exported = self.shell.vars.iter().filter(|(_, var)| var.is_exported);
         let mut shell = Shell {
@@ -422,7 +423,7 @@ impl Process {
     }
 }
 
-/// Whether a word sets a variable.
+/// Splits `NAME=VALUE` if `word` is an assignment.
 pub fn sets(word: &str) -> Option<(&str, &str)> {
     word.split_once('=').filter(|(name, _)| is_name(name))
 }

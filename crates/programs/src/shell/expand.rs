@@ -1,10 +1,10 @@
-//! From words as they were written to the words that a program gets.
+//! Word expansion: turns parsed words into program arguments.
 //!
-//! Models the expansions of POSIX sh and bash in their order: braces, variables and substitutions,
-//! words, file names. What a substitution prints has to be found out first: then the expansion
-//! [pauses](Pause::Run), and begins anew with what is known by then.
+//! Models the expansions of POSIX sh and bash in order: brace expansion, parameter expansion and
+//! substitutions, field splitting, pathname expansion. A command substitution
+//! [suspends](ExpandError::NeedsOutput) the expansion, which restarts once the output is known.
 //!
-//! Invariant: all words together are not much longer than [`BYTES_MAX`].
+//! Invariant: the total size of the expanded words is roughly bounded by [`BYTES_MAX`].
 
 use std::sync::Arc;
 
@@ -17,30 +17,29 @@ use crate::files::{Files, whole};
 use crate::{BYTES_MAX, glob};
 use orrery_api::Str;
 
-/// Why words cannot be had yet, or at all.
+/// The reason an expansion did not complete.
 pub enum Pause {
-    /// First has to be known what this prints.
+    /// This command substitution must run first.
     Run(Script),
-    /// This is wrong.
+    /// The expansion failed with this message.
     Fail(String),
 }
 
 type Result<T> = std::result::Result<T, Pause>;
 
-/// A command ready to be run.
+/// A simple command after expansion.
 #[derive(Default)]
 pub struct Ready {
-    /// What is set before it.
+    /// The leading variable assignments.
     pub assigned: Vec<(Str, Var)>,
-    /// Its words.
     pub words: Vec<Str>,
-    /// Where its streams go.
+    /// The redirections.
     pub targets: Vec<Target>,
 }
 
-/// Where a stream goes to or comes from.
+/// A redirection after expansion.
 #[derive(Clone, PartialEq, Debug)]
-#[allow(missing_docs)] // As in [`Redirect`].
+#[allow(missing_docs)] // The variants mirror [`Redirect`].
 pub enum Target {
     To(u8, String, bool),
     Same(u8, u8),
@@ -49,16 +48,16 @@ pub enum Target {
     Text(String),
 }
 
-/// Turns words into those that a program gets.
+/// The state of one expansion pass.
 pub struct Expander<'a> {
     pub shell: &'a mut Shell,
     pub files: &'a dyn Files,
-    /// What substitutions have printed so far.
+    /// The output of the command substitutions run so far, in order.
     pub results: &'a [Str],
     pub used: usize,
 }
 
-/// A word that is being put together, and the same as a pattern of file names.
+/// A field under construction, as text and as a glob pattern.
 #[derive(Default)]
 struct Field {
     text: String,
@@ -78,7 +77,7 @@ impl Field {
     }
 }
 
-/// A pattern that stands for this text alone.
+/// Escapes glob characters so that the pattern matches only `text`.
 fn literal(text: &str) -> String {
     text.chars().fold(String::new(), |mut all, c| {
         match c {
@@ -89,20 +88,20 @@ fn literal(text: &str) -> String {
     })
 }
 
-/// What a variable or a substitution stands for.
+/// The value of a parameter or substitution.
 enum Content {
     One(String),
     Many(Vec<Str>),
 }
 
 impl Expander<'_> {
-    /// One command.
+    /// Expands a simple command.
     pub fn simple(&mut self, words: &[Word], redirects: &[Redirect]) -> Result<Ready> {
         let mut ready = Ready::default();
         let mut at = 0;
         while let Some((name, adds, value)) = words.get(at).and_then(assignment) {
             let value = self.assigned(&name, adds, &value)?;
-            // What is set first counts for what is set next.
+            // Each assignment is visible to the following ones.
             self.shell.vars.insert(name.clone(), value.clone());
             ready.assigned.push((name, value));
             at += 1;
@@ -114,7 +113,7 @@ impl Expander<'_> {
         Ok(ready)
     }
 
-    /// Where streams go.
+    /// Expands redirections.
     pub fn targets(&mut self, redirects: &[Redirect]) -> Result<Vec<Target>> {
         let mut targets = Vec::new();
         for redirect in redirects {
@@ -131,7 +130,8 @@ impl Expander<'_> {
         Ok(targets)
     }
 
-    /// The words of `[[ … ]]`, each of which stays one; what a text is compared with is a pattern.
+    /// Expands the words of `[[ … ]]` without field splitting. The right side of `=`, `==` or `!=`
+    /// is a pattern.
     fn compared(&mut self, words: &[Word]) -> Result<Vec<Str>> {
         let mut all: Vec<Str> = Vec::new();
         for word in words {
@@ -154,9 +154,9 @@ impl Expander<'_> {
         Ok(Var::from((text + &self.one(value)?).as_str()))
     }
 
-    /// The words that a program gets.
+    /// Expands words into program arguments.
     pub fn words(&mut self, words: &[Word]) -> Result<Vec<Str>> {
-        /// What these set is not taken apart.
+        /// Declaration builtins, whose assignment arguments are not field-split.
         const SETTING: [&str; 6] = ["alias", "declare", "export", "local", "readonly", "typeset"];
         let (mut all, mut bytes): (Vec<Str>, usize) = (Vec::new(), 0);
         for word in words {
@@ -222,13 +222,13 @@ impl Expander<'_> {
         Ok(done)
     }
 
-    /// A word that begins with `~` begins at home.
+    /// Performs tilde expansion.
     fn below_home(&self, text: &str) -> String {
         let rest = text.strip_prefix('~').filter(|rest| rest.is_empty() || rest.starts_with('/'));
         rest.map_or_else(|| text.to_owned(), |rest| self.shell.get("HOME") + rest)
     }
 
-    /// A word that stays one, such as the name of a file.
+    /// Expands a word to a single string, without field splitting or globbing.
     pub fn one(&mut self, word: &Word) -> Result<String> {
         let mut all = String::new();
         for (at, part) in word.iter().enumerate() {
@@ -247,7 +247,7 @@ impl Expander<'_> {
         Ok(all)
     }
 
-    /// A word as a pattern.
+    /// Expands a word to a glob pattern, escaping its quoted parts.
     pub fn pattern(&mut self, word: &Word) -> Result<String> {
         let mut all = String::new();
         for part in word {
@@ -266,7 +266,7 @@ impl Expander<'_> {
         Ok(all)
     }
 
-    /// What a sum comes to.
+    /// Expands and evaluates an arithmetic expression.
     pub fn sum(&mut self, word: &Word) -> Result<i64> {
         let text = self.one(word)?;
         sum::evaluate(&text, self.shell)
@@ -311,7 +311,7 @@ impl Expander<'_> {
         known.ok_or_else(|| Pause::Run(script.clone()))
     }
 
-    // long: one arm for each change.
+    // long: one arm for each parameter expansion operator.
     fn changed(&mut self, name: &str, change: &Change) -> Result<String> {
         let (value, is_set) = (self.shell.get(name), self.shell.is_set(name));
         if !is_set && self.shell.flags.needs_set && !matches!(change, Change::Otherwise(..)) {
@@ -394,7 +394,7 @@ fn find(source: &str, text: &str) -> Option<(usize, usize)> {
     regex.find(text).map(|found| (found.start(), found.end()))
 }
 
-/// Adds text that falls into words to the word that is being put together.
+/// Performs field splitting on `text`, continuing the `current` field.
 fn split(text: &str, current: &mut Option<Field>, done: &mut Vec<Field>) {
     let mut pieces = text.split([' ', '\t', '\n']).peekable();
     while let Some(piece) = pieces.next() {
@@ -407,7 +407,7 @@ fn split(text: &str, current: &mut Option<Field>, done: &mut Vec<Field>) {
     }
 }
 
-/// The variable that a word sets, whether it is added to, and the rest of the word.
+/// Splits an assignment word into the name, whether it appends (`+=`), and the value.
 pub fn assignment(word: &Word) -> Option<(Str, bool, Word)> {
     let (first, rest) = word.split_first()?;
     let Part::Plain(text) = first else { return None };
@@ -421,9 +421,9 @@ pub fn assignment(word: &Word) -> Option<(Str, bool, Word)> {
         .then(|| (name.into(), adds, value.into_iter().chain(rest.iter().cloned()).collect()))
 }
 
-/// The names of files that a pattern stands for, in order.
+/// Performs pathname expansion: returns the paths that match `pattern`, in order.
 pub fn matching(files: &dyn Files, here: &str, pattern: &str) -> Vec<String> {
-    /// How many parts of a path may be patterns, and how many names may be found.
+    /// Maximum number of path components with wildcards. `MATCHES_MAX` limits the results.
     const PATTERNS_MAX: usize = 8;
     const FOUND_MAX: usize = 1000;
     let mut found = vec![String::new()];
@@ -465,7 +465,7 @@ impl sum::Names for Shell {
 }
 
 impl Var {
-    /// A list of words.
+    /// Creates an array variable.
     pub fn list(list: Arc<[Str]>) -> Self {
         Self {
             text: list.first().cloned().unwrap_or_default(),

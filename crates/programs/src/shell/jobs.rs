@@ -1,6 +1,8 @@
-//! What a shell does not wait for: `&`, `jobs`, `fg`, `wait`, `kill`.
+//! Job control: `&`, `jobs`, `fg`, `wait`, `kill`.
 //!
-//! Models the job control of bash. Invariant: no more than [`JOBS_MAX`] are remembered.
+//! Models job control in bash.
+//!
+//! Invariant: at most [`JOBS_MAX`] jobs are tracked.
 
 use super::work::Work;
 use crate::Stream;
@@ -8,22 +10,21 @@ use crate::process::{Job, Kernel, Process};
 use orrery_api::Str;
 use orrery_sim::Map;
 
-/// How many are remembered.
+/// Maximum size of the job table.
 const JOBS_MAX: usize = 1000;
 
-/// Something that a shell does not wait for.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Behind {
-    /// What stands behind the `%` that means it.
+    /// The job number, as in `%1`.
     number: u32,
-    /// Its process.
+    /// The PID.
     id: u32,
-    /// How it was written.
+    /// The command line.
     text: Str,
 }
 
 impl Process {
-    /// Remembers what it does not wait for. Returns the number of that.
+    /// Adds a background job and returns its job number.
     pub fn put_behind(&mut self, id: u32, text: Str) -> u32 {
         let number = self.behind.last().map_or(1, |last| last.number + 1);
         self.behind.push(Behind { number, id, text });
@@ -33,7 +34,7 @@ impl Process {
         number
     }
 
-    /// Tells what has ended, and forgets it. With `all` it tells what goes on as well.
+    /// Prints and removes finished jobs. With `all`, also prints running jobs.
     pub fn tell_of_jobs(&mut self, all: bool, kernel: &mut Kernel<'_>) {
         let (count, mut told) = (self.behind.len(), String::new());
         for (at, job) in std::mem::take(&mut self.behind).into_iter().enumerate() {
@@ -60,8 +61,8 @@ impl Process {
         self.print(kernel, Stream::Out, &told);
     }
 
-    /// Parts with what it runs, as after Ctrl+Z and `bg`: that goes on as the process `id`, unless
-    /// it is one already.
+    /// Moves the foreground command to the background, like Ctrl+Z and `bg`. Returns a new process
+    /// with PID `id`, unless the command already has its own process.
     pub fn part(&mut self, id: u32, text: Str, kernel: &mut Kernel<'_>) -> Option<Self> {
         if let (Some(Job::Children(ids)), Some(Work::Rest)) = (&self.job, self.work.last())
             && let [id] = ids[..]
@@ -83,14 +84,14 @@ impl Process {
         Some(parted)
     }
 
-    /// Waits again for something that it had put into the background. Returns how that was written.
+    /// Brings a background job to the foreground. Returns its command line.
     pub fn resume(&mut self, id: u32) -> Option<Str> {
         let at = self.behind.iter().position(|job| job.id == id)?;
         self.job = Some(Job::Children(vec![id]));
         Some(self.behind.remove(at).text)
     }
 
-    /// The process that `%1` or a number means.
+    /// Resolves a job spec such as `%1`, or a PID, to a PID.
     fn meant(&self, name: &str) -> Option<u32> {
         let Some(number) = name.strip_prefix('%') else { return name.parse().ok() };
         let mut jobs = self.behind.iter().rev();
@@ -98,7 +99,7 @@ impl Process {
             .map(|job| job.id)
     }
 
-    /// `wait [JOB]...`.
+    /// Implements `wait [JOB]...`.
     pub fn wait_for_jobs(&mut self, args: &[Str]) {
         let ids: Vec<u32> = match args.is_empty() {
             true => self.behind.iter().map(|job| job.id).collect(),
@@ -108,7 +109,7 @@ impl Process {
         self.job = Some(Job::Waits(ids));
     }
 
-    /// `fg [JOB]`.
+    /// Implements `fg [JOB]`.
     pub fn bring_back(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
         let name = name.unwrap_or("%+");
         match self.meant(name).and_then(|id| self.resume(id)) {
@@ -121,7 +122,7 @@ impl Process {
         }
     }
 
-    /// `kill [-SIGNAL] JOB...`.
+    /// Implements `kill [-SIGNAL] JOB...`.
     pub fn kill(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> i32 {
         let (mut signal, mut code) = (Str::new_static("TERM"), 0);
         let mut rest = args.iter();

@@ -1,18 +1,19 @@
-//! Words and what stands between them.
+//! The shell lexer: words, quoting and expansion syntax.
 //!
-//! Models the token recognition of POSIX sh and the quoting and expansions of bash. Invariant:
-//! depth is bounded, so that no text can exhaust the stack.
+//! Models token recognition in POSIX sh, and quoting and expansions in bash.
+//!
+//! Invariant: nesting depth is bounded, so that no input can overflow the stack.
 
 use super::problem::{Mistake, Problem};
 use super::tree::{Change, Dialect, Part, Script, Value, Word};
 use orrery_api::Str;
 
-/// How deep a script may nest.
+/// Maximum nesting depth of a script.
 const DEPTH_MAX: u32 = 60;
-/// What ends a word.
+/// Characters that end an unquoted word.
 const ENDS: [char; 11] = [' ', '\t', '\r', '\n', ';', '&', '|', '(', ')', '<', '>'];
 
-/// Reads a text from its beginning to its end.
+/// A recursive-descent parser over the text of a script.
 #[derive(Clone, Debug)]
 pub struct Reader<'a> {
     /// The source text.
@@ -21,16 +22,17 @@ pub struct Reader<'a> {
     pub at: usize,
     /// The shell dialect.
     pub dialect: Dialect,
-    /// Where this line ends and the next one begins, when texts of `<<` stand between them.
+    /// The offset of the end of this line and the offset after its here-document bodies, if it has
+    /// any.
     pub below: Option<(usize, usize)>,
-    /// Whether a text of `<<` has gone on to the end without the mark that ends it.
+    /// Whether a here-document reached the end of input without its delimiter.
     pub lacks_mark: bool,
-    /// A place up to which lines have been counted, and the line it is in.
+    /// The offset up to which lines have been counted, and its line number.
     pub counted: (usize, u32),
     depth: u32,
 }
 
-/// A word that is being put together.
+/// A word under construction.
 #[derive(Default)]
 struct Builder {
     parts: Word,
@@ -54,24 +56,24 @@ impl Builder {
 }
 
 impl<'a> Reader<'a> {
-    /// Reads `text`, which stands so deep in others.
+    /// Creates a parser for `text`, which is nested `depth` levels deep.
     pub fn new(text: &'a str, dialect: Dialect, depth: u32) -> Self {
         Self { text, at: 0, dialect, below: None, lacks_mark: false, counted: (0, 1), depth }
     }
 
-    /// What is left.
+    /// Returns the unread input.
     pub fn rest(&self) -> &'a str {
         &self.text[self.at..]
     }
 
-    /// A mistake where it stands.
+    /// Returns a syntax error at the current position.
     pub fn problem(&self, mistake: Mistake) -> Problem {
         let start = self.text[..self.at].rfind('\n').map_or(0, |at| at + 1);
         let source = self.text[start..].lines().next().unwrap_or_default().into();
         Problem { line: self.clone().line(), source, mistake }
     }
 
-    /// The line that is being read, counted from 1.
+    /// Returns the current line number, starting at 1.
     pub fn line(&mut self) -> u32 {
         let (from, line) = self.counted;
         let passed = self.text.get(from..self.at).unwrap_or_default();
@@ -80,18 +82,18 @@ impl<'a> Reader<'a> {
         line
     }
 
-    /// Goes one level deeper.
+    /// Increments the nesting depth, and fails beyond [`DEPTH_MAX`].
     pub fn deeper(&mut self) -> Result<(), Problem> {
         self.depth += 1;
         if self.depth > DEPTH_MAX { Err(self.problem(Mistake::TooDeep)) } else { Ok(()) }
     }
 
-    /// Comes back from it.
+    /// Decrements the nesting depth.
     pub fn back(&mut self) {
         self.depth -= 1;
     }
 
-    /// Passes over blanks and comments.
+    /// Skips blanks, line continuations and comments.
     pub fn blanks(&mut self) {
         loop {
             let rest = self.rest();
@@ -107,7 +109,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Passes over the end of a line, and the texts of `<<` below it.
+    /// Skips a newline and the here-document bodies that follow it.
     pub fn end_line(&mut self) {
         match self.below.take() {
             Some((end, next)) if end == self.at => self.at = next,
@@ -115,7 +117,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Passes over `mark` if it is next.
+    /// Consumes `token` if it is next, and returns whether it was.
     pub fn takes(&mut self, mark: &str) -> bool {
         let is_next = self.rest().starts_with(mark);
         self.at += if is_next { mark.len() } else { 0 };
@@ -128,7 +130,7 @@ impl<'a> Reader<'a> {
         Some(c)
     }
 
-    /// Reads a word. It is empty where none is next.
+    /// Parses a word. Returns an empty word if none is next.
     pub fn word(&mut self) -> Result<Word, Problem> {
         let mut word = Builder::default();
         if self.dialect.is_bash() && self.takes("<(") {
@@ -159,7 +161,7 @@ impl<'a> Reader<'a> {
         self.dialect.is_bash() && name.is_some_and(is_name)
     }
 
-    /// How long the `<name>` is that is next within a word, where that is part of it.
+    /// Returns the length of a `<name>` placeholder that continues `word` in interactive input.
     fn placeholder(&self, word: &Builder) -> Option<usize> {
         let is_within = !word.parts.is_empty() || !word.plain.is_empty();
         let (name, _) = self.rest().strip_prefix('<')?.split_once('>')?;
@@ -168,7 +170,7 @@ impl<'a> Reader<'a> {
         (self.dialect == Dialect::Typed && is_within && fits).then_some(name.len() + 2)
     }
 
-    /// The words of `(a b c)`, of which the first letter is taken.
+    /// Parses the words of an array literal `(a b c)`, after the opening parenthesis.
     fn list_of_words(&mut self) -> Result<Vec<Word>, Problem> {
         let mut words = Vec::new();
         loop {
@@ -188,7 +190,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads one piece outside of quotes, which begins with `c`.
+    /// Parses the word part that begins with `c`, outside quotes.
     fn piece(&mut self, word: &mut Builder, c: char) -> Result<(), Problem> {
         match c {
             '\'' => {
@@ -225,7 +227,7 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// The text of `$'…'`.
+    /// Parses the content of `$'…'`.
     fn escaped(&mut self) -> Result<String, Problem> {
         let mut text = String::new();
         loop {
@@ -245,7 +247,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads what stands in double quotes, or a whole text that is read as if it did.
+    /// Parses double-quoted text up to `end`, or to the end of input if `end` is `None`.
     fn quoted(&mut self, word: &mut Builder, end: Option<char>) -> Result<(), Problem> {
         let mut text = String::new();
         let (before, start) = (word.parts.len(), self.at);
@@ -291,13 +293,13 @@ impl<'a> Reader<'a> {
             }
         }
         if !text.is_empty() || word.parts.len() == before {
-            // Nothing in quotes is a word all the same.
+            // An empty quoted string still counts as a word.
             word.push(Part::Quoted(text.into()));
         }
         Ok(())
     }
 
-    /// Reads what begins with `$` or a backquote.
+    /// Parses an expansion that begins with `$` or a backquote.
     fn value(&mut self, word: &mut Builder, is_quoted: bool) -> Result<(), Problem> {
         if self.takes("`") {
             let script = self.backquoted()?;
@@ -332,8 +334,7 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Reads a text that stands in this one as if it were in double quotes, where such quotes are
-    /// letters.
+    /// Parses embedded text as if it were double-quoted, except that `"` is literal.
     pub fn quoted_text(&self, text: &str) -> Result<Word, Problem> {
         let mut reader = Reader::new(text, self.dialect, self.depth);
         reader.deeper()?;
@@ -342,7 +343,7 @@ impl<'a> Reader<'a> {
         Ok(word.finish())
     }
 
-    /// A script up to its closing bracket, whose opening one is taken.
+    /// Parses a script and its closing parenthesis, after the opening one.
     fn inner(&mut self) -> Result<Script, Problem> {
         self.deeper()?;
         let script = self.list(&[])?;
@@ -370,7 +371,7 @@ impl<'a> Reader<'a> {
         Ok(script)
     }
 
-    /// `${…}`, of which the beginning is taken.
+    /// Parses `${…}`, after the `${`.
     fn braced(&mut self) -> Result<Value, Problem> {
         self.deeper()?;
         let asks_length = self.rest().starts_with('#') && !self.rest().starts_with("#}");
@@ -394,7 +395,7 @@ impl<'a> Reader<'a> {
         Ok(value)
     }
 
-    /// What is made of a variable: what follows its name in `${…}`.
+    /// Parses the operator that follows the name in `${…}`.
     fn change(&mut self) -> Result<Change, Problem> {
         let is_colon = self.takes(":");
         let Some(c) = self.rest().chars().next() else { return Ok(Change::None) };
@@ -433,7 +434,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads up to one of these letters; blanks are part of what is read.
+    /// Parses a word up to one of `ends`, including blanks.
     fn until(&mut self, ends: &[char]) -> Result<Word, Problem> {
         let mut word = Builder::default();
         while let Some(c) = self.rest().chars().next().filter(|c| !ends.contains(c)) {
@@ -443,7 +444,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// How long a sum is that ends with `))`.
+/// Returns the length of the arithmetic expression before the closing `))`.
 fn sum_len(text: &str) -> Option<usize> {
     let mut depth = 0;
     for (at, byte) in text.bytes().enumerate() {
@@ -457,7 +458,7 @@ fn sum_len(text: &str) -> Option<usize> {
     None
 }
 
-/// How long the name of the variable is that `text` begins with; none is 0.
+/// Returns the length of the parameter name at the start of `text`, or 0 if there is none.
 pub fn name_len(text: &str) -> usize {
     let is_letter = |c: char| c.is_ascii_alphanumeric() || c == '_';
     match text.chars().next() {
@@ -467,7 +468,7 @@ pub fn name_len(text: &str) -> usize {
     }
 }
 
-/// Whether a text is a name that a variable can have.
+/// Returns whether `text` is a valid variable name.
 pub fn is_name(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_') && name_len(text) == text.len()
 }

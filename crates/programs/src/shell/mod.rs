@@ -1,7 +1,8 @@
-//! The shell: scripts are taken apart ([`parse`]), and run step by step ([`work`]), so that a shell
-//! can wait anywhere.
+//! The shell: parses scripts ([`parse`]) and runs them step by step ([`work`]), so that execution
+//! can block at any point.
 //!
-//! Models POSIX sh as bash, dash and busybox have it, with what people use of bash beyond that.
+//! Models POSIX sh as implemented by bash, dash and BusyBox ash, plus commonly used bash
+//! extensions.
 
 mod brace;
 mod builtins;

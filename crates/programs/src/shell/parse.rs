@@ -1,6 +1,6 @@
-//! From the text of a script to what it is made of.
+//! The shell parser: builds the syntax tree of a script.
 //!
-//! Models the grammar of POSIX sh (2.10), with `function`, `((…))`, `&>` and `<<<` of bash.
+//! Models the grammar of POSIX sh (2.10), plus `function`, `((…))`, `&>` and `<<<` from bash.
 
 use std::sync::Arc;
 
@@ -9,28 +9,29 @@ use super::problem::{Mistake, Problem};
 use super::tree::{Dialect, Joint, Node, Part, Redirect, Script};
 use orrery_api::Str;
 
-/// Words that end a list where a command could begin.
+/// Tokens that end a list when they appear in command position.
 const CLOSING: [&str; 9] = ["do", "done", "then", "else", "elif", "fi", "}", "esac", ";;"];
-/// What separates commands, the longest first.
+/// Control operators, longest first.
 const OPERATORS: [&str; 9] = ["&&", "||", ";;", "&", "|", ";", "\n", "(", ")"];
 
-/// Takes a script apart.
+/// Parses a complete script.
 pub fn parse(text: &str, dialect: Dialect) -> Result<Script, Problem> {
     Reader::new(text, dialect, 0).whole()
 }
 
-/// Takes apart what somebody types, who can still type what a text of `<<` lacks.
+/// Parses interactive input. An unterminated here-document is an error, so that the shell prompts
+/// for more.
 pub fn parse_typed(text: &str, dialect: Dialect) -> Result<Script, Problem> {
     let mut reader = Reader::new(text, dialect, 0);
     let script = reader.whole()?;
     if reader.lacks_mark { Err(reader.problem(Mistake::End(""))) } else { Ok(script) }
 }
 
-/// A place in a script: the byte, and the line that it is in.
+/// A byte offset in a script and its line number.
 pub type Spot = (usize, u32);
 
-/// Takes the next line of a script apart, with those that belong to it, from a place on. Tells
-/// where the one after it begins; nothing where none is left.
+/// Parses the line at `from`, including any lines that continue it. Returns it with the position of
+/// the next line, or `None` at the end of input.
 pub fn next_line(
     text: &str,
     from: Spot,
@@ -48,14 +49,14 @@ pub fn next_line(
     if reader.at == start || !is_over {
         return Err(reader.unexpected());
     }
-    // What is left may be nothing at all.
+    // Skipping blank lines lets the caller detect the end of the script.
     reader.gap();
     let line = reader.line();
     Ok(Some((script, (reader.at, line))))
 }
 
 impl Reader<'_> {
-    /// Reads a script to the end of the text.
+    /// Parses a script up to the end of input.
     pub fn whole(&mut self) -> Result<Script, Problem> {
         let script = self.list(&[])?;
         match self.rest().is_empty() {
@@ -64,7 +65,7 @@ impl Reader<'_> {
         }
     }
 
-    /// What is next and should not be.
+    /// Returns an error for the next token, or for the end of input.
     pub fn unexpected(&mut self) -> Problem {
         let rest = self.rest();
         let operator = OPERATORS.iter().find(|operator| rest.starts_with(**operator));
@@ -75,7 +76,7 @@ impl Reader<'_> {
         }
     }
 
-    /// The plain letters that are next.
+    /// Peeks at the next word if it is entirely unquoted; otherwise returns an empty string.
     fn keyword(&self) -> &str {
         let rest = self.rest();
         let end = |c: char| c.is_whitespace() || "();&|<>\"'\\$`".contains(c);
@@ -89,7 +90,7 @@ impl Reader<'_> {
         is_next
     }
 
-    /// Passes over blanks, ends of lines, and what separates commands there.
+    /// Skips blanks, comments and newlines.
     fn gap(&mut self) {
         loop {
             self.blanks();
@@ -109,13 +110,13 @@ impl Reader<'_> {
         }
     }
 
-    /// Commands one after another, up to a closing word or bracket. With `needed` there has to be
-    /// one before that word.
+    /// Parses a command list up to a closing keyword or parenthesis. If `needed` names the expected
+    /// terminator, the list must not be empty.
     pub fn list(&mut self, needed: &[&'static str]) -> Result<Script, Problem> {
         self.commands(needed, false)
     }
 
-    /// The same, or only those up to the end of a line.
+    /// Parses a command list; with `is_line`, stops at the end of the line.
     fn commands(&mut self, needed: &[&'static str], is_line: bool) -> Result<Script, Problem> {
         let mut all: Vec<Script> = Vec::new();
         loop {
@@ -195,7 +196,7 @@ impl Reader<'_> {
             }
             // `|&` is short for `2>&1 |`.
             if self.takes("&") {
-                let last = parts.pop().expect("there is one at least");
+                let last = parts.pop().expect("a pipeline has at least one command");
                 parts.push(Arc::new(Node::Redirected(last, vec![Redirect::Same(2, 1)])));
             }
             self.gap();
@@ -226,7 +227,7 @@ impl Reader<'_> {
         })
     }
 
-    /// Reads a loop, a condition, a group or a function, if one is next.
+    /// Parses a compound command or function definition, if one is next.
     fn compound(&mut self) -> Result<Option<Node>, Problem> {
         if self.rest().starts_with("((")
             && self.dialect.is_bash()
@@ -278,7 +279,7 @@ impl Reader<'_> {
         }
     }
 
-    /// The name of the function that begins here, if one does; its brackets are taken.
+    /// Parses a function header, including its `()`, and returns the name.
     fn function(&mut self, word: &str) -> Option<Str> {
         if word == "function" && self.dialect.is_bash() {
             self.at += word.len();
@@ -302,8 +303,8 @@ impl Reader<'_> {
         })
     }
 
-    /// `for ((START; CONDITION; STEP))`: the same as a `while` that takes its step before it looks,
-    /// but for the first time.
+    /// Parses `for ((START; CONDITION; STEP))` as a `while` loop that runs STEP before every test
+    /// of CONDITION but the first.
     fn counted(&mut self) -> Result<Option<Node>, Problem> {
         const HAS_BEGUN: &str = "_for";
         let whole = self.rest().strip_prefix("((").filter(|_| self.dialect.is_bash());
@@ -319,7 +320,7 @@ impl Reader<'_> {
         let step = Node::If(sum(HAS_BEGUN)?, sum(step)?, None);
         let looks = vec![step.into(), sum(&format!("{HAS_BEGUN} = 1"))?, sum(condition)?];
         let begins = vec![sum(start)?, sum(&format!("{HAS_BEGUN} = 0"))?];
-        // What comes of that does not matter.
+        // The `if` discards the exit code of the initialization.
         let begins = Node::If(Arc::new(Node::List(begins)), Arc::new(Node::List(vec![])), None);
         let len = inner.len() + 4;
         self.at += len;
@@ -428,7 +429,7 @@ impl Reader<'_> {
         let is_test = self.dialect.is_bash() && self.keyword() == "[[";
         loop {
             self.blanks();
-            // Between double brackets these are words like others.
+            // Inside `[[ … ]]` these operators are ordinary words.
             let marks = ["&&", "||", "<", ">", "(", ")"];
             let mark = marks.into_iter().find(|mark| is_test && self.takes(mark));
             if let Some(mark) = mark {

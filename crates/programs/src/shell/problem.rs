@@ -1,34 +1,32 @@
-//! Mistakes in scripts, in the words of the shell that finds them.
+//! Shell syntax errors, formatted as each dialect prints them.
 
 use super::tree::Dialect;
 use orrery_api::Str;
 
-/// A mistake in a script.
+/// A syntax error in a script.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Problem {
-    /// In which line, counted from 1.
+    /// The line number, starting at 1.
     pub line: u32,
-    /// That line.
+    /// The text of that line.
     pub source: Str,
-    /// Which.
     pub mistake: Mistake,
 }
 
-/// What is wrong.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Mistake {
-    /// This is not expected there.
+    /// An unexpected token.
     Unexpected(String),
-    /// The script ends where this should have come first, if that is known.
+    /// Unexpected end of input, with the expected token (empty if unknown).
     End(&'static str),
-    /// This has no other end.
+    /// A quote or bracket lacks this closing character.
     Unclosed(char),
-    /// There is more within one another than anybody writes.
+    /// The nesting limit is exceeded.
     TooDeep,
 }
 
 impl Problem {
-    /// What the shell says that goes by `name`.
+    /// Formats the error as the shell called `name` prints it.
     pub fn told(&self, name: &str, dialect: Dialect) -> String {
         let line = self.line;
         let shown =
@@ -41,9 +39,9 @@ impl Problem {
         };
         let what = match (&self.mistake, dialect) {
             (Mistake::TooDeep, Dialect::Typed | Dialect::Bash) => {
-                "syntax error: it nests too deeply".to_owned()
+                "syntax error: nesting is too deep".to_owned()
             }
-            (Mistake::TooDeep, _) => "it nests too deeply".to_owned(),
+            (Mistake::TooDeep, _) => "nesting is too deep".to_owned(),
             (Mistake::Unexpected(token), Dialect::Typed | Dialect::Bash) => {
                 format!("syntax error near unexpected token `{}'", shown(token))
             }
@@ -85,12 +83,12 @@ impl Problem {
         }
     }
 
-    /// Whether the script only ends too early.
+    /// Returns whether the error is an unexpected end of input.
     pub fn is_end(&self) -> bool {
         matches!(self.mistake, Mistake::End(_))
     }
 
-    /// Whether more text could mend it: a person is asked for another line.
+    /// Returns whether more input could fix the error, so an interactive shell should prompt again.
     pub fn wants_more(&self) -> bool {
         matches!(self.mistake, Mistake::End(_) | Mistake::Unclosed(_))
     }

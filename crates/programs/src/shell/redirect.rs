@@ -1,13 +1,13 @@
-//! Where streams go: `>`, `<`, `2>&1`, and the texts of `<<`.
+//! Parses redirections: `>`, `<`, `2>&1` and here-documents.
 //!
-//! Models the redirections of POSIX sh (2.7), with `&>` and `<<<` of bash.
+//! Models the redirections of POSIX sh (2.7), plus `&>` and `<<<` from bash.
 
 use super::lex::Reader;
 use super::problem::{Mistake, Problem};
 use super::tree::{Part, Redirect, Word};
 
 impl Reader<'_> {
-    /// Reads where a stream goes, if that is next.
+    /// Parses a redirection, if one is next.
     pub fn redirect(&mut self) -> Result<Option<Redirect>, Problem> {
         let rest = self.rest();
         if rest.starts_with("&>") && self.dialect.is_bash() {
@@ -61,10 +61,10 @@ impl Reader<'_> {
         }
     }
 
-    /// `<<EOF`: the lines below this one, up to one that is `EOF`, are what is read.
+    /// Parses a here-document (`<<EOF`), whose body is the following lines up to the delimiter.
     fn here(&mut self, trims: bool) -> Result<Redirect, Problem> {
         let word = self.target()?;
-        // Quotes around the mark keep the text as it is.
+        // Quoting the delimiter disables expansion in the body.
         let expands = word.iter().all(|part| matches!(part, Part::Plain(_)));
         let letters = |part: &Part| match part {
             Part::Plain(text) | Part::Quoted(text) => text.to_string(),

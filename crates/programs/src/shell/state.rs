@@ -1,7 +1,8 @@
-//! What a shell remembers: variables, functions, where it is.
+//! Shell state: variables, functions, options and the working directory.
 //!
-//! Models the execution environment of POSIX sh (2.12). Invariant: it is cloned in constant time,
-//! since every subshell begins with a copy.
+//! Models the execution environment of POSIX sh (2.12).
+//!
+//! Invariant: cloning takes constant time, since every subshell starts with a copy.
 
 use std::sync::Arc;
 
@@ -11,19 +12,18 @@ use crate::BYTES_MAX;
 use orrery_api::Str;
 use orrery_sim::{Fingerprint, Map};
 
-/// How many variables there may be.
+/// Maximum number of variables.
 const VARIABLES_MAX: usize = 10_000;
-/// Where what `<(…)` prints is found.
+/// Path prefix of process substitutions (`<(…)`).
 const GIVEN: &str = "/dev/fd/";
 
-/// A variable.
+/// A shell variable.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Var {
-    /// What it holds.
+    /// The value; for an array, the first element.
     pub text: Str,
-    /// What it holds if that is a list.
+    /// The elements, if the variable is an array.
     pub list: Option<Arc<[Str]>>,
-    /// Whether programs get it.
     pub is_exported: bool,
 }
 
@@ -33,56 +33,51 @@ impl From<&str> for Var {
     }
 }
 
-/// What `set` turns on.
+/// Shell options controlled by `set`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Flags {
-    /// `-e`: a failure ends the shell.
+    /// `-e`: exit when a command fails.
     pub ends_on_failure: bool,
-    /// `-u`: variables have to be set before they are used.
+    /// `-u`: expanding an unset variable is an error.
     pub needs_set: bool,
-    /// `-x`: commands are shown.
+    /// `-x`: print commands before running them.
     pub shows: bool,
-    /// `-o pipefail`: a pipe fails if any part of it does.
+    /// `-o pipefail`: a pipeline fails if any of its commands fails.
     pub pipes_fail: bool,
 }
 
-/// What a shell remembers.
+/// The execution environment of a shell.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Shell {
-    /// How it is read.
     pub dialect: Dialect,
-    /// What it goes by in its messages.
+    /// `$0`, which also prefixes error messages.
     pub name: Str,
-    /// Its variables.
     pub vars: Map<Str, Var>,
-    /// Its functions.
     pub functions: Map<Str, Script>,
-    /// Short names for the beginnings of commands.
     pub aliases: Map<Str, Str>,
-    /// What it was given: `$1` and so on.
+    /// Positional parameters: `$1` and so on.
     pub args: Arc<[Str]>,
-    /// The folder it works in.
+    /// The working directory.
     pub here: Str,
-    /// The code of the last command.
+    /// `$?`: the exit code of the last command.
     pub code: i32,
-    /// The line that it stands in.
+    /// `$LINENO`: the current line number.
     pub line: u32,
-    /// What `set` has turned on.
     pub flags: Flags,
-    /// What is done when a signal comes, by its name.
+    /// Trap handlers by signal name.
     pub traps: Map<Str, Str>,
-    /// Its number.
+    /// `$$`: the PID.
     pub id: u32,
-    /// The number of what was last put into the background.
+    /// `$!`: the PID of the last background job, or 0.
     pub last: u32,
-    /// How often luck was asked for.
+    /// The number of times `$RANDOM` has been expanded.
     pub drawn: u32,
-    /// What `<(…)` has printed.
+    /// The output of each process substitution.
     pub files: Vec<Str>,
 }
 
 impl Shell {
-    /// What its complaints begin with.
+    /// Returns the prefix of error messages.
     pub fn prefix(&self) -> String {
         let (name, line) = (&self.name, self.line.max(1));
         match self.dialect {
@@ -92,7 +87,7 @@ impl Shell {
         }
     }
 
-    /// What a variable stands for; empty if it is not set.
+    /// Returns the value of a parameter, or an empty string if it is unset.
     pub fn get(&self, name: &str) -> String {
         match name {
             "?" => self.code.to_string(),
@@ -115,7 +110,6 @@ impl Shell {
         }
     }
 
-    /// Whether there is such a variable.
     pub fn is_set(&self, name: &str) -> bool {
         match name.parse::<usize>() {
             Ok(at) => at <= self.args.len(),
@@ -123,7 +117,7 @@ impl Shell {
         }
     }
 
-    /// The list that a variable holds: of a text, that alone.
+    /// Returns the elements of an array variable. A scalar counts as one element.
     pub fn list(&self, name: &str) -> Arc<[Str]> {
         match self.vars.get(name) {
             Some(Var { list: Some(list), .. }) => list.clone(),
@@ -132,13 +126,13 @@ impl Shell {
         }
     }
 
-    /// Sets a variable. Programs get it if they got it before.
+    /// Sets a variable to a string. An exported variable stays exported.
     pub fn set(&mut self, name: &str, value: &str) {
         let var = Var::from(value);
         self.put(name.into(), var);
     }
 
-    /// Sets a variable to what it is to be.
+    /// Stores a variable, unless it exceeds the count or size limit.
     pub fn put(&mut self, name: Str, var: Var) {
         let before = self.vars.get(&name);
         let is_exported = var.is_exported || before.is_some_and(|before| before.is_exported);
@@ -151,30 +145,30 @@ impl Shell {
         }
     }
 
-    /// Hands a variable to programs from now on.
+    /// Marks a variable as exported.
     pub fn export(&mut self, name: &str) {
         let mut var = self.vars.get(name).cloned().unwrap_or_default();
         var.is_exported = true;
         self.put(name.into(), var);
     }
 
-    /// What programs get, by name.
+    /// Returns the exported variables, ordered by name.
     pub fn exported(&self) -> impl Iterator<Item = (&Str, &Str)> {
         self.vars.iter().filter(|(_, var)| var.is_exported).map(|(name, var)| (name, &var.text))
     }
 
-    /// Keeps what `<(…)` has printed, and tells where it is found.
+    /// Stores the output of a process substitution and returns its `/dev/fd` path.
     pub fn given(&mut self, text: Str) -> String {
         self.files.push(text);
         format!("{GIVEN}{}", 62 + self.files.len())
     }
 
-    /// All that is found so, with where.
+    /// Returns the path and content of every process substitution.
     pub fn all_given(&self) -> impl Iterator<Item = (String, &Str)> {
         (63..).zip(&self.files).map(|(number, text)| (format!("{GIVEN}{number}"), text))
     }
 
-    /// What is found there.
+    /// Returns the content of the process substitution at `path`.
     pub fn read_given(&self, path: &str) -> Option<&Str> {
         let number: usize = path.strip_prefix(GIVEN)?.parse().ok()?;
         self.files.get(number.checked_sub(63)?)
@@ -188,7 +182,7 @@ impl Shell {
         hash.finish() % 32_768
     }
 
-    /// Has the next number be another.
+    /// Advances `$RANDOM` to its next value.
     pub fn draw(&mut self) {
         self.drawn = self.drawn.wrapping_add(1);
     }

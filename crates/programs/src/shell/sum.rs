@@ -1,20 +1,21 @@
-//! Sums: `$((i + 1))`, `((i++))` and the indexes of lists.
+//! Arithmetic expansion: `$((i + 1))`, `((i++))` and array subscripts.
 //!
-//! Models the arithmetic of POSIX sh and bash: integers of 64 bits that wrap. Invariant: depth is
-//! bounded, and no sum panics.
+//! Models arithmetic in POSIX sh and bash: wrapping 64-bit integers.
+//!
+//! Invariant: nesting depth is bounded, and no expression panics.
 
-/// What the names in a sum stand for.
+/// The variables that an expression can read and assign.
 pub trait Names {
-    /// What a variable holds.
+    /// Returns the value of a variable.
     fn get(&self, name: &str) -> String;
-    /// Sets it.
+    /// Assigns a variable.
     fn put(&mut self, name: &str, value: i64);
 }
 
-/// Brackets within brackets before a sum counts as none.
+/// Maximum nesting depth of an expression.
 const DEPTH_MAX: u32 = 32;
 
-/// Operators by how loosely they bind, the loosest first.
+/// Binary operators by precedence, lowest first.
 const LEVELS: [&[&str]; 10] = [
     &["||"],
     &["&&"],
@@ -28,7 +29,7 @@ const LEVELS: [&[&str]; 10] = [
     &["*", "/", "%"],
 ];
 
-/// What a sum comes to; an error is why it cannot be worked out.
+/// Evaluates an expression, or returns an error message.
 pub fn evaluate(text: &str, names: &mut dyn Names) -> Result<i64, &'static str> {
     let mut sum = Sum { rest: text, names, depth: 0 };
     sum.rest = sum.rest.trim_start();
@@ -63,7 +64,7 @@ impl Sum<'_> {
     fn assignment(&mut self) -> Result<i64, &'static str> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err("it nests too deeply");
+            return Err("nesting is too deep");
         }
         self.rest = self.rest.trim_start();
         let len = word_len(self.rest);
@@ -110,7 +111,8 @@ impl Sum<'_> {
             let rest = self.rest.trim_start();
             let found = operators.iter().find(|operator| {
                 let behind = rest.strip_prefix(**operator);
-                // `&` is not the beginning of `&&`, and `+` not that of `+=`.
+                // An operator must not match the start of a longer one, such as `&` in `&&` or `+`
+                // in `+=`.
                 let longer = behind.is_some_and(|behind| {
                     behind.starts_with(['=', '&', '|', '<', '>'])
                         && !(operator.len() == 2 && behind.starts_with('='))
@@ -127,7 +129,7 @@ impl Sum<'_> {
     fn atom(&mut self) -> Result<i64, &'static str> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err("it nests too deeply");
+            return Err("nesting is too deep");
         }
         let value = self.inner()?;
         self.depth -= 1;
@@ -188,7 +190,7 @@ fn word_len(text: &str) -> usize {
     text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len())
 }
 
-/// Reads `12`, `-3`, `0x1f` or `017`.
+/// Parses `12`, `-3`, `0x1f` or `017`.
 fn number(text: &str) -> Option<i64> {
     let (sign, digits) = match text.strip_prefix('-') {
         Some(digits) => (-1, digits),
@@ -262,8 +264,8 @@ mod tests {
         check("$i/0", Err("division by 0 (error token is \"0\")"));
         check("1 +", Err(SYNTAX));
         check("", Ok(0));
-        check(&"(".repeat(10_000), Err("it nests too deeply"));
-        check(&"!".repeat(10_000), Err("it nests too deeply"));
+        check(&"(".repeat(10_000), Err("nesting is too deep"));
+        check(&"!".repeat(10_000), Err("nesting is too deep"));
         check("9223372036854775807 + 1", Ok(i64::MIN));
     }
 }

@@ -1,4 +1,4 @@
-//! Programs that take time, and those that run others: `sleep`, `tail -f`, `timeout`, `xargs`.
+//! Programs that block or run other programs: `sleep`, `tail -f`, `timeout`, `xargs`.
 //!
 //! Models coreutils and findutils.
 
@@ -10,11 +10,11 @@ use crate::{Flavour, Stream, replaced};
 use orrery_api::Str;
 use orrery_sim::Duration;
 
-/// Programs that read a file to its end before they say anything.
+/// Programs that read to EOF before printing. They are OOM-killed on an endless file.
 const GREEDY: [&str; 5] = ["sort", "tac", "tail", "wc", "rev"];
 
 impl Process {
-    /// Runs a program that takes time, or that runs others. Says whether it is one.
+    /// Runs a blocking or wrapper program. Returns `false` if the command is neither.
     pub fn takes_time(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let now = kernel.world.now();
         let is_endless =
@@ -108,7 +108,7 @@ impl Process {
         self.job = Some(Job::Follow(path.into(), from, u64::MAX));
     }
 
-    /// `timeout [-s SIGNAL] LENGTH COMMAND`.
+    /// Implements `timeout [-s SIGNAL] DURATION COMMAND`.
     fn limit(&mut self, args: &[Str], kernel: &mut Kernel<'_>) {
         let mut rest = args;
         while let [flag, behind @ ..] = rest
@@ -130,7 +130,7 @@ impl Process {
         }
     }
 
-    /// `watch [-n SECONDS] COMMAND`: runs it over and over on a screen of its own.
+    /// Implements `watch [-n SECONDS] COMMAND`: repeatedly clears the screen and runs the command.
     fn watch(&mut self, args: &[Str], kernel: &mut Kernel<'_>) {
         let (mut rest, mut seconds) = (args, "2");
         while let [flag, behind @ ..] = rest
@@ -156,9 +156,9 @@ impl Process {
         self.program(&["sh".into(), "-c".into(), script.into()], kernel);
     }
 
-    /// `xargs [-r] [-n N] [-I MARK] COMMAND`, for the text that was piped in.
+    /// Implements `xargs [-r] [-n N] [-I REPLACE] COMMAND`, with `text` as its stdin.
     pub fn use_args(&mut self, args: &[Str], text: &str, kernel: &mut Kernel<'_>) {
-        /// Nobody waits for more commands.
+        /// Maximum number of commands run.
         const COMMANDS_MAX: usize = 1000;
         let (mut rest, mut each, mut mark, mut leaves) =
             (args.iter().peekable(), None, None, false);
@@ -214,7 +214,8 @@ impl Process {
     }
 }
 
-/// How long `sleep` sleeps, for ever without a length; an error is what cannot be read.
+/// Parses the arguments of `sleep`; `Ok(None)` is forever. An error holds the invalid argument, or
+/// `None` if there are no arguments.
 fn pause<'a>(name: &str, args: &'a [Str]) -> Result<Option<Duration>, Option<&'a str>> {
     if args.is_empty() {
         return Err(None);
@@ -230,7 +231,7 @@ fn pause<'a>(name: &str, args: &'a [Str]) -> Result<Option<Duration>, Option<&'a
     Ok(Some(if name == "usleep" { total / 1_000_000 } else { total }))
 }
 
-/// Reads `5`, `0.5`, `2m`, `1h`. Nobody waits longer than a hundred years.
+/// Parses a duration such as `5`, `0.5`, `2m` or `1h`, capped at 100 years.
 pub fn duration(text: &str) -> Option<Duration> {
     const SECONDS_MAX: f64 = 100.0 * 365.0 * 86_400.0;
     let (digits, unit) = match text.find(|c: char| c.is_ascii_alphabetic()) {

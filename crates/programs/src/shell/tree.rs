@@ -1,146 +1,148 @@
-//! A script, taken apart.
+//! The shell syntax tree.
 //!
-//! Models the grammar of POSIX sh with what people use of bash beside it. Invariant: plain data,
-//! shared by everybody who runs it.
+//! Models the grammar of POSIX sh, plus commonly used bash extensions.
+//!
+//! Invariant: the tree is plain data, shared by all processes that run it.
 
 use std::sync::Arc;
 
 use orrery_api::Str;
 
-/// A script, or a part of one.
+/// A script or one of its subtrees.
 pub type Script = Arc<Node>;
 
-/// A word as it was written.
+/// A word before expansion.
 pub type Word = Vec<Part>;
 
-/// What a script is made of.
+/// A node of the syntax tree.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Node {
-    /// One command: its words, where its streams go, and the line it stands in.
+    /// A simple command: words, redirections and line number.
     Simple(Vec<Word>, Vec<Redirect>, u32),
-    /// One after another.
+    /// Commands run in sequence.
     List(Vec<Script>),
-    /// Each is run or left out by how the one before came out.
+    /// An AND-OR list: each command runs or is skipped depending on the previous exit code.
     Chain(Vec<(Joint, Script)>),
-    /// All at once; what each prints is what the next reads.
+    /// A pipeline.
     Pipe(Vec<Script>),
-    /// Succeeds if it fails.
+    /// `!`: negates the exit code.
     Not(Script),
-    /// A condition, what is done if it holds, and what otherwise.
+    /// `if`: condition, `then` branch and `else` branch.
     If(Script, Script, Option<Script>),
-    /// A loop: whether it goes on until the condition holds, the condition, what is done.
+    /// `while` or `until`: whether it is `until`, condition and body.
     While(bool, Script, Script),
-    /// A variable, the words it becomes one after another, what is done with each.
+    /// `for`: variable, words (`None` for the positional parameters) and body.
     For(Str, Option<Vec<Word>>, Script),
-    /// A word, and what is done if it matches one of these patterns.
+    /// `case`: the subject word, and the patterns and body of each arm.
     Case(Word, Vec<(Vec<Word>, Script)>),
-    /// A name for a script.
+    /// A function definition: name and body.
     Function(Str, Script),
-    /// A script that leaves nothing behind.
+    /// `( … )`.
     Subshell(Script),
-    /// A script whose streams go elsewhere.
+    /// A compound command with redirections.
     Redirected(Script, Vec<Redirect>),
-    /// A script that nobody waits for, as it was written.
+    /// `&`: the command and its source text.
     Background(Script, Str),
-    /// `((…))`: a sum that succeeds unless it is nothing.
+    /// `((…))`: succeeds if the expression is nonzero.
     Sum(Word),
 }
 
-/// When a part of a chain is run.
+/// The operator before a command in an AND-OR list.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Joint {
-    /// After success: `&&`, or the first of the chain.
+    /// `&&`; also used for the first command.
     And,
-    /// After failure: `||`.
+    /// `||`.
     Or,
 }
 
 /// A part of a word.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Part {
-    /// Letters that may be a pattern of file names.
+    /// Unquoted text, subject to globbing.
     Plain(Str),
-    /// Letters that stand for themselves.
+    /// Quoted, literal text.
     Quoted(Str),
-    /// What is put in here, and whether it stood in double quotes and stays one word.
+    /// An expansion, and whether it is double-quoted and therefore not field-split.
     Value(Value, bool),
 }
 
-/// What is put into a word when a command is run.
+/// An expansion inside a word.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Value {
-    /// A variable, and what is made of it.
+    /// A parameter expansion: name and operator.
     Variable(Str, Change),
-    /// How long a variable is, or a list.
+    /// `${#NAME}`, or `${#NAME[…]}` for the length of an array.
     Length(Str, Option<Word>),
-    /// One of a list, or all with `@`.
+    /// `${NAME[INDEX]}`; the index `@` selects all elements.
     Element(Str, Word),
-    /// What a script prints.
+    /// `$(…)` or backquotes.
     Output(Script),
-    /// A file with what a script prints: `<(…)`.
+    /// `<(…)`.
     File(Script),
-    /// What a sum comes to.
+    /// `$((…))`.
     Sum(Word),
-    /// A list: `(…)` behind `NAME=`.
+    /// An array literal: `(…)` after `NAME=`.
     List(Vec<Word>),
 }
 
-/// What is made of a variable.
+/// The operator of a parameter expansion.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Change {
-    /// Nothing.
+    /// Plain `$NAME` or `${NAME}`.
     None,
-    /// `-`, `=`, `+` or `?`, and whether an empty variable counts as none.
+    /// `-`, `=`, `+` or `?`; whether an empty value counts as unset (`:`); and the operand.
     Otherwise(char, bool, Word),
-    /// Without a beginning that matches, the longest one if so wanted.
+    /// `#`, or `##` (longest match) if `true`.
     WithoutStart(bool, Word),
-    /// Without an end that matches, the longest one if so wanted.
+    /// `%`, or `%%` (longest match) if `true`.
     WithoutEnd(bool, Word),
-    /// With the first match, or all, turned into something else.
+    /// `/`, or `//` (all matches) if `true`, with the pattern and replacement.
     Replaced(bool, Word, Word),
-    /// From a letter on, so many.
+    /// `:OFFSET:LENGTH`, in characters.
     Slice(Word, Option<Word>),
-    /// In capital letters, or in small ones.
+    /// Converts to uppercase if `true`, otherwise to lowercase.
     Cased(bool),
 }
 
-/// Where a stream goes to or comes from.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Redirect {
-    /// What goes to this stream replaces the text of a file, or is added to it.
+    /// `>` or `>>`: file descriptor, path and whether to append.
     To(u8, Word, bool),
-    /// What goes to the first goes where the second does.
+    /// `N>&M`: the first descriptor becomes a copy of the second.
     Same(u8, u8),
-    /// What goes to stdout and stderr replaces the text of a file, or is added to it.
+    /// `&>` or `&>>`: path for stdout and stderr, and whether to append.
     Both(Word, bool),
-    /// What is read comes from a file.
+    /// `<`: stdin comes from a file.
     From(Word),
-    /// What is read is this text: `<<EOF`, or with an end of line `<<<`.
+    /// A here-document (`<<EOF`), or if `true` a here-string (`<<<`), which gets a trailing
+    /// newline.
     Text(Word, bool),
 }
 
-/// Which shell reads a script.
+/// The shell implementation being simulated.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Dialect {
-    /// bash as a person types into it. A `<name>` within a word is part of it, as the documentation
-    /// writes it.
+    /// Interactive bash. A `<name>` placeholder inside a word, as written in documentation, is
+    /// literal.
     #[default]
     Typed,
-    /// bash.
+    /// Non-interactive bash.
     Bash,
-    /// The shell of busybox.
+    /// BusyBox ash.
     Ash,
-    /// The shell of Debian.
+    /// dash, Debian's `sh`.
     Dash,
 }
 
 impl Dialect {
-    /// Whether it knows what bash knows beyond POSIX.
+    /// Returns whether bash extensions are enabled.
     pub fn is_bash(self) -> bool {
         matches!(self, Self::Typed | Self::Bash)
     }
 
-    /// The dialect of a program, if that is a shell. `has_busybox` says whose `sh` it is.
+    /// Returns the dialect of `program` if it is a shell. `has_busybox` selects ash or dash for
+    /// `sh`.
     pub fn of(program: &str, has_busybox: bool) -> Option<Self> {
         match program.rsplit('/').next().unwrap_or(program) {
             "bash" => Some(Self::Bash),

@@ -1,7 +1,7 @@
-//! A shell that goes to another machine and comes back, as with `ssh`.
+//! Remote shell sessions, as with `ssh`.
 //!
-//! Models what is seen of it here: the streams of the process stay, everything else is that
-//! machine's.
+//! Models only the visible effect: the process keeps its streams, and everything else comes from
+//! the remote host.
 
 use super::state::Shell;
 use super::work::Work;
@@ -10,8 +10,8 @@ use crate::process::{Kernel, Process};
 use orrery_api::Str;
 
 impl Process {
-    /// Goes on at another machine, as a shell there that runs `text`, or reads lines where there is
-    /// none. When that ends it is back where it was, and prints `farewell`.
+    /// Continues the process as a shell on another host, which runs `text` or, if `None`, reads
+    /// commands from stdin. When that shell exits, the process returns and prints `close_message`.
     pub fn visit(&mut self, place: u16, shell: Shell, (text, farewell): (Option<Str>, Str)) {
         self.job = None;
         let seat = Seat { place, ..self.seat };
@@ -24,8 +24,8 @@ impl Process {
         });
     }
 
-    /// The machine that it has gone to is gone, which `reason` tells. Says whether it had come from
-    /// another.
+    /// Aborts the remote session because its host is gone, with `reason` as the close message.
+    /// Returns `false` if the process has no session to return from.
     pub fn thrown_out(&mut self, reason: &str, kernel: &mut Kernel<'_>) -> bool {
         self.job = None;
         let is_back = self.unwind(|work| matches!(work, Work::Return(..)), kernel);

@@ -1,7 +1,7 @@
-//! What a shell still has to do, and doing the next of it.
+//! The shell interpreter: an explicit stack of pending work.
 //!
-//! Models the compound commands of POSIX sh. A shell is a stack of things to do: whatever begins
-//! puts what comes after it below what comes first, so that it can stop and go on anywhere.
+//! Models the compound commands of POSIX sh. A construct pushes its continuation first and its next
+//! step on top, so that the shell can suspend and resume anywhere.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -15,84 +15,86 @@ use crate::{BYTES_MAX, Stream};
 use orrery_api::{Str, channel};
 use orrery_sim::{Duration, Fingerprint, Map, Time};
 
-/// How much a shell may have to do at once before it counts as one that calls itself for ever.
+/// Stack size beyond which the shell aborts with a recursion error.
 const WORK_MAX: usize = 5000;
 
-/// Something to do.
+/// An item on the work stack.
 #[derive(Clone, Debug)]
 pub enum Work {
-    /// To begin with a script.
+    /// Starts executing a script.
     Run(Script),
-    /// To read a text and run it line by line, from a place on. Mistakes in it are told by this
-    /// name, if it has one.
+    /// Parses and runs source text line by line from a position. Syntax errors use the name, if
+    /// given.
     Source(Str, Spot, Option<Str>),
-    /// To go on with a list after so many.
+    /// Continues a list at this index.
     List(Script, usize),
-    /// To go on with a chain after so many.
+    /// Continues an AND-OR list at this index.
     Chain(Script, usize),
-    /// To turn success into failure.
+    /// Negates the exit code.
     Not,
-    /// To choose by how the condition came out.
+    /// Selects a branch by the exit code of the condition.
     If(Script),
-    /// To go on with a loop or not by how its condition came out, and how it was a round ago.
+    /// Runs the loop body or ends the loop, by the exit code of the condition.
     Condition(Script, Box<Round>),
-    /// To begin the next round of a loop.
+    /// Starts the next iteration of a loop.
     Again(Script, Box<Round>),
-    /// To go on with the words of a `for` after so many.
+    /// Continues a `for` loop at this index of its values.
     Each(Script, Arc<[Str]>, usize),
-    /// To turn the words of a command into those that count; what its substitutions have printed.
+    /// Expands the words of a node, given the output of the command substitutions run so far.
     Expand(Script, Vec<Str>),
-    /// To take what a substitution has printed out of its pipe.
+    /// Collects the output of a command substitution from this pipe.
     Caught(u32),
-    /// To have streams go where they went before.
+    /// Undoes redirections.
     Give(Io),
-    /// To have variables be what they were before.
+    /// Restores variables; `None` unsets one.
     Restore(Vec<(Str, Option<Var>)>),
-    /// To come back from a function or another file, to these arguments.
+    /// Returns from a function or sourced file, restoring these arguments and variables.
     Leave(Arc<[Str]>, Vec<(Str, Option<Var>)>),
-    /// To come back from another shell.
+    /// Returns from a nested shell.
     Back(Box<Shell>),
-    /// To come back from another machine, and to print this then.
+    /// Returns from a remote session and prints this message.
     Return(Seat, Str),
-    /// What comes first may go on until then.
+    /// The `timeout` deadline for the work above it on the stack.
     Deadline(Time),
-    /// To run commands that are ready.
+    /// Runs already expanded commands in order.
     Words(VecDeque<Vec<Str>>),
-    /// To read lines and run them: what is read of one, and whether it has been asked for.
+    /// Reads and runs commands from stdin. Holds the incomplete command and whether the prompt has
+    /// been printed.
     #[allow(missing_docs)]
     Lines { text: String, has_asked: bool },
-    /// To wait until somebody hands over a text to be run.
+    /// Waits for a script to be submitted.
     Rest,
-    /// To end the shell if what came first has failed.
+    /// Exits the shell if the last command failed (`set -e`).
     Check,
-    /// To have ended with this code.
+    /// Sets `$?`.
     Code(i32),
-    /// To end after so long with this code.
+    /// Exits with this code after this delay.
     Ends(Duration, i32),
 }
 
-/// How a shell was when a round of a loop began.
+/// The state at the start of a loop iteration, used to detect steady loops.
 #[derive(Clone, Debug)]
 pub struct Round {
     at: Time,
     shell: Shell,
     version: u64,
-    /// What substitutions had printed in the round before, as a hash.
+    /// A hash of the command substitution output in the previous iteration.
     caught: u64,
 }
 
 impl Work {
-    /// To read a text and run it.
+    /// Returns the work that parses and runs `text`.
     pub fn source(text: Str) -> Self {
         Self::Source(text, (0, 1), None)
     }
 
-    /// Whether somebody types who goes on whatever came of the line before.
+    /// Returns whether this is a read-eval loop, which continues after a failed or interrupted
+    /// command.
     pub fn is_prompt(&self) -> bool {
         matches!(self, Self::Lines { .. } | Self::Rest)
     }
 
-    /// Whether it is nothing that matters to who looks from outside.
+    /// Returns whether this item is only cleanup, with no commands left to run.
     pub fn is_idle(&self) -> bool {
         match self {
             Self::Words(words) => words.is_empty(),
@@ -108,7 +110,8 @@ impl Work {
         }
     }
 
-    /// Whether a failure of what comes first is no surprise, and ends no shell with `-e`.
+    /// Returns whether this item tests the exit code of the work above it, which suppresses
+    /// `set -e`.
     pub fn is_test(&self) -> bool {
         match self {
             Self::If(_) | Self::Condition(..) | Self::Not => true,
@@ -119,10 +122,10 @@ impl Work {
 }
 
 impl Process {
-    /// Begins with a script.
+    /// Starts executing a script.
     pub fn begin(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
         if self.work.len() > WORK_MAX {
-            self.complain(kernel, "it calls itself too often");
+            self.complain(kernel, "maximum recursion depth exceeded");
             return self.exit(2);
         }
         match &**script {
@@ -167,7 +170,7 @@ impl Process {
         }
     }
 
-    /// Does one thing.
+    /// Executes one work item.
     // long: one arm for each kind of work.
     pub fn perform(&mut self, work: Work, kernel: &mut Kernel<'_>) {
         match work {
@@ -235,7 +238,7 @@ impl Process {
         }
     }
 
-    /// Runs the next line of a text.
+    /// Parses and starts the next line of source text.
     fn go_through(&mut self, text: Str, from: Spot, name: Option<Str>, kernel: &mut Kernel<'_>) {
         match next_line(&text, from, self.shell.dialect) {
             Ok(None) => {}
@@ -246,7 +249,7 @@ impl Process {
                 self.begin(&script, kernel);
             }
             Err(problem) => {
-                // What is read from a file is told with its line, whoever reads it.
+                // Errors in a sourced file include the line number, even in an interactive shell.
                 let dialect = match self.shell.dialect {
                     Dialect::Typed if name.is_some() => Dialect::Bash,
                     dialect => dialect,
@@ -258,7 +261,7 @@ impl Process {
         }
     }
 
-    /// Waits for the next text that is handed over.
+    /// Reports finished jobs, discards unread input and waits for the next submitted script.
     fn rest(&mut self, kernel: &mut Kernel<'_>) {
         self.tell_of_jobs(false, kernel);
         if let Some(id) = self.first_input {
@@ -269,7 +272,7 @@ impl Process {
         self.job = Some(Job::Listens);
     }
 
-    /// Does what has to be done when something is left, be it in the middle.
+    /// Runs the cleanup of a work item, on normal completion or during unwinding.
     pub fn leave(&mut self, work: Work, kernel: &mut Kernel<'_>) {
         match work {
             Work::Give(io) => {
@@ -284,7 +287,7 @@ impl Process {
                 self.restore(vars);
             }
             Work::Back(mut shell) => {
-                // How it came out is all that is left of it.
+                // Only the exit code of the nested shell survives.
                 shell.code = self.shell.code;
                 self.shell = *shell;
             }
@@ -308,7 +311,8 @@ impl Process {
         }
     }
 
-    /// Leaves everything up to something that is meant, which stays.
+    /// Unwinds the stack down to, but excluding, the topmost item that matches `is_target`. Returns
+    /// `false` and changes nothing if there is none.
     pub fn unwind(&mut self, is_meant: impl Fn(&Work) -> bool, kernel: &mut Kernel<'_>) -> bool {
         if !self.work.iter().any(&is_meant) {
             return false;
@@ -323,7 +327,7 @@ impl Process {
         false
     }
 
-    /// Time is up for what may go on until now: it is left with the code of `timeout`.
+    /// Unwinds past the outermost expired deadline and sets the exit code of `timeout` (124).
     pub fn overrun(&mut self, kernel: &mut Kernel<'_>) {
         let now = kernel.world.now();
         let is_over = |work: &Work| matches!(work, Work::Deadline(time) if *time <= now);
@@ -335,7 +339,7 @@ impl Process {
         }
     }
 
-    /// Ends the shell, or the shell within it that runs.
+    /// Exits the innermost shell.
     pub fn exit(&mut self, code: i32) {
         self.shell.code = code & 0xff;
         match self.work.iter().rposition(|work| matches!(work, Work::Back(_))) {
@@ -377,7 +381,7 @@ impl Process {
         self.begin(body, kernel);
     }
 
-    /// Runs all parts at once, each reading what the one before prints.
+    /// Forks the commands of a pipeline, connects them and waits for them.
     fn pipe(&mut self, parts: &[Script], kernel: &mut Kernel<'_>) {
         let (mut ids, mut input) = (Vec::new(), self.io.input);
         for (at, part) in parts.iter().enumerate() {
@@ -392,14 +396,14 @@ impl Process {
         self.job = Some(Job::Children(ids));
     }
 
-    /// Runs a script in a shell of its own and waits for it.
+    /// Runs a script in a subshell and waits for it.
     fn wait_for(&mut self, script: &Script, io: Io, kernel: &mut Kernel<'_>) {
         if let Some(id) = self.fork(script, io, "", kernel) {
             self.job = Some(Job::Children(vec![id]));
         }
     }
 
-    /// Finds out what a script prints.
+    /// Runs a command substitution.
     pub fn catch(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
         let pipe = kernel.pipes.of(String::new(), self.id);
         self.work.push(Work::Caught(pipe));
@@ -407,7 +411,7 @@ impl Process {
         self.wait_for(script, io, kernel);
     }
 
-    /// Starts a shell beside this one that remembers the same.
+    /// Forks a subshell with a copy of the shell state. Returns its PID.
     fn fork(
         &mut self,
         script: &Script,
@@ -431,7 +435,7 @@ impl Process {
         Some(id)
     }
 
-    /// Reads the next line of who types, or of a script that is piped in, and runs it.
+    /// Reads the next line from an interactive or piped stdin and runs it.
     fn read_lines(&mut self, mut text: String, has_asked: bool, kernel: &mut Kernel<'_>) {
         let Some(id) = self.io.input else { return };
         let has_terminal = kernel.world.place().has_terminal;
@@ -449,7 +453,7 @@ impl Process {
             return;
         };
         if has_terminal {
-            // What is typed is seen only because the terminal sends it back.
+            // The terminal echoes typed input.
             self.print(kernel, Stream::Out, &format!("{}\n", line.trim_end_matches(['\n', '\r'])));
         }
         text.push_str(&line.replace('\r', "\n"));
@@ -472,7 +476,7 @@ impl Process {
         }
     }
 
-    /// Turns the words of a command into those that count, and begins with it.
+    /// Expands the words of a node and starts executing it.
     fn expand(&mut self, script: &Script, results: Vec<Str>, kernel: &mut Kernel<'_>) {
         if let Node::Simple(.., line) = &**script {
             self.shell.line = *line;
@@ -488,7 +492,7 @@ impl Process {
             Err(super::expand::Pause::Fail(why)) => {
                 self.complain(kernel, &why);
                 self.shell.code = 1;
-                // Only who types goes on after that.
+                // Only an interactive shell survives an expansion error.
                 if !self.work.iter().any(Work::is_prompt) {
                     self.exit(if self.shell.dialect.is_bash() { 1 } else { 2 });
                 }

@@ -1,11 +1,11 @@
-//! `chown`: gives files to another user.
+//! `chown`: changes the owner and group of files.
 //!
-//! Models coreutils and busybox.
+//! Models coreutils and BusyBox.
 
 use super::{Args, Call, Outcome};
 use crate::files::{account, walk};
 
-/// `chown [-R] [USER][:GROUP] FILE...`.
+/// Implements `chown [-R] [USER][:GROUP] FILE...`.
 pub fn chown(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let Some((who, names)) = args.words.split_first().filter(|(_, names)| !names.is_empty()) else {

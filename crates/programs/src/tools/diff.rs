@@ -1,14 +1,14 @@
-//! `diff`: how two texts differ.
+//! `diff`: compares two files line by line.
 //!
-//! Models diffutils in its plain form. Texts that are long and have little in common are told apart
-//! line by line from the first difference on, so that no text takes long.
+//! Models the normal output format of diffutils. To bound the run time, a large differing region is
+//! reported as a single hunk.
 
 use super::{Args, Call, Outcome};
 
-/// How many pairs of lines are compared.
+/// Maximum number of line pairs in the LCS table.
 const PAIRS_MAX: usize = 4_000_000;
 
-/// `diff [-q] FILE FILE`. It ends with 1 where they differ.
+/// Implements `diff [-q] FILE FILE`. Exits with 1 if the files differ.
 pub fn diff(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "U");
     let [first, second] = args.words[..] else {
@@ -37,7 +37,7 @@ pub fn diff(call: &mut Call<'_>) -> Outcome {
     Ok(1)
 }
 
-/// The changes that make `new` of `old`.
+/// Formats the hunks that turn `old` into `new`.
 fn changes(old: &[&str], new: &[&str]) -> String {
     let same = old.iter().zip(new).take_while(|(a, b)| a == b).count();
     let (a, b) = (&old[same..], &new[same..]);
@@ -54,7 +54,7 @@ fn changes(old: &[&str], new: &[&str]) -> String {
     out
 }
 
-/// The pairs of lines that both have, as many as there can be, in order.
+/// Returns the index pairs of a longest common subsequence, in order.
 fn common(a: &[&str], b: &[&str]) -> Vec<(usize, usize)> {
     let width = b.len() + 1;
     let mut lengths = vec![0_u32; (a.len() + 1) * width];
@@ -80,7 +80,7 @@ fn common(a: &[&str], b: &[&str]) -> Vec<(usize, usize)> {
     pairs
 }
 
-/// One change: lines that are gone and lines that are new, each with how many come before them.
+/// Formats one hunk from the removed and added lines, each with the number of lines before them.
 fn hunk((gone, before): (&[&str], usize), (new, above): (&[&str], usize)) -> String {
     let range = |lines: &[&str], from: usize| match lines.len() {
         0 => from.to_string(),

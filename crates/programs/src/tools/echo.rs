@@ -1,14 +1,14 @@
-//! The programs that print what they are given: `echo`, `printf`, `seq`.
+//! `echo`, `printf` and `seq`.
 //!
-//! Models the builtins of bash and busybox.
+//! Models the builtins of bash and BusyBox.
 
 use super::{Call, Outcome};
 use crate::BYTES_MAX;
 use orrery_api::Str;
 
-/// `echo [-neE] [TEXT]...`.
+/// Implements `echo [-neE] [TEXT]...`.
 pub fn echo(call: &mut Call<'_>) -> Outcome {
-    // dash knows no flag but `-n`, and reads backslashes always.
+    // dash accepts only `-n` and always interprets backslash escapes.
     let is_dash = call.shell.dialect == crate::shell::Dialect::Dash;
     let letters = if is_dash { "n" } else { "neE" };
     let is_flag = |arg: &&Str| {
@@ -26,7 +26,7 @@ pub fn echo(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// A text with what its backslashes mean, and whether anything may follow it.
+/// Interprets backslash escapes. The flag is `false` if `\c` suppresses further output.
 fn unescaped(text: &str) -> (String, bool) {
     let (mut out, mut letters) = (String::new(), text.chars().peekable());
     while let Some(c) = letters.next() {
@@ -56,7 +56,7 @@ fn unescaped(text: &str) -> (String, bool) {
     (out, true)
 }
 
-/// `printf FORMAT [VALUE]...`.
+/// Implements `printf FORMAT [VALUE]...`.
 pub fn printf(call: &mut Call<'_>) -> Outcome {
     let start = usize::from(call.args.first().is_some_and(|first| *first == "--"));
     let Some((format, values)) = call.args[start..].split_first() else {
@@ -71,9 +71,9 @@ pub fn printf(call: &mut Call<'_>) -> Outcome {
     }
 }
 
-/// A format with values put in, over and over as long as there are some.
+/// Formats values like `printf`, repeating the format until all are consumed.
 pub fn filled(format: &str, values: &[Str]) -> Result<String, String> {
-    /// What a format becomes at most.
+    /// Output size in bytes beyond which the format is no longer repeated.
     const LEN_MAX: usize = 1 << 20;
     let (format, _) = unescaped(format);
     let (mut out, mut left) = (String::new(), values.iter());
@@ -98,14 +98,14 @@ pub fn filled(format: &str, values: &[Str]) -> Result<String, String> {
             out.push_str(&shown(how, kind, value)?);
         }
         out.push_str(rest);
-        // A format without holes is printed once.
+        // A format without conversions is printed once.
         if left.len() == 0 || left.len() == before || out.len() > LEN_MAX {
             return Ok(out);
         }
     }
 }
 
-/// One value, as `%-5s` or `%.2f` has it.
+/// Formats one value for a conversion such as `%-5s` or `%.2f`.
 fn shown(how: &str, kind: char, value: &str) -> Result<String, String> {
     const WIDTH_MAX: usize = 1000;
     let (flags, size) = how.split_at(how.find(|c| "123456789.".contains(c)).unwrap_or(how.len()));
@@ -149,9 +149,9 @@ fn shown(how: &str, kind: char, value: &str) -> Result<String, String> {
     })
 }
 
-/// `seq [FIRST [STEP]] LAST`.
+/// Implements `seq [FIRST [STEP]] LAST`.
 pub fn seq(call: &mut Call<'_>) -> Outcome {
-    /// More numbers than anybody reads are not counted.
+    /// Maximum count of numbers printed.
     const COUNT_MAX: usize = 100_000;
     let mut args = call.args.iter().map(Str::as_str).peekable();
     let mut separator = "\n";

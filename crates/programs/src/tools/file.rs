@@ -1,12 +1,12 @@
-//! The programs that change files and folders: `mkdir`, `cp`, `rm` and their like.
+//! File manipulation utilities: `mkdir`, `cp`, `rm` and others.
 //!
-//! Models coreutils and busybox.
+//! Models coreutils and BusyBox.
 
 use super::{Args, Call, Outcome};
 use crate::files::{Fault, Kind, link_at, walk};
 use orrery_api::Str;
 
-/// Says what could not be done with a file, as GNU's programs or busybox's do.
+/// Prints `cannot ACTION 'NAME': ERROR`, in GNU or BusyBox wording.
 fn refuse(call: &mut Call<'_>, what: &str, name: &str, fault: Fault) {
     let cannot = if call.is_busybox() { "can't" } else { "cannot" };
     call.complain(&format!("{cannot} {what} '{name}': {}", fault.text()));
@@ -17,7 +17,7 @@ fn missing(call: &mut Call<'_>, what: &str) -> Outcome {
     call.fail(1, &format!("missing {what}\nTry '{name} --help' for more information."))
 }
 
-/// `basename PATH [SUFFIX]`.
+/// Implements `basename PATH [SUFFIX]`.
 pub fn basename(call: &mut Call<'_>) -> Outcome {
     let Some(path) = call.args.first() else { return missing(call, "operand") };
     let name = path.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
@@ -27,7 +27,7 @@ pub fn basename(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `dirname PATH`.
+/// Implements `dirname PATH`.
 pub fn dirname(call: &mut Call<'_>) -> Outcome {
     let Some(path) = call.args.first() else { return missing(call, "operand") };
     let folder = match path.trim_end_matches('/').rsplit_once('/') {
@@ -39,7 +39,7 @@ pub fn dirname(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `touch FILE...`.
+/// Implements `touch FILE...`.
 pub fn touch(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "dtr");
     let mut code = 0;
@@ -66,7 +66,7 @@ pub fn touch(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// `mkdir [-p] FOLDER...`.
+/// Implements `mkdir [-p] DIR...`.
 pub fn mkdir(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "m");
     if args.words.is_empty() {
@@ -85,7 +85,7 @@ pub fn mkdir(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// Makes a folder with those that lead to it.
+/// Creates a directory and its missing parents.
 fn make_all(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
     for (end, _) in path.match_indices('/').skip(1).chain([(path.len(), "")]) {
         match call.world.entry(&path[..end]) {
@@ -97,7 +97,7 @@ fn make_all(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
     Ok(())
 }
 
-/// `rmdir FOLDER...`.
+/// Implements `rmdir DIR...`.
 pub fn rmdir(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     if args.words.is_empty() {
@@ -122,7 +122,7 @@ pub fn rmdir(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// `rm [-rf] FILE...`.
+/// Implements `rm [-rf] FILE...`.
 pub fn rm(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let (forced, deep) = (args.has('f'), args.has('r') || args.has('R'));
@@ -146,7 +146,7 @@ pub fn rm(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// Takes away a file, a link, or a folder with all that is in it.
+/// Removes a file, a symlink or a directory tree.
 fn remove(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
     let is_folder = call.world.entry(path).is_ok_and(|entry| entry.is_folder());
     if is_folder && link_at(&*call.world, path).is_none() {
@@ -157,14 +157,14 @@ fn remove(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
     call.world.remove(path)
 }
 
-/// `cp [-r] FROM... TO`.
+/// Implements `cp [-r] FROM... TO`.
 pub fn cp(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "t");
     let deep = ['r', 'R', 'a'].iter().any(|letter| args.has(*letter));
     place_all(call, &args.words, deep, false)
 }
 
-/// `mv FROM... TO`.
+/// Implements `mv FROM... TO`.
 pub fn mv(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "t");
     place_all(call, &args.words, true, true)
@@ -209,7 +209,7 @@ fn place_all(call: &mut Call<'_>, names: &[&str], deep: bool, moves: bool) -> Ou
     Ok(code)
 }
 
-/// Copies one file or folder, or says why not.
+/// Copies one file or directory. Prints an error and returns `false` on failure.
 fn place(
     call: &mut Call<'_>,
     (from, source): (&str, &str),
@@ -277,7 +277,7 @@ fn place(
     made.is_ok()
 }
 
-/// `ln -s TARGET NAME`.
+/// Implements `ln -s TARGET NAME`.
 pub fn ln(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let [target, name] = args.words[..] else { return missing(call, "file operand") };
@@ -314,7 +314,7 @@ pub fn ln(call: &mut Call<'_>) -> Outcome {
     }
 }
 
-/// `chmod MODE FILE...`, where the mode is a number, or adds and takes away for all.
+/// Implements `chmod MODE FILE...` with an octal or symbolic mode.
 pub fn chmod(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let Some((mode, names)) = args.words.split_first() else { return missing(call, "operand") };
@@ -333,7 +333,7 @@ pub fn chmod(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// What `u+x` and its like make of a mode.
+/// Applies a symbolic mode such as `u+x`.
 fn changed(mode: u16, text: &str) -> u16 {
     text.split(',').fold(mode, |mode, part| {
         let Some(at) = part.find(['+', '-', '=']) else { return mode };
@@ -359,7 +359,7 @@ fn changed(mode: u16, text: &str) -> u16 {
     })
 }
 
-/// `mktemp [-d]`.
+/// Implements `mktemp [-d]`.
 pub fn mktemp(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "pt");
     for at in 0..1000 {
@@ -382,7 +382,7 @@ pub fn mktemp(call: &mut Call<'_>) -> Outcome {
     call.fail(1, Fault::Full.text())
 }
 
-/// `dd if=FILE of=FILE bs=N count=N`.
+/// Implements `dd if=FILE of=FILE bs=N count=N`.
 pub fn dd(call: &mut Call<'_>) -> Outcome {
     let value = |name: &str| {
         let all = call.args.iter().rev();
@@ -409,7 +409,7 @@ pub fn dd(call: &mut Call<'_>) -> Outcome {
     if let Some(to) = to.filter(|to| to != "/dev/null") {
         let path = call.path(&to);
         if let Err(fault) = call.world.write(&path, kind) {
-            // What fits is there all the same.
+            // A failed write leaves the part that fit in the file.
             written = call.world.entry(&path).map_or(0, |entry| entry.size());
             code = 1;
             match fault {
@@ -432,7 +432,7 @@ pub fn dd(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// Reads `10`, `4k`, `1M` or `2G`.
+/// Parses a size such as `10`, `4k`, `1M` or `2G` into bytes.
 pub fn bytes(text: &str) -> Option<u64> {
     let len = text.bytes().take_while(u8::is_ascii_digit).count();
     let unit = match text[len..].trim_end_matches(['B', 'i', 'b']) {
@@ -445,7 +445,7 @@ pub fn bytes(text: &str) -> Option<u64> {
     text[..len].parse::<u64>().ok().map(|count| count.saturating_mul(unit))
 }
 
-/// `8.0MB`.
+/// Formats a size such as `8.0MB`.
 fn shown(bytes: u64) -> String {
     let (unit, name) = match bytes {
         0..1024 => return format!("{bytes}B"),

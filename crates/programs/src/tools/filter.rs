@@ -1,13 +1,12 @@
-//! The programs that read text and print some of it, line by line: `cat`, `head`, `cut`, `tr`, `wc`
-//! and their like.
+//! Text filters: `cat`, `head`, `cut`, `tr`, `wc` and others.
 //!
-//! Models coreutils and busybox.
+//! Models coreutils and BusyBox.
 
 use super::{Args, Call, Outcome};
 use crate::files::Kind;
 use orrery_api::{Str, base64 as coding};
 
-/// `cat [-n] [FILE]...`.
+/// Implements `cat [-n] [FILE]...`.
 pub fn cat(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let mut code = 0;
@@ -36,12 +35,12 @@ pub fn cat(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// `head [-n N] [-c N] [FILE]...`.
+/// Implements `head [-n N] [-c N] [FILE]...`.
 pub fn head(call: &mut Call<'_>) -> Outcome {
     part_of(call)
 }
 
-/// `tail [-n [+]N] [-c N] [FILE]...`.
+/// Implements `tail [-n [+]N] [-c N] [FILE]...`.
 pub fn tail(call: &mut Call<'_>) -> Outcome {
     part_of(call)
 }
@@ -88,7 +87,7 @@ fn part_of(call: &mut Call<'_>) -> Outcome {
     Ok(i32::from(!is_whole))
 }
 
-/// `cut -d C -f LIST` and `cut -c LIST`.
+/// Implements `cut -d C -f LIST` and `cut -c LIST`.
 pub fn cut(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "dfcb");
     let letters = args.value('c').or(args.value('b'));
@@ -126,7 +125,7 @@ pub fn cut(call: &mut Call<'_>) -> Outcome {
     Ok(i32::from(!is_whole))
 }
 
-/// `tr [-dsc] SET1 [SET2]`.
+/// Implements `tr [-dsc] SET1 [SET2]`.
 pub fn tr(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let Some(from) = args.words.first().map(|text| letters_of(text)) else {
@@ -162,7 +161,7 @@ pub fn tr(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// The letters that a set of `tr` stands for.
+/// Expands the classes, escapes and ranges of a `tr` set.
 fn letters_of(text: &str) -> Vec<char> {
     const CLASSES: [(&str, &str); 6] = [
         ("[:lower:]", "a-z"),
@@ -191,7 +190,7 @@ fn letters_of(text: &str) -> Vec<char> {
     all
 }
 
-/// `wc [-lwcm] [FILE]...`.
+/// Implements `wc [-lwcm] [FILE]...`.
 pub fn wc(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let (texts, is_whole) = call.texts(&args.words, false)?;
@@ -205,7 +204,7 @@ pub fn wc(call: &mut Call<'_>) -> Outcome {
     let line = |counts: [usize; 4], name: &str| {
         let shown = ['l', 'w', 'm', 'c'].into_iter().zip(counts);
         let shown: Vec<usize> = shown.filter(|(it, _)| wanted(*it)).map(|(_, n)| n).collect();
-        // Busybox has columns of nine letters, GNU's are as wide as files need.
+        // BusyBox uses columns of width 9; GNU derives the width from the input size.
         let width = match shown.len() {
             1 if is_busybox || texts.len() == 1 => 0,
             _ if is_busybox => 9,
@@ -232,7 +231,7 @@ pub fn wc(call: &mut Call<'_>) -> Outcome {
     Ok(i32::from(!is_whole))
 }
 
-/// `tee [-a] FILE...`.
+/// Implements `tee [-a] FILE...`.
 pub fn tee(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let text = call.stream()?;
@@ -243,7 +242,7 @@ pub fn tee(call: &mut Call<'_>) -> Outcome {
             true => call.read(name).unwrap_or_default(),
             false => Str::default(),
         };
-        // What is added is added once, when all of it is there.
+        // `tee` is rerun as input arrives, so it appends only once, at EOF.
         let waits = args.has('a') && call.input.is_some_and(|(_, is_all)| !is_all);
         if waits {
             continue;
@@ -258,12 +257,12 @@ pub fn tee(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// `rev [FILE]...`.
+/// Implements `rev [FILE]...`.
 pub fn rev(call: &mut Call<'_>) -> Outcome {
     each_line(call, |line, _| line.chars().rev().collect())
 }
 
-/// `nl [FILE]...`.
+/// Implements `nl [FILE]...`.
 pub fn nl(call: &mut Call<'_>) -> Outcome {
     let mut number = 0;
     each_line(call, |line, _| {
@@ -284,7 +283,7 @@ fn each_line(call: &mut Call<'_>, mut change: impl FnMut(&str, usize) -> String)
     Ok(i32::from(!is_whole))
 }
 
-/// `tac [FILE]...`.
+/// Implements `tac [FILE]...`.
 pub fn tac(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let (texts, is_whole) = call.texts(&args.words, false)?;
@@ -295,7 +294,7 @@ pub fn tac(call: &mut Call<'_>) -> Outcome {
     Ok(i32::from(!is_whole))
 }
 
-/// `sha256sum [FILE]...` and `md5sum`.
+/// Implements `sha256sum [FILE]...` and `md5sum`.
 pub fn sum(call: &mut Call<'_>) -> Outcome {
     use md5::Md5;
     use sha2::{Digest, Sha256};
@@ -313,7 +312,7 @@ pub fn sum(call: &mut Call<'_>) -> Outcome {
     Ok(i32::from(!is_whole))
 }
 
-/// `base64 [-d] [-w N] [FILE]`.
+/// Implements `base64 [-d] [-w N] [FILE]`.
 pub fn base64(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "w");
     let (texts, is_whole) = call.texts(&args.words, false)?;
@@ -330,7 +329,7 @@ pub fn base64(call: &mut Call<'_>) -> Outcome {
                 Ok(0)
             }
             Err(coding::Base64Error(at)) => {
-                // Only whole groups can be read.
+                // Only the complete 4-character groups before the error are decoded.
                 let whole = text.get(..at.min(text.len()) / 4 * 4).unwrap_or_default();
                 call.say(print(coding::decode(whole).unwrap_or_default()));
                 call.fail(1, "invalid input")

@@ -1,12 +1,14 @@
-//! `find`: files below folders. Models findutils and busybox with the tests people use.
+//! `find`: searches directory trees.
+//!
+//! Models findutils and BusyBox, with the commonly used tests.
 
 use super::{Call, Outcome};
 use crate::files::{Entry, Kind, walk};
 use crate::glob;
 use orrery_api::Str;
 
-/// `find [FOLDER]... [-name PATTERN] [-iname PATTERN] [-path PATTERN] [-type f|d|l] [-maxdepth N]
-/// [-mindepth N] [-empty] [-print]`.
+/// Implements `find [DIR]... [-name PATTERN] [-iname PATTERN] [-path PATTERN] [-type f|d|l]
+/// [-maxdepth N] [-mindepth N] [-empty] [-print]`.
 pub fn find(call: &mut Call<'_>) -> Outcome {
     let end =
         call.args.iter().position(|arg| arg.starts_with(['-', '!'])).unwrap_or(call.args.len());

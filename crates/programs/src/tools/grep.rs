@@ -1,10 +1,12 @@
-//! `grep`: the lines that match. Models GNU grep and busybox with the flags people use.
+//! `grep`: prints matching lines.
+//!
+//! Models GNU grep and BusyBox, with the commonly used flags.
 
 use super::{Args, Call, Outcome};
 use crate::files::walk;
 use crate::regex::Regex;
 
-/// `grep [-ivcnowxqlLrsE] [-e PATTERN] [-m N] [-A N] [-B N] PATTERN [FILE]...`.
+/// Implements `grep [-ivcnowxqlLrsE] [-e PATTERN] [-m N] [-A N] [-B N] PATTERN [FILE]...`.
 pub fn grep(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "eABCmf");
     let mut words = args.words.clone();
@@ -57,7 +59,7 @@ pub fn grep(call: &mut Call<'_>) -> Outcome {
     Ok(if is_whole || args.has('q') && found_any { i32::from(!found_any) } else { 2 })
 }
 
-/// The lines that are found with those around them.
+/// Formats the matching lines with their context.
 fn shown(
     args: &Args<'_>,
     regex: &Regex,
@@ -75,7 +77,7 @@ fn shown(
         if hits.get(next).is_none_or(|hit| *hit > at + before) {
             continue;
         }
-        // Lines that do not follow one another are kept apart.
+        // `--` separates groups of lines that are not adjacent.
         if before.max(after) > 0 && last.replace(at).is_some_and(|last| last + 1 < at) {
             out.push_str("--\n");
         }
@@ -97,7 +99,7 @@ fn shown(
     out
 }
 
-/// The files below folders.
+/// Replaces each directory in `names` with the files under it, recursively.
 fn below(call: &Call<'_>, names: &[&str]) -> Vec<String> {
     let names = if names.is_empty() { &["."][..] } else { names };
     let mut all = Vec::new();
@@ -114,7 +116,7 @@ fn below(call: &Call<'_>, names: &[&str]) -> Vec<String> {
     all
 }
 
-/// The expression that is looked for; if no flag says it, it is the first of the words.
+/// Compiles the patterns given by `-e`, or else removes and compiles the first operand.
 fn pattern(program: &str, args: &Args<'_>, words: &mut Vec<&str>) -> Result<Regex, &'static str> {
     let given: Vec<&str> =
         args.flags.iter().filter(|(flag, _)| *flag == 'e').map(|(_, value)| *value).collect();
@@ -142,7 +144,7 @@ fn pattern(program: &str, args: &Args<'_>, words: &mut Vec<&str>) -> Result<Rege
     Regex::new(&source, extended, args.has('i')).ok_or("Invalid regular expression")
 }
 
-/// Every part of a line that matches, without those that are empty.
+/// Returns all non-empty matches in a line.
 fn matches<'a>(regex: &Regex, line: &'a str) -> Vec<&'a str> {
     let (mut parts, mut from) = (Vec::new(), 0);
     while let Some(range) = regex.find(line, from).and_then(|groups| groups[0].clone()) {

@@ -1,6 +1,6 @@
-//! The programs that look at files without reading them: `ls`, `stat`, `du`, `readlink`.
+//! File metadata utilities: `ls`, `stat`, `du`, `readlink`.
 //!
-//! Models coreutils and busybox.
+//! Models coreutils and BusyBox.
 
 use super::machine::name_in;
 use super::{Args, Call, Outcome};
@@ -8,7 +8,7 @@ use crate::files::{Entry, Fault, Kind, folder_of, link_at, walk};
 use orrery_api::{Str, Timestamp};
 use orrery_sim::SharedSort;
 
-/// How a file is shown.
+/// The output options of `ls`.
 #[derive(Clone, Copy)]
 struct Shown {
     long: bool,
@@ -18,7 +18,7 @@ struct Shown {
     busybox: bool,
 }
 
-/// `ls [-laRdnhF1] [FILE]...`.
+/// Implements `ls [-laRdnhF1] [FILE]...`.
 pub fn ls(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let mut names = if args.words.is_empty() { vec!["."] } else { args.words.clone() };
@@ -87,7 +87,7 @@ pub fn ls(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// A folder and those within it.
+/// Returns a directory and all its subdirectories.
 fn with_inner(call: &Call<'_>, name: &str) -> Vec<String> {
     let all = walk(&*call.world, &call.path(name)).into_iter();
     let below = all.filter(|(_, entry)| entry.is_folder());
@@ -95,7 +95,7 @@ fn with_inner(call: &Call<'_>, name: &str) -> Vec<String> {
     std::iter::once(name.to_owned()).chain(below).collect()
 }
 
-/// How many kilobytes a file takes on a disk. Links and small folders in memory take none.
+/// Returns the disk usage in KiB. Symlinks and sticky directories (assumed to be tmpfs) use none.
 fn blocks(entry: &Entry) -> u64 {
     match &entry.kind {
         Kind::Link(_) => 0,
@@ -105,8 +105,7 @@ fn blocks(entry: &Entry) -> u64 {
     }
 }
 
-/// How many names each file has: a folder one where it lies, one in itself and one in every folder
-/// within it.
+/// Returns the hard link count of each entry. A directory has 2, plus one per subdirectory.
 fn links(call: &Call<'_>, folder: &str, files: &[(Str, Entry)], shown: Shown) -> Vec<usize> {
     let count = |(name, entry): &(Str, Entry)| {
         if !entry.is_folder() || !shown.long {
@@ -168,11 +167,11 @@ fn readable(bytes: u64) -> String {
     }
 }
 
-/// `drwxr-xr-x`.
+/// Formats a mode such as `drwxr-xr-x`.
 fn mode_of(entry: &Entry) -> String {
     let (kind, mode) = match &entry.kind {
         Kind::Folder => ("d", entry.mode),
-        // Whoever may use what it leads to may use a link.
+        // A symlink always shows 0777; the permissions of its target apply.
         Kind::Link(_) => ("l", 0o777),
         _ => ("-", entry.mode),
     };
@@ -190,7 +189,7 @@ fn mode_of(entry: &Entry) -> String {
     text
 }
 
-/// `Dec 23 17:19`.
+/// Formats the modification time, such as `Dec 23 17:19`.
 fn time_of(entry: &Entry) -> String {
     let text = Timestamp::at(entry.changed).rfc1123();
     let part = |range: std::ops::Range<usize>| text.get(range).unwrap_or_default().to_owned();
@@ -198,7 +197,7 @@ fn time_of(entry: &Entry) -> String {
     format!("{} {:>2} {}", part(8..11), day.trim_start_matches('0'), part(17..22))
 }
 
-/// `stat FILE...`.
+/// Implements `stat FILE...`.
 pub fn stat(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "c");
     let mut code = 0;
@@ -232,7 +231,7 @@ pub fn stat(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// `du [-sh] [FILE]...`.
+/// Implements `du [-sh] [FILE]...`.
 pub fn du(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "d");
     let names = if args.words.is_empty() { vec!["."] } else { args.words.clone() };
@@ -247,7 +246,7 @@ pub fn du(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `readlink [-f] FILE`.
+/// Implements `readlink [-f] FILE`.
 pub fn readlink(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let Some(name) = args.words.first() else { return Ok(1) };
@@ -263,7 +262,7 @@ pub fn readlink(call: &mut Call<'_>) -> Outcome {
     }
 }
 
-/// `realpath FILE`.
+/// Implements `realpath FILE`.
 pub fn realpath(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     for name in args.words {
@@ -277,7 +276,7 @@ pub fn realpath(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `fallocate -l SIZE FILE`: a file that takes room and holds nothing.
+/// Implements `fallocate -l SIZE FILE`: creates a file that has a size but no stored content.
 pub fn fallocate(call: &mut Call<'_>) -> Outcome {
     let (size, name) = match call.args {
         [flag, size, name] if *flag == "-l" => (crate::bytes(size), name.to_string()),

@@ -1,16 +1,16 @@
-//! The programs that tell about the machine and who uses it: `hostname`, `id`, `ps`, `df`, `uname`.
+//! System and user information utilities: `hostname`, `id`, `ps`, `df`, `uname`.
 //!
-//! Models coreutils, procps and busybox.
+//! Models coreutils, procps and BusyBox.
 
 use super::{Args, Call, Outcome};
 use crate::Place;
 use orrery_api::Str;
 use orrery_sim::SharedSort;
 
-/// What `uname -r` says.
+/// The kernel release printed by `uname -r`.
 const KERNEL: &str = "6.1.0";
 
-/// `hostname [-f] [-i] [-s]`.
+/// Implements `hostname [-f] [-i] [-s]`.
 pub fn hostname(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let place = call.world.place();
@@ -23,7 +23,7 @@ pub fn hostname(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// The name of a user, if that is known.
+/// Looks up the name of a UID in `/etc/passwd`.
 fn user_name(call: &Call<'_>, number: u32) -> Option<String> {
     let text = call.read("/etc/passwd").unwrap_or_default();
     name_in(&text, number).or((number == 0).then(|| "root".to_owned()))
@@ -34,7 +34,7 @@ fn group_name(call: &Call<'_>, number: u32) -> Option<String> {
     name_in(&text, number).or((number == 0).then(|| "root".to_owned()))
 }
 
-/// The name with this number in a file such as `/etc/passwd`.
+/// Looks up the name of an ID in text formatted like `/etc/passwd`.
 pub fn name_in(text: &str, number: u32) -> Option<String> {
     text.lines().find_map(|line| {
         let mut parts = line.split(':');
@@ -43,7 +43,6 @@ pub fn name_in(text: &str, number: u32) -> Option<String> {
     })
 }
 
-/// `whoami`.
 pub fn whoami(call: &mut Call<'_>) -> Outcome {
     let number = call.world.place().user;
     match user_name(call, number) {
@@ -56,7 +55,7 @@ pub fn whoami(call: &mut Call<'_>) -> Outcome {
     }
 }
 
-/// `id [-u] [-g] [-G] [-n]`.
+/// Implements `id [-u] [-g] [-G] [-n]`.
 pub fn id(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let Place { user, group, groups, .. } = call.world.place().clone();
@@ -94,7 +93,6 @@ pub fn id(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `ps`.
 pub fn ps(call: &mut Call<'_>) -> Outcome {
     let is_busybox = call.is_busybox();
     let user = call.world.place().user;
@@ -115,9 +113,9 @@ pub fn ps(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `env`, without a command.
+/// Implements `env` without a command.
 pub fn env(call: &mut Call<'_>) -> Outcome {
-    // As programs are started: the path first, home last.
+    // The order is that of a container's environment: `PATH` first, `HOME` last.
     let rank = |name: &str| match name {
         "PATH" => 0,
         "HOSTNAME" => 1,
@@ -131,7 +129,7 @@ pub fn env(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `printenv [NAME]...`.
+/// Implements `printenv [NAME]...`.
 pub fn printenv(call: &mut Call<'_>) -> Outcome {
     if call.args.is_empty() {
         return env(call);
@@ -147,38 +145,34 @@ pub fn printenv(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// `pwd`.
 pub fn pwd(call: &mut Call<'_>) -> Outcome {
     call.say(format!("{}\n", call.shell.here));
     Ok(0)
 }
 
-/// `clear`: what it prints empties the screen of a terminal.
+/// Implements `clear`: prints the escape sequences that clear a terminal.
 pub fn clear(call: &mut Call<'_>) -> Outcome {
     call.say("\u{1b}[H\u{1b}[2J\u{1b}[3J");
     Ok(0)
 }
 
-/// `tty`.
 pub fn tty(call: &mut Call<'_>) -> Outcome {
     let has_terminal = call.world.place().has_terminal;
     call.say(if has_terminal { "/dev/pts/0\n" } else { "not a tty\n" });
     Ok(i32::from(!has_terminal))
 }
 
-/// `nproc`.
 pub fn nproc(call: &mut Call<'_>) -> Outcome {
     call.say("2\n");
     Ok(0)
 }
 
-/// `arch`.
 pub fn arch(call: &mut Call<'_>) -> Outcome {
     call.say("x86_64\n");
     Ok(0)
 }
 
-/// `uname [-amnrs]`.
+/// Implements `uname [-amnrs]`.
 pub fn uname(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let hostname = call.world.place().hostname.clone();
@@ -200,7 +194,7 @@ pub fn uname(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `which PROGRAM...`.
+/// Implements `which PROGRAM...`.
 pub fn which(call: &mut Call<'_>) -> Outcome {
     let mut code = 0;
     for name in call.args.iter().filter(|name| !name.starts_with('-')) {
@@ -212,7 +206,7 @@ pub fn which(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// `df [-h] [PATH]...`: what holds a path, and how full it is.
+/// Implements `df [-h] [PATH]...`.
 pub fn df(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "");
     let names = if args.words.is_empty() { vec!["/"] } else { args.words.clone() };
@@ -243,7 +237,7 @@ pub fn df(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `free`.
+/// Implements `free` with fixed figures.
 pub fn free(call: &mut Call<'_>) -> Outcome {
     call.say(
         "              total        used        free      shared  buff/cache   available\n\
@@ -253,7 +247,7 @@ pub fn free(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// `getent hosts NAME` and `getent passwd NAME`, as far as files tell.
+/// Implements `getent DATABASE NAME` from the files in `/etc` only.
 pub fn getent(call: &mut Call<'_>) -> Outcome {
     let [what, name] = call.args else { return Ok(1) };
     let file = format!("/etc/{what}");

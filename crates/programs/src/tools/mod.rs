@@ -1,8 +1,8 @@
-//! The programs that every machine may have, and that take no time.
+//! The standard utilities, which run in zero simulated time.
 //!
-//! Models coreutils, findutils, grep, sed and awk of GNU, and those of busybox. Each is a function
-//! of its arguments, the files and what it reads. One that reads is called again with more, until
-//! there is no more.
+//! Models GNU coreutils, findutils, grep, sed and awk, and their BusyBox versions. Each is a
+//! function of its arguments, the file system and stdin. One that reads stdin is called again with
+//! all input so far, until EOF.
 
 mod awk;
 mod chown;
@@ -26,34 +26,33 @@ use super::shell::state::Shell;
 use super::{Flavour, Stream, World};
 use orrery_api::Str;
 
-/// It wants to read more before it can say anything.
+/// The error that a utility returns when it needs more stdin before it can print.
 pub struct Wants;
 
-/// The exit code of a program.
+/// The exit code of a utility, or a request for more stdin.
 pub type Outcome = Result<i32, Wants>;
 
-/// A program.
+/// The entry point of a utility.
 pub type Tool = fn(&mut Call<'_>) -> Outcome;
 
-/// A program at work.
+/// One invocation of a utility.
 pub struct Call<'a> {
-    /// What it was called by.
+    /// The program name, without its directory.
     pub name: &'a str,
-    /// What it was given.
+    /// The arguments, without the program name.
     pub args: &'a [Str],
-    /// What is around it.
     pub world: &'a mut dyn World,
-    /// The shell that has called it.
+    /// The calling shell.
     pub shell: &'a Shell,
-    /// What it has read, if it has asked for that, and whether that is all.
+    /// The stdin read so far and whether it has reached EOF; `None` until the utility requests it.
     pub input: Option<(&'a str, bool)>,
-    /// What it has printed, in order.
+    /// The output so far, in order.
     pub said: Vec<(Stream, String)>,
-    /// Whether it does not care for what else there is to read.
+    /// Whether the utility exits without reading the rest of stdin.
     pub has_enough: bool,
 }
 
-/// Every program, in the order of names.
+/// All utilities, sorted by name for binary search.
 const TOOLS: &[(&str, Tool)] = &[
     ("[", test::test),
     ("arch", machine::arch),
@@ -129,31 +128,30 @@ const TOOLS: &[(&str, Tool)] = &[
     ("whoami", machine::whoami),
 ];
 
-/// The program that goes by `name`.
 pub fn find_tool(name: &str) -> Option<Tool> {
     TOOLS.binary_search_by(|(known, _)| known.cmp(&name)).ok().map(|at| TOOLS[at].1)
 }
 
-/// The names of all of them.
+/// Returns the names of all utilities.
 pub fn names() -> impl Iterator<Item = &'static str> {
     TOOLS.iter().map(|(name, _)| *name)
 }
 
-/// The words of a text, as a shell without variables reads them.
+/// Splits text into arguments at whitespace, without quoting or expansion.
 pub fn words_of(text: impl AsRef<str>) -> Vec<Str> {
     text.as_ref().split_whitespace().map(Str::from).collect()
 }
 
-/// Flags with one letter each that were given, their values, and the other words.
+/// Parsed arguments: single-letter flags with their values, and operands.
 pub struct Args<'a> {
     pub flags: Vec<(char, &'a str)>,
     pub words: Vec<&'a str>,
 }
 
 impl<'a> Args<'a> {
-    /// Reads words; the letters in `valued` take a value.
+    /// Parses arguments. The flags in `valued` take a value.
     pub fn of(args: &'a [Str], valued: &str) -> Self {
-        /// Long names of flags that have a short one.
+        /// Long flags and their short equivalents.
         const LONG: [(&str, char); 12] = [
             ("all", 'a'),
             ("count", 'c'),
@@ -202,19 +200,19 @@ impl<'a> Args<'a> {
         all
     }
 
-    /// Whether a flag was given.
+    /// Returns whether a flag is present.
     pub fn has(&self, letter: char) -> bool {
         self.flags.iter().any(|(flag, _)| *flag == letter)
     }
 
-    /// What was given with a flag, the last time.
+    /// Returns the value of the last occurrence of a flag.
     pub fn value(&self, letter: char) -> Option<&'a str> {
         self.flags.iter().rev().find(|(flag, _)| *flag == letter).map(|(_, value)| *value)
     }
 }
 
 impl<'a> Call<'a> {
-    /// Prints.
+    /// Prints to stdout.
     pub fn say(&mut self, text: impl Into<String>) {
         let text = text.into();
         if !text.is_empty() {
@@ -222,33 +220,32 @@ impl<'a> Call<'a> {
         }
     }
 
-    /// Complains, in a line that begins with its name.
+    /// Prints a line to stderr, prefixed with the program name.
     pub fn complain(&mut self, text: &str) {
         self.said.push((Stream::Err, format!("{}: {text}\n", self.name)));
     }
 
-    /// Complains about a file.
+    /// Prints `PATH: ERROR` to stderr, prefixed with the program name.
     pub fn blame(&mut self, path: &str, fault: Fault) {
         self.complain(&format!("{path}: {}", fault.text()));
     }
 
-    /// Complains and ends.
+    /// Prints an error and returns the exit code.
     pub fn fail(&mut self, code: i32, text: &str) -> Outcome {
         self.complain(text);
         Ok(code)
     }
 
-    /// Whether it is one of busybox's.
     pub fn is_busybox(&self) -> bool {
         self.world.place().flavour == Flavour::Busybox
     }
 
-    /// The whole path that a name means.
+    /// Resolves `name` against the working directory.
     pub fn path(&self, name: &str) -> String {
         whole(&self.shell.here, name)
     }
 
-    /// The text of a file.
+    /// Reads a file.
     pub fn read(&self, name: &str) -> Result<Str, Fault> {
         if let Some(text) = self.shell.read_given(name) {
             return Ok(text.clone());
@@ -264,18 +261,19 @@ impl<'a> Call<'a> {
         }
     }
 
-    /// What it has read so far.
+    /// Returns the stdin read so far.
     pub fn stream(&self) -> Result<&'a str, Wants> {
         self.input.map(|(text, _)| text).ok_or(Wants)
     }
 
-    /// All there is to read.
+    /// Returns all of stdin once it has reached EOF.
     pub fn all(&self) -> Result<&'a str, Wants> {
         self.input.filter(|(_, is_all)| *is_all).map(|(text, _)| text).ok_or(Wants)
     }
 
-    /// The texts of files with their names, or what is piped in where none is named; `complain`
-    /// says what is wrong with a file. The last says whether all were there.
+    /// Reads the named files, or stdin if there are none, and prints an error for each unreadable
+    /// file. With `streaming`, does not wait for EOF on stdin. Returns the names and contents, and
+    /// whether every file was read.
     pub fn texts(
         &mut self,
         names: &[&str],

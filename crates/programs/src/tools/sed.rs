@@ -1,12 +1,14 @@
-//! `sed`: replaces, prints and deletes lines. Models GNU sed with the commands people use.
+//! `sed`: the stream editor.
+//!
+//! Models GNU sed, with the commonly used commands.
 
 use super::{Args, Call, Outcome};
 use crate::BYTES_MAX;
 use crate::files::Kind;
 use crate::regex::Regex;
 
-/// `sed [-n] [-i] [-E] [-e SCRIPT] SCRIPT [FILE]...`; commands `s`, `y`, `p`, `d`, `q`, `=`, `a`,
-/// `i` and `c` with lines or patterns before them, separated by `;`.
+/// Implements `sed [-n] [-i] [-E] [-e SCRIPT] SCRIPT [FILE]...`. Supports the commands `s`, `y`,
+/// `p`, `d`, `q`, `=`, `a`, `i` and `c`, with line or regex addresses, separated by `;`.
 pub fn sed(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "ef");
     let mut words = args.words.clone();
@@ -49,8 +51,8 @@ pub fn sed(call: &mut Call<'_>) -> Outcome {
     Ok(if is_whole { 0 } else { 2 })
 }
 
-/// What a text becomes, and whether the rest of it does not matter. Nothing if it becomes more than
-/// is held.
+/// Runs the commands on `text`. Returns the output and whether `q` ran, or `None` if the output
+/// exceeds [`BYTES_MAX`].
 fn edited(edits: &[Edit], text: &str, is_silent: bool) -> Option<(String, bool)> {
     let mut out = String::new();
     let lines: Vec<&str> = text.lines().collect();
@@ -111,7 +113,7 @@ fn edited(edits: &[Edit], text: &str, is_silent: bool) -> Option<(String, bool)>
     Some((out, false))
 }
 
-/// One command of `sed`.
+/// A `sed` command with its address range.
 struct Edit {
     from: Option<Line>,
     to: Option<Line>,
@@ -119,7 +121,6 @@ struct Edit {
     what: What,
 }
 
-/// A line that is meant.
 enum Line {
     Number(usize),
     Last,
@@ -135,7 +136,7 @@ enum What {
     Insert(String),
     Change(String),
     Turn(Vec<char>, Vec<char>),
-    /// Which match is replaced: 0 is all of them.
+    /// `s`. `occurrence` is the match to replace, or 0 for all.
     Replace {
         regex: Regex,
         with: String,
@@ -228,12 +229,13 @@ impl Edit {
         Some((Self { from, to, is_negated, what }, rest))
     }
 
-    /// Whether the last line has to be known.
+    /// Returns whether the command uses the `$` address, which requires reading to EOF.
     fn needs_end(&self) -> bool {
         [&self.from, &self.to].iter().any(|line| matches!(line, Some(Line::Last)))
     }
 
-    /// Whether it is for this line; `within` says whether one of several lines has begun.
+    /// Returns whether the command applies to this line. `in_range` tracks whether its range is
+    /// active.
     fn is_for(&self, at: (usize, usize), text: &str, within: &mut bool) -> bool {
         let found = match (&self.from, &self.to) {
             (None, _) => true,
@@ -255,7 +257,7 @@ impl Edit {
     }
 }
 
-/// `/FROM/TO/FLAGS`.
+/// Parses the `/FROM/TO/FLAGS` of an `s` command.
 fn replacement(text: &str, extended: bool) -> Option<(What, &str)> {
     let border = text.chars().next()?;
     let (source, rest) = part(&text[border.len_utf8()..], border)?;
@@ -275,7 +277,7 @@ fn replacement(text: &str, extended: bool) -> Option<(What, &str)> {
     Some((What::Replace { regex, with, which, prints }, rest))
 }
 
-/// What stands before the next border, and what behind it. A border with a backslash is a letter.
+/// Splits at the next unescaped delimiter, and unescapes the delimiters before it.
 fn part(text: &str, border: char) -> Option<(String, &str)> {
     let (mut part, mut is_escaped) = (String::new(), false);
     for (at, c) in text.char_indices() {
@@ -291,8 +293,8 @@ fn part(text: &str, border: char) -> Option<(String, &str)> {
     None
 }
 
-/// A line with what matches turned into something else, if anything does. What becomes longer than
-/// is held is not put together to its end.
+/// Substitutes matches in a line, or returns `None` if nothing is replaced. Stops early once the
+/// result exceeds [`BYTES_MAX`].
 fn replaced(regex: &Regex, line: &str, with: &str, which: usize) -> Option<String> {
     let (mut out, mut from, mut count, mut has_changed) = (String::new(), 0, 0, false);
     while let Some(groups) = regex.find(line, from) {
@@ -355,9 +357,9 @@ mod tests {
         check("1a x", "1\n2\n", "1\nx\n2\n");
         check("y/ab/cd/", "abc\n", "cdc\n");
         check("2q", "1\n2\n3\n", "1\n2\n");
-        let edits = Edit::all("/b/p", false).expect("it is one");
+        let edits = Edit::all("/b/p", false).expect("valid script");
         assert_eq!(edited(&edits, "a\nb\n", true), Some(("b\n".to_owned(), false)));
-        let edits = Edit::all(&"s/.*/&&/;".repeat(60), false).expect("they are some");
+        let edits = Edit::all(&"s/.*/&&/;".repeat(60), false).expect("valid script");
         assert_eq!(edited(&edits, "abcd\n", false), None);
         assert!(Edit::all("x", false).is_none() && Edit::all("s/a/b", false).is_none());
     }

@@ -1,11 +1,13 @@
-//! `sort` and `uniq`. Models coreutils and busybox with the flags people use.
+//! `sort` and `uniq`.
+//!
+//! Models coreutils and BusyBox, with the commonly used flags.
 
 use std::cmp::Ordering;
 
 use super::{Args, Call, Outcome};
 use orrery_sim::SharedSort;
 
-/// `sort [-rnuhVf] [-k N[,N][nr]] [-t C] [FILE]...`.
+/// Implements `sort [-rnuhVf] [-k N[,N][nr]] [-t C] [FILE]...`.
 pub fn sort(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "kto");
     let (texts, is_whole) = call.texts(&args.words, false)?;
@@ -43,7 +45,7 @@ pub fn sort(call: &mut Call<'_>) -> Outcome {
     Ok(if is_whole { 0 } else { 2 })
 }
 
-/// What of a line is compared, and how.
+/// A sort key (`-k`): a range of fields and its ordering options.
 #[derive(Clone, Copy)]
 struct Key {
     first: usize,
@@ -53,7 +55,7 @@ struct Key {
 }
 
 impl Key {
-    /// Reads `2`, `2,3` or `2nr`.
+    /// Parses the value of `-k`, such as `2`, `2,3` or `2nr`. Returns `None` for other flags.
     fn of(flag: char, text: &str) -> Option<Self> {
         if flag != 'k' {
             return None;
@@ -106,7 +108,7 @@ impl Key {
     }
 }
 
-/// The number that a text begins with, with its unit.
+/// Parses the leading number of `text`, scaled by a `K`, `M` or `G` suffix.
 fn number(text: &str) -> f64 {
     let text = text.trim_start();
     let len = text.bytes().take_while(|b| b.is_ascii_digit() || matches!(b, b'-' | b'.')).count();
@@ -119,7 +121,7 @@ fn number(text: &str) -> f64 {
     text[..len].parse::<f64>().unwrap_or(0.0) * unit
 }
 
-/// `uniq [-cdui] [FILE]`.
+/// Implements `uniq [-cdui] [FILE]`.
 pub fn uniq(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "f");
     let (texts, is_whole) = call.texts(&args.words, false)?;

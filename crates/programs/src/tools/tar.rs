@@ -1,20 +1,20 @@
-//! `tar`: packs files into one text and takes them out again.
+//! `tar`: creates, lists and extracts archives.
 //!
-//! Models GNU's tar and busybox's as far as `kubectl cp` and people use them; archives are those of
-//! POSIX, so that real clients read them. Nothing is compressed, whatever is asked for.
+//! Models the parts of GNU and BusyBox tar that `kubectl cp` and typical commands use. Archives are
+//! POSIX ustar, so real clients can read them. Compression flags are ignored.
 
 use super::{Args, Call, Outcome};
 use crate::BYTES_MAX;
 use crate::files::{Entry, Fault, Kind, walk};
 use orrery_api::Str;
 
-/// What an archive is made of.
+/// The archive block size in bytes.
 const BLOCK: usize = 512;
 
-/// `tar c|x|t [-f ARCHIVE] [-C FOLDER] [NAME...]`.
+/// Implements `tar c|x|t [-f ARCHIVE] [-C DIR] [NAME...]`.
 pub fn tar(call: &mut Call<'_>) -> Outcome {
     let mut given = call.args.to_vec();
-    // The first word may lack its dash.
+    // The first argument may omit its dash.
     if let Some(first) = given.first_mut().filter(|first| !first.starts_with('-')) {
         *first = format!("-{first}").into();
     }
@@ -64,7 +64,7 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, here: &str, archive: Option<String
         let inside = if entry.is_folder() { walk(&*call.world, &path) } else { Vec::new() };
         let inside = inside.into_iter().map(|(below, entry)| (format!("{root}/{below}"), entry));
         for (name, entry) in std::iter::once((root.to_owned(), entry)).chain(inside) {
-            // A link is stored as what it leads to.
+            // A symlink is archived as its target.
             let entry = match entry.kind {
                 Kind::Link(_) => {
                     let path = crate::files::whole(here, &name);
@@ -94,7 +94,7 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, here: &str, archive: Option<String
     Ok(code)
 }
 
-/// Adds a file or a folder to an archive.
+/// Appends a file or directory to an archive.
 fn add(text: &mut String, name: &str, entry: &Entry) {
     let body = match &entry.kind {
         Kind::Text(text) => text.to_string(),
@@ -103,7 +103,7 @@ fn add(text: &mut String, name: &str, entry: &Entry) {
     };
     let is_folder = entry.is_folder();
     let name = if is_folder { format!("{name}/") } else { name.to_owned() };
-    // What is too long for the name goes before it.
+    // A name over 100 bytes is split across the prefix and name fields.
     let split = (name.len() > 100).then(|| name[..name.len().min(155)].rfind('/')).flatten();
     let (prefix, name) = split.map_or(("", &*name), |at| (&name[..at], &name[at + 1..]));
     let field = |text: &str, width: usize| {
@@ -128,13 +128,13 @@ fn add(text: &mut String, name: &str, entry: &Entry) {
         + &octal(0, 7)
         + &field(prefix, 155)
         + &"\0".repeat(12);
-    // The sum counts itself as spaces.
+    // The checksum field itself counts as eight spaces.
     let sum: u64 = before.bytes().chain(after.bytes()).map(u64::from).sum::<u64>() + 8 * 32;
     *text += &format!("{before}{sum:06o}\0 {after}{body}");
     *text += &"\0".repeat(body.len().next_multiple_of(BLOCK) - body.len());
 }
 
-/// The files and folders of an archive.
+/// Parses an archive into the name, mode and content of each file and directory.
 fn members(text: &str) -> Vec<(String, u16, Kind)> {
     let (mut rest, mut all) = (text.as_bytes(), Vec::new());
     while let Some((head, behind)) = rest.split_at_checked(BLOCK).filter(|(head, _)| head[0] != 0) {
@@ -151,7 +151,7 @@ fn members(text: &str) -> Vec<(String, u16, Kind)> {
         match head[156] {
             b'5' => all.push((name, octal(100, 8) as u16, Kind::Folder)),
             b'0' | 0 => all.push((name, octal(100, 8) as u16, Kind::Text(body.as_ref().into()))),
-            // What else there is says more about files than is kept here.
+            // Other entry types carry metadata that is not simulated.
             _ => {}
         }
         rest = behind.get(size.next_multiple_of(BLOCK)..).unwrap_or_default();
@@ -193,7 +193,7 @@ fn unpack(call: &mut Call<'_>, args: &Args<'_>, here: &str, text: &str) -> Outco
             code = 1;
             continue;
         }
-        // Who may not change that has made it all the same.
+        // A failure to set the mode does not fail the extraction.
         _ = call.world.set_mode(&path, mode);
     }
     Ok(code)

@@ -1,6 +1,6 @@
-//! `test`, `[` and `expr`: whether something holds, and what a sum comes to.
+//! `test`, `[` and `expr`: conditional and arithmetic expressions.
 //!
-//! Models POSIX test(1) and expr(1), with `=~` and patterns of bash's `[[`.
+//! Models POSIX test(1) and expr(1), plus `=~` and pattern matching from bash's `[[`.
 
 use super::{Call, Outcome};
 use crate::files::link_at;
@@ -8,7 +8,7 @@ use crate::glob;
 use crate::regex::Regex;
 use orrery_api::Str;
 
-/// `test EXPRESSION`, `[ EXPRESSION ]` and `[[ EXPRESSION ]]`.
+/// Implements `test EXPRESSION`, `[ EXPRESSION ]` and `[[ EXPRESSION ]]`.
 pub fn test(call: &mut Call<'_>) -> Outcome {
     let args: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let closing = match call.name {
@@ -28,7 +28,7 @@ pub fn test(call: &mut Call<'_>) -> Outcome {
 }
 
 fn either(call: &Call<'_>, args: &[&str]) -> Result<bool, String> {
-    // Four words or less say what they mean; in more, `-o` and `-a` stand between.
+    // For `test` and `[`, `-o` and `-a` are connectives only with more than three arguments.
     let parts = |args: &[&str], marks: [&str; 2]| {
         let at = args.iter().position(|arg| marks.contains(arg)).filter(|at| *at > 0)?;
         Some((at, args.len()))
@@ -61,7 +61,7 @@ fn alone(call: &Call<'_>, flag: &str, of: &str) -> Result<bool, String> {
     let place = call.world.place();
     let may = |bit: u16| {
         entry().is_some_and(|entry| {
-            // Not even root runs what nobody may run.
+            // Even root cannot execute a file that has no execute bit.
             let is_inert = bit == 1 && entry.mode & 0o111 == 0;
             !is_inert && entry.allows((place.user, place.group), &place.groups, bit)
         })
@@ -120,7 +120,7 @@ fn two(call: &Call<'_>, left: &str, operator: &str, right: &str) -> Result<bool,
     })
 }
 
-/// `expr A + B`, from left to right with the usual order of sums.
+/// Implements `expr`: `length`, `substr`, `:` and arithmetic with the usual precedence.
 pub fn expr(call: &mut Call<'_>) -> Outcome {
     let args: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let value = match &args[..] {
@@ -155,7 +155,7 @@ pub fn expr(call: &mut Call<'_>) -> Outcome {
     Ok(code)
 }
 
-/// A sum in which names stand for nothing.
+/// An empty variable scope for evaluating `expr` arithmetic.
 struct Shellless;
 
 impl crate::shell::sum::Names for Shellless {

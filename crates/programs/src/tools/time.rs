@@ -1,11 +1,11 @@
-//! The programs that tell the time: `date`, `uptime`.
+//! `date` and `uptime`.
 //!
-//! Models coreutils and busybox. The zone is UTC, as in containers.
+//! Models coreutils and BusyBox. The time zone is UTC, as in containers.
 
 use super::{Args, Call, Outcome};
 use orrery_api::{Timestamp, parse_rfc3339};
 
-/// `date [-u] [-d TIME] [+FORMAT]`.
+/// Implements `date [-u] [-d TIME] [+FORMAT]`.
 pub fn date(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "ds");
     let now = Timestamp::at(call.world.now());
@@ -28,7 +28,7 @@ pub fn date(call: &mut Call<'_>) -> Outcome {
     Ok(0)
 }
 
-/// Reads `@SECONDS`, a time as the API writes it, `now`, `yesterday`, `tomorrow` or `2 hours ago`.
+/// Parses `@SECONDS`, an RFC 3339 date or time, `now`, `yesterday`, `tomorrow` or `2 hours ago`.
 fn read(text: &str, now: Timestamp) -> Option<Timestamp> {
     if let Some(seconds) = text.strip_prefix('@') {
         return seconds.parse().ok().map(Timestamp);
@@ -59,7 +59,7 @@ fn read(text: &str, now: Timestamp) -> Option<Timestamp> {
 }
 
 fn shown(format: &str, time: Timestamp, nanos: u64) -> String {
-    // Sat, 21 Nov 2026 23:48:43 +0000
+    // The fields are sliced from text such as `Sat, 21 Nov 2026 23:48:43 +0000`.
     let rfc = time.rfc1123();
     let part = |range: std::ops::Range<usize>| rfc.get(range).unwrap_or_default();
     let short = |text: &str| format!("{:>2}", text.trim_start_matches('0'));
@@ -97,7 +97,6 @@ fn shown(format: &str, time: Timestamp, nanos: u64) -> String {
     out
 }
 
-/// `uptime`.
 pub fn uptime(call: &mut Call<'_>) -> Outcome {
     let clock = shown("%T", Timestamp::at(call.world.now()), 0);
     call.say(format!(" {clock} up 1 day,  0 users,  load average: 0.00, 0.00, 0.00\n"));

@@ -1,14 +1,14 @@
-//! The words of an awk program: names, texts in quotes, expressions between slashes.
+//! The awk lexer: identifiers, string literals and regex literals.
 //!
 //! Models the tokens of POSIX awk.
 
-/// The name that is next.
+/// Returns the identifier at the start of `text`, or an empty string.
 pub fn name_of(text: &str) -> &str {
     let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len());
     if text.starts_with(|c: char| c.is_ascii_digit()) { "" } else { &text[..end] }
 }
 
-/// The text in quotes that is next, and how long it is with them.
+/// Parses the string literal at the start of `text`. Returns its value and its length with quotes.
 pub fn quoted(text: &str, mark: char) -> Option<(String, usize)> {
     let (mut out, mut letters) = (String::new(), text.char_indices().skip(1));
     while let Some((at, c)) = letters.next() {
@@ -28,7 +28,7 @@ pub fn quoted(text: &str, mark: char) -> Option<(String, usize)> {
     None
 }
 
-/// How long the expression between slashes is with them.
+/// Returns the length of the regex literal at the start of `text`, with its slashes.
 pub fn slashed(text: &str) -> Option<usize> {
     let mut letters = text.char_indices().skip(1);
     while let Some((at, c)) = letters.next() {

@@ -1,7 +1,7 @@
-//! `awk`: what is printed of lines, and counted over them.
+//! `awk`: pattern scanning and text processing.
 //!
-//! Models POSIX awk as people use it behind other commands: patterns, fields, variables, lists,
-//! sums, loops, `printf` and the functions for texts.
+//! Models POSIX awk as commonly used in pipelines: patterns, fields, variables, arrays, arithmetic,
+//! loops, `printf` and string functions.
 
 mod lex;
 mod parse;
@@ -10,7 +10,7 @@ mod value;
 
 use super::{Args, Call, Outcome};
 
-/// `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE]...`.
+/// Implements `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE]...`.
 pub fn awk(call: &mut Call<'_>) -> Outcome {
     let args = Args::of(call.args, "Fvf");
     let mut words = args.words.clone();

@@ -1,40 +1,38 @@
-//! The grammar of awk.
+//! The awk parser.
 //!
-//! Invariant: depth is bounded, so that no program can exhaust the stack.
+//! Invariant: nesting depth is bounded, so that no program can overflow the stack.
 
 use super::lex::{name_of, quoted, slashed};
 use crate::regex::Regex;
 
-/// Brackets within brackets at most.
+/// Maximum nesting depth.
 const DEPTH_MAX: u32 = 50;
 
-/// A program.
+/// A parsed awk program.
 #[derive(Default)]
 pub struct Program {
     pub begin: Vec<Step>,
-    /// What is done with each line, and when.
+    /// The pattern-action rules applied to each line.
     pub rules: Vec<(When, Vec<Step>)>,
     pub end: Vec<Step>,
-    /// Whether it reads at all.
     pub reads: bool,
 }
 
-/// For which lines something is done.
+/// The pattern of a rule.
 pub enum When {
     Always,
     If(Expr),
-    /// From one to another.
+    /// A range pattern.
     Between(Expr, Expr),
 }
 
-/// Something that is done.
 pub enum Step {
     Print(Vec<Expr>),
     Printf(Vec<Expr>),
     Do(Expr),
     If(Expr, Vec<Step>, Vec<Step>),
     While(Expr, Vec<Step>),
-    /// What comes first, the condition, what comes after each round, and what is done.
+    /// `for (;;)`: initializer, condition, update and body.
     For(Vec<Step>, Option<Expr>, Vec<Step>, Vec<Step>),
     Each(String, String, Vec<Step>),
     Delete(String, Option<Expr>),
@@ -44,7 +42,6 @@ pub enum Step {
     Continue,
 }
 
-/// Something that has a value.
 pub enum Expr {
     Number(f64),
     Text(String),
@@ -53,7 +50,7 @@ pub enum Expr {
     Field(Box<Expr>),
     Item(String, Box<Expr>),
     Set(Box<Expr>, &'static str, Box<Expr>),
-    /// By how much it is changed, and whether its value is the one before.
+    /// `++` or `--`: the target, the delta and whether it is postfix.
     Step(Box<Expr>, f64, bool),
     Two(&'static str, Box<Expr>, Box<Expr>),
     Not(Box<Expr>),
@@ -63,7 +60,7 @@ pub enum Expr {
     Call(String, Vec<Expr>),
 }
 
-/// Operators by how loosely they bind, the loosest first; an empty one puts texts together.
+/// Binary operators by precedence, lowest first. The empty one is concatenation.
 const LEVELS: [&[&str]; 7] = [
     &["||"],
     &["&&"],
@@ -76,7 +73,7 @@ const LEVELS: [&[&str]; 7] = [
 
 type Read<T> = Result<T, String>;
 
-/// Reads a program; an error is the text near which it makes no sense.
+/// Parses a program. An error holds the text near the syntax error.
 pub fn parse(text: &str) -> Read<Program> {
     let mut parser = Parser { text, at: 0, depth: 0 };
     let mut program = Program::default();
@@ -129,7 +126,7 @@ impl<'a> Parser<'a> {
         self.at = self.text.len() - rest.len();
     }
 
-    /// Passes over what separates steps.
+    /// Skips whitespace, semicolons and comments between statements.
     fn gap(&mut self) {
         let rest = self.rest().trim_start_matches([' ', '\t', '\r', '\n', ';']);
         self.at = self.text.len() - rest.len();
@@ -174,7 +171,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// One step, or several in braces.
+    /// Parses a single statement or a block.
     fn body(&mut self) -> Read<Vec<Step>> {
         let rest = self.rest().trim_start_matches([' ', '\t', '\n']);
         self.at = self.text.len() - rest.len();
@@ -282,7 +279,7 @@ impl<'a> Parser<'a> {
         Ok(Step::For(first, condition, after, self.body()?))
     }
 
-    /// Whether a step ends here.
+    /// Returns whether the statement ends here.
     fn is_over(&mut self) -> bool {
         self.blanks();
         self.rest().is_empty() || self.rest().starts_with([';', '\n', '}', ')', '|', '>'])
@@ -293,7 +290,7 @@ impl<'a> Parser<'a> {
         if self.is_over() {
             return Ok(all);
         }
-        // `print (a, b)` prints both.
+        // `print (a, b)` is a parenthesized argument list.
         let before = self.at;
         if self.takes("(") {
             loop {
@@ -348,7 +345,7 @@ impl<'a> Parser<'a> {
             self.blanks();
             let rest = self.rest();
             if operators[0].is_empty() {
-                // What stands beside one another is put together.
+                // Adjacent expressions are concatenated.
                 let begins = |c: char| c.is_alphanumeric() || "_$\"(-!".contains(c);
                 let is_other = ["!=", "!~", "-="].iter().any(|it| rest.starts_with(it));
                 if !rest.starts_with(begins) || name_of(rest) == "in" || is_other {

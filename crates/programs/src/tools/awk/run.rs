@@ -1,6 +1,6 @@
-//! Running a program of awk over lines.
+//! The awk interpreter.
 //!
-//! Invariant: no program does more than [`STEPS_MAX`] things.
+//! Invariant: a program is aborted after [`STEPS_MAX`] steps.
 
 use super::parse::{Expr, Program, Step, When};
 use super::value::Val;
@@ -10,26 +10,25 @@ use crate::{BYTES_MAX, replaced};
 use orrery_api::Str;
 use orrery_sim::VecMap;
 
-/// How much is done before a program counts as one that never ends.
+/// Step budget after which a program is treated as non-terminating.
 const STEPS_MAX: u32 = 300_000;
-/// How many bytes of text count as much as one step.
+/// Bytes of string data that cost one step.
 const BYTES_PER_STEP: usize = 1024;
 
-/// A program at work.
 pub struct Run<'a> {
     program: &'a Program,
     names: VecMap<String, Val>,
     lists: VecMap<String, VecMap<String, Val>>,
     fields: Vec<String>,
     line: String,
-    /// What it has printed.
+    /// The output so far.
     pub out: String,
-    /// Whether it has ended before all was read.
+    /// Whether a rule ran `exit` before the end of input.
     pub has_ended: bool,
     steps: u32,
 }
 
-/// What makes a program go elsewhere.
+/// Non-local control flow.
 enum Stop {
     Next,
     Exit(i32),
@@ -56,12 +55,12 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Sets a variable to what was given from outside.
+    /// Sets a variable from the command line.
     pub fn set(&mut self, name: &str, value: &str) {
         self.names.insert(name.to_owned(), Val::Read(value.to_owned()));
     }
 
-    /// Runs it over texts. Returns its exit code.
+    /// Runs the program on the inputs and returns its exit code.
     pub fn whole(&mut self, texts: &[&str]) -> i32 {
         let flow = self.lines(texts);
         let code = match flow {
@@ -125,7 +124,7 @@ impl<'a> Run<'a> {
         steps.iter().try_for_each(|step| self.step(step))
     }
 
-    // long: one arm for each kind of step.
+    // long: one arm for each kind of statement.
     fn step(&mut self, step: &'a Step) -> Flow {
         self.steps = self.steps.saturating_add(1);
         if self.steps > STEPS_MAX || self.out.len() > BYTES_MAX {
@@ -200,7 +199,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// A round of a loop; whether there may be another.
+    /// Runs one loop iteration. Returns whether the loop continues.
     fn round(&mut self, body: &'a [Step]) -> Result<bool, Stop> {
         self.steps = self.steps.saturating_add(1);
         if self.steps > STEPS_MAX {
@@ -224,7 +223,7 @@ impl<'a> Run<'a> {
         })
     }
 
-    /// What an expression comes to. Nothing more is found for a program that has done too much.
+    /// Evaluates an expression. Returns an empty value once the step budget is used up.
     fn value(&mut self, value: &Expr) -> Val {
         if self.steps > STEPS_MAX {
             return Val::Read(String::new());
@@ -234,7 +233,7 @@ impl<'a> Run<'a> {
         found
     }
 
-    /// Counts work by the bytes it was done with.
+    /// Charges the step budget for processing `bytes` of data.
     fn count(&mut self, bytes: usize) {
         let steps = u32::try_from(bytes / BYTES_PER_STEP).unwrap_or(u32::MAX);
         self.steps = self.steps.saturating_add(steps);
@@ -319,7 +318,7 @@ impl<'a> Run<'a> {
     }
 
     fn put(&mut self, target: &Expr, value: Val) {
-        /// More fields than that have no line.
+        /// Maximum field index that can be assigned.
         const FIELDS_MAX: usize = 10_000;
         match target {
             Expr::Name(name) => _ = self.names.insert(name.clone(), value),

@@ -1,13 +1,12 @@
-//! What awk works with: numbers and texts, each of which can be the other.
+//! awk values: numbers and strings, with implicit conversion between them.
 
 use std::cmp::Ordering;
 
-/// A value.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Val {
     Num(f64),
     Text(String),
-    /// A text that was read: a number if it looks like one.
+    /// A string from input ("strnum"), treated as a number if it parses as one.
     Read(String),
 }
 
@@ -26,7 +25,7 @@ impl Val {
         }
     }
 
-    /// How many bytes of text it holds.
+    /// Returns the string length in bytes, or 0 for a number.
     pub fn size(&self) -> usize {
         match self {
             Self::Num(_) => 0,
@@ -65,7 +64,7 @@ fn is_number(text: &str) -> bool {
         || text.starts_with(|c: char| "+-.0123456789".contains(c)) && text.parse::<f64>().is_ok()
 }
 
-/// The number that a text begins with.
+/// Parses the leading number of `text`, defaulting to 0.
 fn number(text: &str) -> f64 {
     let text = text.trim_start();
     let mut len = 0;
@@ -82,7 +81,7 @@ fn number(text: &str) -> f64 {
     text[..len].parse().unwrap_or(0.0)
 }
 
-/// A number as it is printed: whole ones without a point, others with six digits.
+/// Formats a number: integers without a decimal point, others with six digits.
 fn shown(number: f64) -> String {
     if number == number.trunc() && number.abs() < 1e16 {
         return format!("{}", number as i64);

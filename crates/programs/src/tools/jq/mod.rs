@@ -1,6 +1,6 @@
-//! `jq`: takes JSON apart and puts it together.
+//! `jq`: the JSON processor.
 //!
-//! Models jq 1.7 as people use it behind `kubectl -o json`. Departure: the keys of every map are
+//! Models jq 1.7 as commonly used on `kubectl -o json` output. Departure: object keys are always
 //! sorted.
 
 mod parse;
@@ -10,7 +10,7 @@ use super::{Args, Call, Outcome};
 use orrery_api::{Str, Value};
 use orrery_manifest as manifest;
 
-/// `jq [-r] [-c] [-n] [-s] [-e] [--arg NAME VALUE] FILTER [FILE]...`.
+/// Implements `jq [-r] [-c] [-n] [-s] [-e] [--arg NAME VALUE] FILTER [FILE]...`.
 pub fn jq(call: &mut Call<'_>) -> Outcome {
     let (mut given, mut names, mut rest) = (Vec::new(), Vec::new(), call.args.iter());
     while let Some(arg) = rest.next() {
@@ -74,7 +74,7 @@ pub fn jq(call: &mut Call<'_>) -> Outcome {
     Ok(i32::from(args.has('e') && is_nothing))
 }
 
-/// The values of a text: one, or one in each line.
+/// Parses the input as one JSON value, or else as one value per line.
 fn values(text: &str) -> Result<Vec<Value>, String> {
     if let Ok(value) = manifest::parse_json(text) {
         return Ok(vec![value]);
@@ -106,7 +106,7 @@ mod tests {
     fn filters_are_applied() {
         let pods = r#"{"items": [{"metadata": {"name": "web", "labels": {"app": "a"}}, "n": 1},
             {"metadata": {"name": "db"}, "n": 3}]}"#;
-        let input = manifest::parse_json(pods).expect("it is JSON");
+        let input = manifest::parse_json(pods).expect("valid JSON");
         let check = |source: &str, expected: &str| {
             let filter = parse::parse(source).unwrap_or_else(|near| panic!("{source}: {near}"));
             let found = run::Run::new(&[]).all(&filter, &input);

@@ -1,20 +1,20 @@
-//! The grammar of jq.
+//! The jq parser.
 //!
-//! Invariant: depth is bounded, so that no filter can exhaust the stack.
+//! Invariant: nesting depth is bounded, so that no filter can overflow the stack.
 
 use orrery_api::{Str, Value};
 
-/// Brackets within brackets at most.
+/// Maximum nesting depth.
 const DEPTH_MAX: u32 = 50;
 
-/// A filter: from one value to none, one or several.
+/// A filter, which maps one input to zero or more outputs.
 #[derive(Clone, Debug)]
 pub enum Filter {
     This,
     Every,
     Known(Value),
     Name(Str),
-    /// A text, put together from what filters find.
+    /// An interpolated string: the concatenated outputs of these filters.
     Text(Vec<Filter>),
     Field(Box<Filter>, Box<Filter>),
     Each(Box<Filter>),
@@ -30,7 +30,7 @@ pub enum Filter {
     Call(Str, Vec<Filter>),
 }
 
-/// Operators by how loosely they bind, the loosest first.
+/// Binary operators by precedence, lowest first.
 const LEVELS: [&[&str]; 6] = [
     &["//"],
     &["or"],
@@ -42,7 +42,7 @@ const LEVELS: [&[&str]; 6] = [
 
 type Read<T> = Result<T, String>;
 
-/// Reads a filter; an error is what makes no sense.
+/// Parses a filter. An error describes the unexpected input.
 pub fn parse(text: &str) -> Read<Filter> {
     let mut parser = Parser { rest: text, depth: 0 };
     let filter = parser.pipe()?;
@@ -89,14 +89,14 @@ impl<'a> Parser<'a> {
     fn pipe(&mut self) -> Read<Filter> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err("so many brackets".to_owned());
+            return Err("nesting depth".to_owned());
         }
         let mut all = vec![self.comma()?];
         while !self.rest.trim_start().starts_with("|=") && self.takes("|") {
             all.push(self.comma()?);
         }
         self.depth -= 1;
-        let last = all.pop().expect("there is one");
+        let last = all.pop().expect("a pipe has at least one filter");
         Ok(all
             .into_iter()
             .rev()
@@ -151,7 +151,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// What stands in `[…]`, of which the first letter is taken.
+    /// Parses an index, slice or iterator `[…]`, after the opening bracket.
     fn index(&mut self, of: Filter) -> Read<Filter> {
         if self.takes("]") {
             return Ok(Filter::Each(of.into()));

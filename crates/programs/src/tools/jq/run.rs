@@ -1,6 +1,6 @@
-//! What the filters of jq find.
+//! The jq evaluator.
 //!
-//! Invariant: no filter does more than [`STEPS_MAX`] things.
+//! Invariant: a filter is aborted after [`STEPS_MAX`] steps.
 
 use std::cmp::Ordering;
 
@@ -10,12 +10,11 @@ use crate::regex::Regex;
 use orrery_api::{Str, Value, base64};
 use orrery_sim::SharedSort;
 
-/// How much is done before a filter counts as one that never ends.
+/// Step budget after which a filter is treated as non-terminating.
 const STEPS_MAX: usize = 1_000_000;
 
 type Found = Result<Vec<Value>, String>;
 
-/// A filter at work.
 pub struct Run<'a> {
     names: &'a [(Str, Value)],
     steps: usize,
@@ -26,14 +25,14 @@ impl<'a> Run<'a> {
         Self { names, steps: 0 }
     }
 
-    /// All that a filter finds in a value.
+    /// Evaluates a filter and returns all its outputs.
     pub fn all(&mut self, filter: &Filter, input: &Value) -> Found {
         let found = self.found(filter, input)?;
-        // What is long counts as more than one thing.
+        // Large values cost extra steps.
         let steps = 1 + found.iter().map(length).sum::<usize>();
         self.steps = self.steps.saturating_add(steps);
         if self.steps > STEPS_MAX {
-            return Err("this takes too long".to_owned());
+            return Err("step limit exceeded".to_owned());
         }
         Ok(found)
     }
@@ -147,7 +146,7 @@ impl<'a> Run<'a> {
         }])
     }
 
-    /// The items of a list with what a filter finds in each, sorted by that.
+    /// Returns the `(key, item)` pairs of an array, sorted by the key that `by` computes.
     fn keyed(&mut self, by: Option<&Filter>, input: &Value) -> Result<Vec<(Value, Value)>, String> {
         let mut all = Vec::new();
         for item in items(input)? {
@@ -186,7 +185,7 @@ impl<'a> Run<'a> {
         simple(name, input, &arg).map(|value| vec![value])
     }
 
-    /// Functions of lists and maps.
+    /// Evaluates a builtin over arrays and objects. Returns `None` if `name` is not one.
     fn listed(
         &mut self,
         name: &str,
@@ -245,7 +244,7 @@ impl<'a> Run<'a> {
     }
 }
 
-/// How much there is of a value at its surface: items, or pieces of text.
+/// Returns the step cost of a value: its array length, or its string length in chunks.
 fn length(value: &Value) -> usize {
     const PIECE: usize = 64;
     match value {
@@ -259,7 +258,7 @@ fn is_true(value: &Value) -> bool {
     !matches!(value, Value::Null | Value::Bool(false))
 }
 
-/// A text as it is, anything else as JSON.
+/// Returns a string unquoted, and any other value as JSON.
 fn plain(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_json(), str::to_owned)
 }
@@ -386,7 +385,7 @@ fn sum(operator: &str, left: &Value, right: &Value) -> Result<Value, String> {
     }
 }
 
-/// Functions of one value and one argument.
+/// Evaluates a builtin that takes the input and at most one value.
 // long: one arm for each function.
 fn simple(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
     let text = || input.as_str().ok_or_else(|| format!("{} is not a string", kind(input)));
@@ -426,7 +425,7 @@ fn simple(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
         "join" => {
             let parts: Vec<String> = items(input)?.iter().map(plain).collect();
             if parts.len().saturating_mul(given.len()) > BYTES_MAX {
-                return Err("this is too long".to_owned());
+                return Err("result is too long".to_owned());
             }
             made(parts.join(given))
         }
@@ -442,14 +441,14 @@ fn simple(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
             contains(whole, part).into()
         }
         "test" => {
-            let regex = Regex::new(given, true, false).ok_or("this is no expression")?;
+            let regex = Regex::new(given, true, false).ok_or("invalid regular expression")?;
             regex.is_in(text()?).into()
         }
         "tostring" => made(plain(input)),
         "tonumber" => match input {
             Value::Str(text) => match text.parse::<i64>() {
                 Ok(number) => Value::Int(number),
-                Err(_) => Value::Float(text.parse().map_err(|_| format!("{text} is no number"))?),
+                Err(_) => Value::Float(text.parse().map_err(|_| format!("{text} is not numeric"))?),
             },
             other => other.clone(),
         },
