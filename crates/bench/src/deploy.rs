@@ -1,4 +1,4 @@
-//! A Deployment of 1,000 pods on 3 masters and 100 whole kubelets, and the same cluster at rest.
+//! Deployment benchmarks: 1,000 pods on 3 masters and 100 full kubelets, then that cluster idle.
 
 use std::time::Duration;
 
@@ -8,11 +8,11 @@ use orrery_cluster::{Cluster, Command, Config, Machine, Resource, Session, Style
 const WORKERS: usize = 100;
 const REPLICAS: usize = 1000;
 
-/// The cluster once all its pods run.
+/// The cluster after all its pods are running.
 #[derive(Clone, Debug)]
 pub struct Deployed {
     session: Session,
-    /// How many seconds of a real clock it took, from `apply` on.
+    /// Wall-clock seconds from `apply` until all pods were running.
     pub seconds: f64,
 }
 
@@ -28,9 +28,9 @@ impl Deployed {
         Self { session, seconds }
     }
 
-    /// How many simulated seconds pass in one of a real clock, while nobody does anything.
+    /// Returns simulated seconds per wall-clock second for the idle cluster.
     pub fn idle(&mut self, meter: Meter) -> f64 {
-        // What the deployment leaves to be done is over by then.
+        // Work left over from the rollout finishes before the measurement starts.
         play(&mut self.session, Duration::from_secs(60));
         let span = Duration::from_secs(600);
         let ((), seconds) = meter.time(|| play(&mut self.session, span));
@@ -38,8 +38,8 @@ impl Deployed {
     }
 }
 
-/// A bare cluster in which many pods are made: as in upstream's own tests of large clusters, with
-/// more requests a second than the defaults, which would take hours.
+/// Returns a bare cluster configuration for creating many pods. As in upstream's scalability tests,
+/// client rate limits are raised; the defaults would take hours.
 pub fn busy(workers: usize) -> Config {
     let mut config = Config { masters: 3, ..Config::bare(1, workers) };
     config.costs.controllers.rate_factor = 50;
@@ -47,22 +47,22 @@ pub fn busy(workers: usize) -> Config {
     config
 }
 
-/// Lets time pass.
+/// Advances simulated time by `span`.
 pub fn play(session: &mut Session, span: Duration) {
     session.play(session.cluster().now() + span, u64::MAX);
 }
 
-/// Lets time pass until something is so. Panics when it is not within `limit`: a figure of
-/// something that did not happen would be worth nothing.
+/// Advances simulated time until `condition` holds. Panics after `limit`, since the measurement
+/// would be meaningless.
 pub fn play_until(session: &mut Session, limit: Duration, is_so: impl Fn(&Cluster) -> bool) {
     let end = session.cluster().now() + limit;
     while !is_so(session.cluster()) {
-        assert!(session.cluster().now() < end, "the cluster does not come to what is measured");
+        assert!(session.cluster().now() < end, "timed out waiting for the condition");
         play(session, Duration::from_millis(100));
     }
 }
 
-/// Writes a manifest down and applies it.
+/// Writes a manifest to a file and runs `kubectl apply` on it.
 pub fn apply(session: &mut Session, name: &str, manifest: &str) {
     let name = format!("{name}.yaml");
     let line = format!("kubectl apply -f {name}");
@@ -70,8 +70,8 @@ pub fn apply(session: &mut Session, name: &str, manifest: &str) {
     session.execute(Command::Type { line });
 }
 
-/// Whether the namespace `default` has so many pods and all of them run. Asked again and again
-/// while the cluster is measured, so that it ends at the first that does not.
+/// Returns whether the `default` namespace has exactly `count` pods, all running. It is polled
+/// during measurements, so it stops at the first pod that is not running.
 pub fn runs(cluster: &Cluster, count: usize) -> bool {
     let Some(pods) = cluster.collection(Resource::PODS) else { return false };
     let mut phases = pods.in_namespace("default").map(|pod| pod.field("status.phase"));
@@ -79,7 +79,7 @@ pub fn runs(cluster: &Cluster, count: usize) -> bool {
         && pods.in_namespace("default").count() == count
 }
 
-/// The manifest of a Deployment.
+/// Returns a Deployment manifest.
 pub fn deployment(name: &str, replicas: usize, image: &str) -> String {
     format!(
         "apiVersion: apps/v1

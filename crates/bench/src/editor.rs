@@ -1,32 +1,32 @@
-//! A keystroke in a manifest of 5,000 lines, until it is known what is wrong with the text.
+//! Editor benchmark: the time from a keystroke to diagnostics in a 5,000-line manifest.
 
 use super::{Meter, percentile};
 use orrery_manifest::Diagnoser;
 
 const LINES: usize = 5000;
-/// How many lines each application of the manifest has.
+/// The number of lines per application in the manifest.
 const LINES_EACH: usize = 36;
-/// A line that is wrong, in the middle of the text, …
+/// An invalid line inserted in the middle of the manifest.
 const MISTAKE: &str = "owner: shop\n";
-/// … and what somebody types before it, which does not mend it.
+/// The text typed in front of the invalid line, which stays invalid.
 pub const TYPED: &str = "the_name_of_the_department_that_is_to_be_asked_about_the_shop_and_of_its_";
 
-/// What a keystroke takes, in milliseconds: the 95th percentile.
+/// Returns the 95th percentile of the time per keystroke, in milliseconds.
 pub fn keystroke_ms(meter: Meter) -> f64 {
     let mut diagnoser = Diagnoser::default();
     let mut spent: Vec<f64> = keystrokes()
         .map(|text| {
             let (found, seconds) = meter.time(|| diagnoser.diagnose(&text));
-            assert!(!found.is_empty(), "what is measured is that a mistake is found");
+            assert!(!found.is_empty(), "the invalid line must be diagnosed");
             seconds * 1000.0
         })
-        // The first is the text as it is opened.
+        // The first text is the initial load, not a keystroke.
         .skip(1)
         .collect();
     percentile(&mut spent, 95)
 }
 
-/// The text as it is opened, then after each letter of [`TYPED`].
+/// Returns the initial text, then the text after each character of [`TYPED`].
 pub fn keystrokes() -> impl Iterator<Item = String> {
     let text = manifest();
     let middle = text.match_indices("\nspec:").nth(LINES / LINES_EACH).expect("a middle").0 + 1;
@@ -34,7 +34,7 @@ pub fn keystrokes() -> impl Iterator<Item = String> {
         .map(move |count| [&text[..middle], &TYPED[..count], MISTAKE, &text[middle..]].concat())
 }
 
-/// Deployments and their Services, as a course's whole folder in one file.
+/// Builds one manifest of many Deployments and Services, like a course's whole directory.
 fn manifest() -> String {
     (0..LINES.div_ceil(LINES_EACH)).map(application).collect()
 }

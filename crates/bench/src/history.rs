@@ -1,4 +1,4 @@
-//! Ten minutes of a teaching-size cluster in which a lot happens, and going back into them.
+//! History benchmarks: ten eventful minutes of a teaching-size cluster, and seeks within them.
 
 use std::time::Duration;
 
@@ -26,11 +26,11 @@ impl History {
         Self { session, start, events_per_second: events as f64 / seconds }
     }
 
-    /// The 95th percentile of what a seek takes, in milliseconds.
+    /// Returns the 95th percentile of the seek time, in milliseconds.
     pub fn seek_ms(&mut self, meter: Meter) -> f64 {
         let mut state = 1_u64;
         let seek = |_| {
-            // Knuth's generator: any moments do, as long as they are the same ones every time.
+            // Knuth's LCG picks arbitrary but reproducible times.
             state = state
                 .wrapping_mul(6_364_136_223_846_793_005)
                 .wrapping_add(1_442_695_040_888_963_407);
@@ -45,7 +45,7 @@ impl History {
     }
 }
 
-/// Five rollouts, one node that is lost and comes back, one change of the leader of etcd.
+/// Runs five rollouts, one node outage and recovery, and one etcd leader change.
 fn live(session: &mut Session, start: Time) {
     let at = |session: &mut Session, second: u64| {
         session.play(start + Duration::from_secs(second), u64::MAX);

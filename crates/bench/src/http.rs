@@ -1,7 +1,7 @@
-//! Requests over HTTP at 10,000 objects: how many a second the simulation answers.
+//! HTTP benchmarks: API requests per second with 10,000 objects stored.
 //!
-//! Counted is what a request costs on its whole way, network, store and documents included, while
-//! simulated time is let pass as fast as it can.
+//! The measurement covers a request's whole path, including network, storage and serialization,
+//! while simulated time runs as fast as possible.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ pub struct Http {
 }
 
 const OBJECTS: usize = 10_000;
-/// Requests under way at once, each over a line of its own.
+/// The number of concurrent requests, each on its own connection.
 const AT_ONCE: usize = 64;
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
@@ -33,20 +33,20 @@ impl Http {
         http
     }
 
-    /// Objects read, one a request.
+    /// Returns single-object GETs per second.
     pub fn gets_per_second(&mut self, meter: Meter) -> f64 {
         let gets: Vec<HttpRequest> =
             (0..2000).map(|n| HttpRequest::get(&format!("{CONFIG_MAPS}/map-{}", n * 4))).collect();
         self.per_second(meter, gets)
     }
 
-    /// Lists of all objects.
+    /// Returns full LISTs per second.
     pub fn lists_per_second(&mut self, meter: Meter) -> f64 {
         let list = HttpRequest::get(&format!("{CONFIG_MAPS}?resourceVersion=0"));
         self.per_second(meter, vec![list; 10])
     }
 
-    /// Objects created, one a request.
+    /// Returns creates per second.
     pub fn creates_per_second(&mut self, meter: Meter) -> f64 {
         let count = 1000;
         meter.time(|| self.create(count)).1.recip() * count as f64
@@ -66,7 +66,7 @@ impl Http {
         self.ask(creates, 201);
     }
 
-    /// Has everything asked and answered with `code`.
+    /// Sends all requests and asserts that each response has status `code`.
     fn ask(&mut self, requests: Vec<HttpRequest>, code: u16) {
         for some in requests.chunks(AT_ONCE) {
             for (line, request) in (0..).zip(some) {
@@ -82,7 +82,7 @@ impl Http {
                 for heard in self.cluster.outside().since(self.heard) {
                     match &heard.what {
                         Word::Answer(_, answer) => assert_eq!(answer.code, code, "{}", answer.body),
-                        other => panic!("not an answer: {other:?}"),
+                        other => panic!("not a response: {other:?}"),
                     }
                     left -= 1;
                 }

@@ -1,4 +1,4 @@
-//! The largest cluster there can be: 5,000 nodes and 150,000 pods, bare, with three masters.
+//! Scale benchmarks at Kubernetes' limits: a bare cluster of 3 masters, 5,000 nodes, 150,000 pods.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ const REPLICAS: usize = 3000;
 const PODS: usize = DEPLOYMENTS * REPLICAS;
 const CLONES: usize = 101;
 
-/// The cluster with five minutes of history once all its pods run.
+/// The cluster five minutes after all its pods are running.
 #[derive(Clone, Debug)]
 pub struct Large {
     session: Session,
@@ -35,13 +35,13 @@ impl Large {
         Self { session, bytes: (meter.memory)().saturating_sub(before) }
     }
 
-    /// What cloning the cluster takes, in milliseconds: the median.
+    /// Returns the median time to clone the cluster, in milliseconds.
     pub fn clone_ms(&self, meter: Meter) -> f64 {
         let clone = |_| meter.time(|| self.session.cluster().clone()).1 * 1000.0;
         percentile(&mut (0..CLONES).map(clone).collect::<Vec<_>>(), 50)
     }
 
-    /// Bytes of memory per running pod, with everything that is kept of five minutes.
+    /// Returns the memory per running pod, including five minutes of history.
     pub fn bytes_per_pod(&self) -> f64 {
         self.bytes as f64 / PODS as f64
     }

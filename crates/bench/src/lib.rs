@@ -1,8 +1,8 @@
-//! What the engine is measured by: the figures of `orrery bench`, natively and in the page.
+//! Engine benchmarks: the measurements of `orrery bench`, run natively and in the page.
 //!
-//! A [`Suite`] measures one figure at a time, and keeps the clusters that several figures share.
-//! Invariant: nothing here is measured by a shortcut. The record is kept, costs are the defaults,
-//! and clocks and memory are read through the [`Meter`] that whoever runs it brings along.
+//! A [`Suite`] runs one benchmark at a time and keeps the clusters that several share. Invariant:
+//! benchmarks take no shortcuts. Tracing stays on, costs are the defaults, and time and memory are
+//! read through the caller's [`Meter`].
 
 mod deploy;
 mod editor;
@@ -23,7 +23,7 @@ use orrery_sim::SharedSort;
 
 pub use editor::{TYPED, keystrokes};
 
-/// The names of all figures, in the order in which they are measured best.
+/// The names of all benchmarks, in the best order to run them.
 pub const NAMES: [&str; 21] = [
     "deploy-1000",
     "idle-100-nodes",
@@ -48,27 +48,25 @@ pub const NAMES: [&str; 21] = [
     "search-1000000-lines",
 ];
 
-/// What is needed to measure.
+/// The platform's clock and memory probes.
 #[derive(Clone, Copy, Debug)]
 pub struct Meter {
-    /// Reads a clock that goes on while nobody looks; only differences of its readings count.
+    /// Reads a monotonic wall clock; only differences between readings matter.
     pub clock: fn() -> Duration,
-    /// How many bytes of memory the process has.
+    /// Returns the process's memory use in bytes.
     pub memory: fn() -> u64,
 }
 
-/// A figure.
+/// A benchmark result.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Figure {
-    /// What it is of.
+    /// The benchmark name.
     pub name: &'static str,
-    /// The figure itself.
     pub value: f64,
-    /// What it counts.
     pub unit: &'static str,
 }
 
-/// Measures figures.
+/// A benchmark runner that caches shared clusters.
 #[derive(Clone, Debug)]
 pub struct Suite {
     meter: Meter,
@@ -81,7 +79,7 @@ pub struct Suite {
 }
 
 impl Meter {
-    /// Does something, and says what came of it and how many seconds it took.
+    /// Runs `work` and returns its result and the elapsed seconds.
     fn time<R>(&self, work: impl FnOnce() -> R) -> (R, f64) {
         let start = (self.clock)();
         let result = work();
@@ -90,7 +88,6 @@ impl Meter {
 }
 
 impl Suite {
-    /// A suite that has measured nothing yet.
     pub const fn new(meter: Meter) -> Self {
         Self {
             meter,
@@ -103,7 +100,7 @@ impl Suite {
         }
     }
 
-    /// Measures a figure. `None` when there is none of that name.
+    /// Runs the benchmark `name`, or returns `None` if there is none.
     pub fn measure(&mut self, name: &str) -> Option<Figure> {
         let name = *NAMES.iter().find(|known| **known == name)?;
         let meter = self.meter;
@@ -129,7 +126,7 @@ impl Suite {
             "endpoint-change-5000" => (services::change_ms(meter), "ms"),
             "install-3-machines" => (machines::install_seconds(meter), "s"),
             "search-1000000-lines" => (machines::search_ms(meter), "ms"),
-            _ => unreachable!("every name has its figure"),
+            _ => unreachable!("every name has a benchmark"),
         };
         Some(Figure { name, value, unit })
     }
@@ -154,7 +151,8 @@ impl Suite {
 
     fn large(&mut self) -> &mut large::Large {
         let meter = self.meter;
-        // Memory is that of the whole process: what other figures keep would count.
+        // Memory is measured for the whole process, so other benchmarks' clusters are dropped
+        // first.
         (self.deployed, self.history) = (None, None);
         (self.busy, self.http, self.talking) = (None, None, None);
         self.large.get_or_insert_with(|| large::Large::new(meter))
@@ -165,7 +163,7 @@ impl Suite {
     }
 }
 
-/// `NAME VALUE UNIT`, with as many digits as mean something.
+/// Formats as `NAME VALUE UNIT`, with three decimals for values below 100.
 impl fmt::Display for Figure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { name, value, unit } = self;
@@ -174,7 +172,7 @@ impl fmt::Display for Figure {
     }
 }
 
-/// The value below which `percent` of all lie. Panics when there are none.
+/// Returns the nearest-rank `percent`th percentile. Panics if `values` is empty.
 pub fn percentile(values: &mut [f64], percent: usize) -> f64 {
     values.shared_sort_by(f64::total_cmp);
     values[(values.len() * percent).div_ceil(100).saturating_sub(1)]

@@ -1,4 +1,4 @@
-//! From three empty machines to a cluster that runs pods, and a search in a million lines of logs.
+//! Machine benchmarks: a kubeadm install on three empty machines, and a million-line log search.
 
 use super::Meter;
 use orrery_cluster::{LogStore, Search, Time};
@@ -12,14 +12,14 @@ $ kubectl wait --for=condition=Available -n kube-system deployment/coredns --tim
 | deployment.apps/coredns condition met
 ";
 
-/// How many seconds of a real clock `kubeadm init`, two joins and a pod network take.
+/// Returns the wall-clock seconds for `kubeadm init`, two joins and a pod network.
 pub fn install_seconds(meter: Meter) -> f64 {
     let (transcript, seconds) = meter.time(|| scenario::run(&Script::parse(SCRIPT).0));
     assert_eq!(transcript.differences().count(), 0, "the cluster does not come up");
     seconds
 }
 
-/// How many milliseconds it takes to find the oldest of a million lines.
+/// Returns the milliseconds needed to find the oldest of a million log lines.
 pub fn search_ms(meter: Meter) -> f64 {
     let mut store = LogStore::default();
     for n in 0..1_000_000 {

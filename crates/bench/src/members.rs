@@ -1,5 +1,4 @@
-//! Members of etcd alone, on a perfect network: how fast they agree, and how little they cost when
-//! there is nothing to agree on.
+//! etcd benchmarks: commit throughput and idle cost of members alone on a lossless network.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,17 +14,17 @@ use orrery_etcd::{
 };
 use orrery_sim::{Address, Effect, HostId, Outbox, Queue, RecordId, Rng};
 
-/// How long a message takes from one host to another.
+/// The one-way latency between hosts.
 const LATENCY: Duration = Duration::from_micros(250);
-/// How many proposals are made, and how many of them are under way at once.
+/// The total number of proposals; `CONCURRENCY` of them are in flight at once.
 const PROPOSALS: u32 = 20_000;
 const AT_ONCE: u32 = 64;
-/// How many keys they write.
+/// The number of distinct keys written.
 const KEYS: u32 = 1_000;
 const CLIENT: Address = Address::new(HostId(u16::MAX), 1);
 const PEER_PORT: u16 = 2380;
 
-/// Some members and everything on its way between them.
+/// An etcd cluster and its event queue.
 struct Members {
     now: Time,
     members: Vec<Member<Stored>>,
@@ -35,7 +34,7 @@ struct Members {
     answered: u32,
 }
 
-/// How many proposals a second, of a real clock, `count` members agree on.
+/// Returns the proposals that `count` members commit per wall-clock second.
 pub fn proposals_per_second(meter: Meter, count: u16) -> f64 {
     let mut members = Members::new(count);
     let leader = members.elect();
@@ -46,14 +45,13 @@ pub fn proposals_per_second(meter: Meter, count: u16) -> f64 {
                 members.put(leader, asked);
                 asked += 1;
             }
-            assert!(members.step(), "members that have something to do do not fall asleep");
+            assert!(members.step(), "ran out of events with proposals pending");
         }
     });
     f64::from(PROPOSALS) / seconds
 }
 
-/// How many simulated seconds pass in one of a real clock, while `count` members have nothing to do
-/// but to show that they are there.
+/// Returns simulated seconds per wall-clock second while `count` members only exchange heartbeats.
 pub fn idle(meter: Meter, count: u16) -> f64 {
     let mut members = Members::new(count);
     members.elect();
@@ -95,14 +93,14 @@ impl Members {
         members
     }
 
-    /// Lets time pass until one leads, and says which.
+    /// Runs until a leader is elected and returns its index.
     fn elect(&mut self) -> usize {
         let leads = |member: &Member<Stored>| member.node().role() == Role::Leader;
         loop {
             if let Some(leader) = self.members.iter().position(leads) {
                 return leader;
             }
-            assert!(self.step(), "members that have no leader stand for election");
+            assert!(self.step(), "ran out of events before an election");
         }
     }
 
@@ -113,7 +111,7 @@ impl Members {
         self.queue.push(self.now, (at, Input::Request(CLIENT, number, request)));
     }
 
-    /// Handles the next event, if there is one.
+    /// Handles the next event; returns `false` if there is none.
     fn step(&mut self) -> bool {
         let Some((now, _, (at, input))) = self.queue.pop() else { return false };
         self.now = now;

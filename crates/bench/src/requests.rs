@@ -1,4 +1,4 @@
-//! What kubectl takes with 10,000 pods there: a bare cluster of 100 nodes.
+//! kubectl benchmarks: `get` and `apply` in a bare cluster of 100 nodes and 10,000 pods.
 
 use std::fmt::Write;
 use std::time::Duration;
@@ -11,15 +11,15 @@ const WORKERS: usize = 100;
 const DEPLOYMENTS: usize = 10;
 const REPLICAS: usize = 1000;
 const PODS: usize = DEPLOYMENTS * REPLICAS;
-/// Objects of a manifest.
+/// The number of objects per manifest.
 const OBJECTS: usize = 1000;
 const LISTS: usize = 10;
 
-/// The cluster once all its pods run.
+/// The cluster after all its pods are running.
 #[derive(Clone, Debug)]
 pub struct Busy {
     session: Session,
-    /// How many manifests have been made.
+    /// The number of manifests written so far.
     manifests: usize,
 }
 
@@ -37,19 +37,19 @@ impl Busy {
         Self { session, manifests: 0 }
     }
 
-    /// All pods listed as a table for people, in milliseconds.
+    /// Returns the median time of `kubectl get pods`, in milliseconds.
     pub fn table_ms(&mut self, meter: Meter) -> f64 {
         let once = |_| self.run(meter, "kubectl get pods".to_owned()) * 1000.0;
         percentile(&mut (0..LISTS).map(once).collect::<Vec<_>>(), 50)
     }
 
-    /// A manifest of 1,000 new objects applied, in seconds.
+    /// Returns the seconds needed to apply a manifest of 1,000 new objects.
     pub fn apply_seconds(&mut self, meter: Meter) -> f64 {
         let file = self.write_manifest();
         self.run(meter, format!("kubectl apply -f {file}"))
     }
 
-    /// A file of objects that do not exist yet.
+    /// Writes a manifest of new objects and returns its file name.
     fn write_manifest(&mut self) -> String {
         self.manifests += 1;
         let (n, mut text) = (self.manifests, String::new());
@@ -65,7 +65,7 @@ impl Busy {
         name
     }
 
-    /// Types a line; how many seconds of a real clock it takes until its last word is printed.
+    /// Runs a command line and returns the wall-clock seconds until it finishes.
     fn run(&mut self, meter: Meter, line: String) -> f64 {
         let session = &mut self.session;
         let ((), seconds) = meter.time(|| {
@@ -75,7 +75,7 @@ impl Busy {
         let screen = session.cluster().terminal().screen();
         let command = screen.command(screen.commands_end() - 1).expect("the line was run");
         let exit = command.ended.map(|(_, exit)| exit);
-        assert_eq!(exit, Some(0), "what fails is not worth measuring");
+        assert_eq!(exit, Some(0), "the measured command failed");
         seconds
     }
 }

@@ -1,8 +1,8 @@
-//! The benchmark SchedulingBasic of kube-scheduler: 10,000 pods for 5,000 nodes.
+//! kube-scheduler's SchedulingBasic benchmark: 10,000 pods on 5,000 nodes.
 //!
-//! As in the real one, a client creates pods that have no owner at one apiserver with one etcd, and
-//! the whole path to their bindings is measured. Unlike there, the nodes renew their leases and
-//! run the pods meanwhile.
+//! As upstream, a client creates ownerless pods through one apiserver with one etcd, and the whole
+//! path to their bindings is measured. Unlike upstream, the nodes renew their leases and run the
+//! pods meanwhile.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,14 +13,14 @@ use orrery_cluster::{Cluster, Command, Config, HttpRequest, Resource, Session};
 
 const WORKERS: usize = 5000;
 const PODS: usize = 10_000;
-/// So many pods are asked for at once, in every [`PAUSE`]: more than the scheduler places.
+/// The number of pods created per [`PAUSE`], which is more than the scheduler can bind.
 const AT_ONCE: u16 = 50;
 const PAUSE: Duration = Duration::from_millis(50);
 const SPEC: &str = r#"{"containers": [{"name": "pause", "image": "registry.k8s.io/pause:3.10",
     "ports": [{"containerPort": 80}], "resources": {"limits": {"cpu": "100m", "memory": "500Mi"},
     "requests": {"cpu": "100m", "memory": "500Mi"}}}]}"#;
 
-/// How many pods get a node in a second of a real clock.
+/// Returns the pods scheduled per wall-clock second.
 pub fn pods_per_second(meter: Meter) -> f64 {
     let mut session = Session::new(Config { masters: 1, ..busy(WORKERS) });
     play(&mut session, Duration::from_secs(60));
@@ -39,7 +39,7 @@ pub fn pods_per_second(meter: Meter) -> f64 {
     PODS as f64 / seconds
 }
 
-/// Whether all pods are there and have a node. The youngest are looked at first.
+/// Returns whether all pods exist and are bound, checking the newest first.
 fn are_bound(cluster: &Cluster) -> bool {
     let Some(pods) = cluster.collection(Resource::PODS) else { return false };
     let mut nodes = pods.iter().rev().map(|pod| pod.field("spec.nodeName"));

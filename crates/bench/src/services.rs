@@ -1,4 +1,4 @@
-//! One endpoint that changes among 5,000 Services, with a kube-proxy on each of 500 nodes.
+//! kube-proxy benchmark: one endpoint change among 5,000 Services, on 500 nodes.
 
 use std::fmt::Write;
 use std::time::Duration;
@@ -10,10 +10,10 @@ use orrery_cluster::{Command, Config, Machine, Session, Style};
 const WORKERS: usize = 500;
 const SERVICES: usize = 5000;
 const CHANGES: usize = 10;
-/// Within how long every node has written its rules after a change.
+/// The time within which every node has synced its rules after a change.
 const SPREAD: Duration = Duration::from_secs(5);
 
-/// What such a change costs all machines together, in milliseconds: the median.
+/// Returns the median cost of one change across all machines, in milliseconds.
 pub fn change_ms(meter: Meter) -> f64 {
     let workers = (1..=WORKERS).map(|n| Machine::new(format!("node-{n}"))).collect();
     let mut config = Config { workers, ..Config::new(1, 3, Style::Kubeadm) };

@@ -1,4 +1,4 @@
-//! What pods ask of each other: through a Service with ten pods behind it, and of CoreDNS.
+//! Pod traffic benchmarks: requests to a Service with ten backends, and CoreDNS lookups.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use orrery_cluster::{Command, Config, Session};
 const PODS: usize = 10;
 const REQUESTS: u32 = 20_000;
 
-/// A small cluster in which a pod asks.
+/// A small cluster with client pods.
 #[derive(Clone, Debug)]
 pub struct Talking(Session);
 
@@ -31,12 +31,12 @@ impl Talking {
         Self(session)
     }
 
-    /// Requests of a load generator that are answered in a second of a real clock.
+    /// Returns the load generator's completed requests per wall-clock second.
     pub fn requests_per_second(&mut self, meter: Meter) -> f64 {
         self.run(meter, &format!("load -- ab -q -n {REQUESTS} -c 10 http://web/"))
     }
 
-    /// Names that are looked up in a second of a real clock.
+    /// Returns DNS lookups per wall-clock second.
     pub fn lookups_per_second(&mut self, meter: Meter) -> f64 {
         let program = "nslookup web.default.svc.cluster.local >/dev/null";
         let script =
@@ -44,7 +44,8 @@ impl Talking {
         self.run(meter, &format!("box -- sh -c '{script}'"))
     }
 
-    /// Runs a program in a pod that asks [`REQUESTS`] times; how often it can in a second.
+    /// Runs `kubectl exec` of a program that makes [`REQUESTS`] requests; returns requests per
+    /// second.
     fn run(&mut self, meter: Meter, there: &str) -> f64 {
         let line = format!("kubectl exec {there}");
         let session = &mut self.0;
@@ -54,7 +55,7 @@ impl Talking {
         });
         let screen = session.cluster().terminal().screen();
         let command = screen.command(screen.commands_end() - 1).expect("the line was run");
-        assert_eq!(command.ended.map(|(_, exit)| exit), Some(0), "a request was not answered");
+        assert_eq!(command.ended.map(|(_, exit)| exit), Some(0), "a request failed");
         f64::from(REQUESTS) / seconds
     }
 }

@@ -1,4 +1,4 @@
-//! Requests on their way and watches that are open.
+//! The REST client: rate-limits requests and tracks in-flight requests and open watches.
 
 use std::sync::Arc;
 
@@ -8,17 +8,17 @@ use orrery_api::rpc::{Answer, Call, Request, Response, ToClient, ToServer};
 use orrery_api::{List, Status, Str};
 use orrery_sim::{Address, Duration, Outbox, Time, VecMap};
 
-/// Who a client is.
+/// A client's identity.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Identity {
-    /// The user it authenticates as.
+    /// The authenticated user name.
     pub user: Str,
-    /// The program it says it is.
+    /// The user agent.
     pub agent: Str,
 }
 
-/// A client of one apiserver (or of the load balancer before several): it numbers requests,
-/// limits their rate, and knows by a token `T` of its owner what each was for.
+/// A client of one apiserver or load balancer. It numbers and rate-limits requests, and tags each
+/// with a caller-supplied token `T`.
 #[derive(Clone, Debug)]
 pub struct Client<T> {
     server: Address,
@@ -26,7 +26,7 @@ pub struct Client<T> {
     limiter: Limiter,
     next: u32,
     open: VecMap<u32, Open<T>>,
-    /// What connections took with them, if that is to be sent again.
+    /// Requests lost with a connection, kept for resending; `None` if resending is off.
     lost: Option<Vec<(T, Arc<Request>)>>,
 }
 
@@ -34,28 +34,27 @@ pub struct Client<T> {
 struct Open<T> {
     token: T,
     watching: bool,
-    /// When it leaves, or left.
+    /// The time at which the request is or was sent.
     leaves: Time,
-    /// The request, if it is to be sent again should it be lost.
+    /// The request, kept only if resending is on.
     kept: Option<Arc<Request>>,
 }
 
-/// What came in, with the token of the request it belongs to.
+/// A message from the server, with the token of its request.
 #[derive(Clone, Debug)]
 pub enum Inbound<T> {
-    /// The answer to a request.
     Response(T, Arc<Response>),
-    /// Events of a watch.
+    /// Watch events.
     Events(T, List<WatchEvent>),
-    /// More of a body that goes on.
+    /// The next chunk of a streaming body.
     Text(T, Str),
-    /// A watch ended, with a reason if it was for one.
+    /// The end of a watch, with its error status if it failed.
     WatchClosed(T, Option<Arc<Status>>),
 }
 
 impl<T: Clone> Client<T> {
-    /// A client that asks `server`, at most `qps` times a second with bursts of `burst`. Clients
-    /// that share an address number their requests from different `space`s.
+    /// Creates a client of `server`, limited to `qps` and `burst`. Clients that share an address
+    /// need different request number `space`s.
     pub fn new(server: Address, identity: Identity, (qps, burst): (u32, u32), space: u8) -> Self {
         Self {
             server,
@@ -67,13 +66,13 @@ impl<T: Clone> Client<T> {
         }
     }
 
-    /// Has it keep what it asks for until that is answered, for [`Client::send_lost`].
+    /// Keeps each request until its response arrives, for [`Client::send_lost`].
     #[must_use]
     pub fn keeping(self) -> Self {
         Self { lost: Some(Vec::new()), ..self }
     }
 
-    /// The space of request numbers that `id` is from.
+    /// Returns the request number space that `message` belongs to.
     pub fn space_of(message: &ToClient) -> u8 {
         let (ToClient::Response(id, _)
         | ToClient::Events(id, _)
@@ -82,17 +81,15 @@ impl<T: Clone> Client<T> {
         (id >> 24) as u8
     }
 
-    /// Where requests go.
     pub fn server(&self) -> Address {
         self.server
     }
 
-    /// Who asks.
     pub fn identity(&self) -> &Identity {
         &self.identity
     }
 
-    /// Sends a request as components do. Its answer comes with `token`.
+    /// Sends a call under the client's identity. The response carries `token`.
     pub fn call<M: From<ToServer>, Tm, R>(
         &mut self,
         out: &mut Outbox<M, Tm, R>,
@@ -102,7 +99,7 @@ impl<T: Clone> Client<T> {
         self.call_after(Duration::ZERO, out, call, token);
     }
 
-    /// Sends a request as components do, after `work`: the time it takes to come up with it.
+    /// Like [`Client::call`], but after `work`, the simulated time to prepare the request.
     pub fn call_after<M: From<ToServer>, Tm, R>(
         &mut self,
         work: Duration,
@@ -115,7 +112,7 @@ impl<T: Clone> Client<T> {
         self.send_after(work, out, request, token);
     }
 
-    /// Sends any request. Its answer comes with `token`.
+    /// Sends a prebuilt request. The response carries `token`.
     pub fn send<M: From<ToServer>, Tm, R>(
         &mut self,
         out: &mut Outbox<M, Tm, R>,
@@ -147,7 +144,7 @@ impl<T: Clone> Client<T> {
         }
     }
 
-    /// What an inbound message is about; `None` when nobody waits for it any longer.
+    /// Matches a message to its request; returns `None` if that request is no longer open.
     pub fn receive(&mut self, message: ToClient) -> Option<Inbound<T>> {
         match message {
             ToClient::Response(id, response) => {
@@ -176,9 +173,8 @@ impl<T: Clone> Client<T> {
         }
     }
 
-    /// The connection is gone at `now`, and with it everything that was open: the tokens of what
-    /// was, in the order of asking. Requests that still wait for the rate limit will leave over the
-    /// next connection.
+    /// Handles a connection loss at `now` and returns the tokens of the lost requests and watches,
+    /// in request order. Requests still held by the rate limiter go out on the next connection.
     pub fn disconnected(&mut self, now: Time) -> Vec<T> {
         let (mut lost, kept) = (Vec::new(), &mut self.lost);
         self.open.retain(|_, open| {
@@ -194,7 +190,7 @@ impl<T: Clone> Client<T> {
         lost
     }
 
-    /// Sends again what connections took with them, but for the oldest that are more than `max`.
+    /// Resends the newest `max` lost requests and drops the rest.
     pub fn send_lost<M: From<ToServer>, Tm, R>(&mut self, out: &mut Outbox<M, Tm, R>, max: usize) {
         let lost = self.lost.as_mut().map(std::mem::take).unwrap_or_default();
         let first = lost.len().saturating_sub(max);
@@ -203,8 +199,8 @@ impl<T: Clone> Client<T> {
         }
     }
 
-    /// Gives up what has the token `token`: what still waits for the rate limit never leaves, and
-    /// answers to the rest will not be heard.
+    /// Abandons the requests whose token matches `predicate`. Throttled ones are never sent, and
+    /// responses to the others are ignored.
     pub fn abandon<M: From<ToServer>, Tm, R>(
         &mut self,
         out: &mut Outbox<M, Tm, R>,
@@ -220,7 +216,8 @@ impl<T: Clone> Client<T> {
         });
     }
 
-    /// Says more to the program in a container that was asked for with the token `token`.
+    /// Sends stdin to the container process of the first open request whose token matches
+    /// `predicate`.
     pub fn say<M: From<ToServer>, Tm, R>(
         &self,
         out: &mut Outbox<M, Tm, R>,
@@ -232,14 +229,14 @@ impl<T: Clone> Client<T> {
         }
     }
 
-    /// How many requests and watches are open.
+    /// Returns the number of open requests and watches.
     pub fn open_len(&self) -> usize {
         self.open.len()
     }
 
     fn number(&mut self, open: Open<T>) -> u32 {
         let id = self.next;
-        // The space stays, the number within it wraps.
+        // The counter wraps within its space.
         self.next = (id & 0xff00_0000) | (id.wrapping_add(1) & 0x00ff_ffff);
         self.open.insert(id, open);
         id
@@ -259,7 +256,7 @@ mod tests {
         out.open(Time::from_secs(1) + Duration::from_millis(millis), RecordId(1));
     }
 
-    /// What was sent: the number of a request or of what is given up, and how long it waits.
+    /// Drains the outbox into (message kind, request number, throttling delay in ms).
     fn sent(out: &mut Out) -> Vec<(&'static str, u32, Option<u128>)> {
         let told = out.drain().map(|effect| match effect {
             Effect::Send { message, after, throttled, .. } => match message {
@@ -299,7 +296,7 @@ mod tests {
         assert_eq!(client.disconnected(out.now()), ["a", "b"]);
         open(&mut out, 150);
         client.abandon(&mut out, |_| true);
-        assert_eq!(sent(&mut out), [("cancel", 3, None)], "the other is on its way");
+        assert_eq!(sent(&mut out), [("cancel", 3, None)], "the other was sent");
         assert_eq!(client.open_len(), 0);
     }
 }

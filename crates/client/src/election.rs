@@ -1,4 +1,4 @@
-//! One of several equal components leads; a Lease says which.
+//! Leader election: replicas of a component compete for a Lease.
 //!
 //! Models client-go/tools/leaderelection/leaderelection.go.
 
@@ -8,14 +8,14 @@ use orrery_api::types::{Lease, LeaseSpec, ObjectMeta};
 use orrery_api::{Key, MicroTime, Object, Resource, Str, Typed};
 use orrery_sim::{Duration, Outbox, Rng, Time};
 
-/// How leadership is claimed and kept.
+/// The timing of a leader election.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Election {
-    /// How long a claim holds when it is not renewed.
+    /// The time a Lease stays valid without renewal.
     pub lease_duration: Duration,
-    /// How long a leader tries to renew before it gives up.
+    /// The time a leader keeps trying to renew before it gives up.
     pub renew_deadline: Duration,
-    /// How long everyone waits between tries.
+    /// The interval between attempts.
     pub retry_period: Duration,
 }
 
@@ -35,29 +35,29 @@ pub struct Elector {
     election: Election,
     key: Key,
     holder: Str,
-    /// The Lease as last seen, and when it was last seen to change: the holder's clock is never
-    /// compared with ours.
+    /// The last observed Lease and the local time at which it last changed. The holder's clock is
+    /// never compared with the local one.
     observed: Option<(Typed<Lease>, Time)>,
     leading: bool,
     renewed: Time,
-    /// The renewal last written: an answer that shows it says that the write succeeded, whatever
-    /// else is under way.
+    /// The `renewTime` last written. A response that carries it confirms that write, regardless of
+    /// other in-flight requests.
     written: Option<MicroTime>,
 }
 
-/// What came of a try.
+/// The outcome of an attempt to acquire or renew.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ElectorStep {
-    /// Nothing yet, or nothing new.
+    /// Leadership did not change.
     Unchanged,
-    /// This candidate leads now.
+    /// This candidate became the leader.
     Won,
-    /// This candidate led and does not any longer.
+    /// This candidate lost leadership.
     Lost,
 }
 
 impl Elector {
-    /// A candidate for the Lease `name` in kube-system. `holder` tells it from others.
+    /// Creates a candidate for the Lease `name` in kube-system, with the unique identity `holder`.
     pub fn new(election: Election, name: &str, holder: Str) -> Self {
         Self {
             election,
@@ -70,18 +70,17 @@ impl Elector {
         }
     }
 
-    /// Whether this candidate leads.
     pub fn is_leading(&self) -> bool {
         self.leading
     }
 
-    /// Who leads as far as this candidate knows.
+    /// Returns the last observed holder, if any.
     pub fn leader(&self) -> Option<&Str> {
         self.observed.as_ref()?.0.spec.holder_identity.as_ref().filter(|h| !h.is_empty())
     }
 
-    /// Tries to claim or to renew, and says after how long to try next. A leader whose last
-    /// renewal is too long ago has lost.
+    /// Tries to acquire or renew the Lease and returns the delay until the next attempt. A leader
+    /// that missed its renew deadline loses leadership.
     pub fn attempt<T: Clone, Tm, R>(
         &mut self,
         client: &mut Client<T>,
@@ -96,7 +95,7 @@ impl Elector {
             return (ElectorStep::Lost, pause);
         }
         match &self.observed {
-            // A leader takes its last view for true and updates at once.
+            // A leader optimistically updates its cached Lease without reading it first.
             Some((lease, _)) if self.leading => {
                 let lease = self.claim(lease, now);
                 self.update(client, out, lease, token);
@@ -106,7 +105,7 @@ impl Elector {
         (ElectorStep::Unchanged, pause)
     }
 
-    /// The answer to a try came.
+    /// Handles the response to a get, create or update of the Lease.
     pub fn on_response<T: Clone, Tm, R>(
         &mut self,
         response: &Response,
@@ -121,7 +120,7 @@ impl Elector {
                 self.create(client, out, token);
                 return ElectorStep::Unchanged;
             }
-            // What was last seen is outdated: look again before the next write.
+            // The cached Lease is stale and must be read again before the next write.
             Err(status) if status.is_conflict() && self.leading => {
                 self.look(client, out, token);
                 return ElectorStep::Unchanged;
@@ -144,8 +143,7 @@ impl Elector {
         ElectorStep::Unchanged
     }
 
-    /// Gives leadership up, so that others need not wait until its claim has run out. Models
-    /// release.
+    /// Gives up leadership, so that others need not wait for the Lease to expire. Models release.
     pub fn release<T: Clone, Tm, R>(
         &mut self,
         client: &mut Client<T>,
@@ -178,7 +176,7 @@ impl Elector {
         unheld || now.since(seen) >= Duration::from_secs(duration)
     }
 
-    /// The Lease as it is when this candidate holds it at `now`.
+    /// Returns the Lease as acquired or renewed by this candidate at `now`.
     fn claim(&self, lease: &Typed<Lease>, now: Time) -> Typed<Lease> {
         let held = lease.spec.holder_identity.as_ref() == Some(&self.holder);
         lease.with(|lease| {
@@ -239,7 +237,7 @@ impl Elector {
         client.call(out, Call::Update { resource, key, part: Part::Main, body }, token);
     }
 
-    /// Candidates wait up to 1.2 times longer than leaders, each differently.
+    /// Returns the retry period, plus a jitter of up to 1.2 periods for non-leaders.
     fn pause(&self, rng: &mut Rng) -> Duration {
         let period = self.election.retry_period;
         if self.leading { period } else { period + rng.up_to(period * 6 / 5) }
@@ -247,7 +245,7 @@ impl Elector {
 }
 
 impl Identity {
-    /// The identity of a control-plane component, such as `system:kube-scheduler`.
+    /// Returns the identity of a control plane component, such as `system:kube-scheduler`.
     pub fn component(name: &'static str) -> Self {
         Self { user: ["system:", name].concat().into(), agent: Str::new_static(name) }
     }

@@ -1,33 +1,33 @@
-//! What a controller has asked for and its cache has not shown yet.
+//! Controller expectations: requested creations and deletions not yet seen in the cache.
 //!
-//! Without them a controller whose cache lags would create the same pods twice.
-//! Models pkg/controller/controller_utils.go ControllerExpectations.
+//! Without them a controller with a lagging cache would create the same pods twice. Models
+//! pkg/controller/controller_utils.go ControllerExpectations.
 
 use orrery_api::Key;
 use orrery_sim::{Duration, Map, Time, VecSet};
 
-/// After this long a controller no longer waits: a change was missed.
+/// The time after which expectations expire, assuming that a watch event was missed.
 const TIMEOUT: Duration = Duration::from_secs(5 * 60);
 
-/// Creations and deletions that are awaited, by the controller that asked for them.
+/// Expected creations and deletions, by owner key.
 #[derive(Clone, Debug, Default)]
 pub struct Expectations(Map<Key, Expected>);
 
 #[derive(Clone, Debug)]
 struct Expected {
     creations: u32,
-    /// By name: a pod that is deleted is seen to change more than once.
+    /// Deletions are tracked by key because one deleted pod causes several events.
     deletions: VecSet<Key>,
     since: Time,
 }
 
 impl Expectations {
-    /// `owner` awaits `n` creations, and nothing else.
+    /// Replaces `owner`'s expectations with `n` creations.
     pub fn expect_creations(&mut self, owner: &Key, n: u32, now: Time) {
         self.expect(owner, (n, []), now);
     }
 
-    /// `owner` awaits these deletions, and nothing else.
+    /// Replaces `owner`'s expectations with these deletions.
     pub fn expect_deletions(
         &mut self,
         owner: &Key,
@@ -37,7 +37,7 @@ impl Expectations {
         self.expect(owner, (0, deletions), now);
     }
 
-    /// `owner` awaits so many creations and these deletions.
+    /// Replaces `owner`'s expectations with these creations and deletions.
     pub fn expect(
         &mut self,
         owner: &Key,
@@ -48,21 +48,21 @@ impl Expectations {
         self.0.insert(owner.clone(), Expected { creations, deletions, since: now });
     }
 
-    /// A creation was seen, or will never be.
+    /// Lowers the expected creations after one was observed or failed.
     pub fn creation_observed(&mut self, owner: &Key) {
         if let Some(expected) = self.0.get_mut(owner) {
             expected.creations = expected.creations.saturating_sub(1);
         }
     }
 
-    /// A deletion was seen, or will never be.
+    /// Removes an expected deletion that was observed or failed.
     pub fn deletion_observed(&mut self, owner: &Key, deleted: &Key) {
         if let Some(expected) = self.0.get_mut(owner) {
             expected.deletions.remove(deleted);
         }
     }
 
-    /// Whether the cache has caught up with what `owner` asked for.
+    /// Returns whether `owner`'s expectations are fulfilled or expired.
     pub fn satisfied(&self, owner: &Key, now: Time) -> bool {
         self.0.get(owner).is_none_or(|expected| {
             (expected.creations == 0 && expected.deletions.is_empty())
@@ -70,7 +70,7 @@ impl Expectations {
         })
     }
 
-    /// `owner` is gone.
+    /// Deletes `owner`'s expectations.
     pub fn forget(&mut self, owner: &Key) {
         self.0.remove(owner);
     }

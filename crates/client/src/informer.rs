@@ -1,4 +1,4 @@
-//! A cache of one resource that follows the apiserver: list, then watch, then again.
+//! Informers: a cache of one resource, kept current by list and watch.
 //!
 //! Models client-go/tools/cache reflector.go and shared_informer.go.
 
@@ -8,12 +8,12 @@ use orrery_api::types::{OwnerReference, Pod};
 use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Str, Uid};
 use orrery_sim::{Duration, Map, Outbox, Rng, Set};
 
-/// First delay before trying again; it doubles with each failure. Models reflector.go.
+/// The initial retry backoff, which doubles with each failure. Models reflector.go.
 const FIRST_RETRY: Duration = Duration::from_millis(800);
-/// The longest delay before trying again.
+/// The maximum retry backoff, before jitter.
 const LAST_RETRY: Duration = Duration::from_secs(30);
 
-/// A cache of the objects of one resource, with indexes.
+/// An indexed cache of one resource's objects.
 #[derive(Clone, Debug)]
 pub struct Informer {
     selection: Selection,
@@ -27,56 +27,56 @@ pub struct Informer {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum State {
-    /// Waiting to start, or to start again.
+    /// Not started yet, or waiting to restart.
     Waiting,
     Listing,
     Watching,
 }
 
-/// One change of the cache, as handlers see it.
+/// One cache change, as passed to event handlers.
 #[derive(Clone, Debug)]
 pub struct Delta {
-    /// The object before; `None` when it is new to the cache.
+    /// The old object; `None` for an add.
     pub before: Option<Object>,
-    /// The object now; `None` when it is gone.
+    /// The new object; `None` for a delete.
     pub after: Option<Object>,
 }
 
 impl Delta {
-    /// The object it is about, as it was last.
+    /// Returns the latest state of the object.
     pub fn object(&self) -> &Object {
         let object = self.after.as_ref().or(self.before.as_ref());
         object.expect("a delta has an object before or after it")
     }
 }
 
-/// What the owner has to do after an informer heard something.
+/// The action the caller must take after the informer handled a message.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// Tell the handlers of these changes.
+    /// Pass these changes to the event handlers.
     Changed(Vec<Delta>),
-    /// Call [`Informer::start`] after this long.
+    /// Call [`Informer::start`] after this delay.
     Retry(Duration),
-    /// Nothing.
+    /// No action is needed.
     Nothing,
 }
 
-/// By what objects of a cache are found beside their key.
+/// A secondary index of the cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum IndexBy {
-    /// The identity of the owner that manages them.
+    /// By the UID of the controller owner reference.
     Controller,
-    /// The node they are bound to.
+    /// By the node a pod is bound to.
     Node,
-    /// The identity of any owner.
+    /// By the UID of every owner reference.
     Owner,
-    /// The namespace of objects that nobody manages: what may be adopted.
+    /// By namespace, for objects without a controller, which may be adopted.
     Orphan,
-    /// The Service that slices belong to.
+    /// By the Service that an EndpointSlice belongs to.
     Service,
 }
 
-/// What objects are indexed under.
+/// An index key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum IndexValue {
     Uid(Uid),
@@ -90,7 +90,7 @@ struct Index {
 }
 
 impl Informer {
-    /// A cache of what is selected; empty until it is started.
+    /// Creates an informer for `selection`, empty until it is started.
     pub fn new(selection: Selection, indexes: &[IndexBy]) -> Self {
         let index = |by: &IndexBy| Index { by: *by, entries: Map::new() };
         Self {
@@ -104,67 +104,64 @@ impl Informer {
         }
     }
 
-    /// The resource it holds.
     pub fn resource(&self) -> Resource {
         self.selection.resource
     }
 
-    /// Whether it has held the whole truth at least once.
+    /// Returns whether the initial list has completed (HasSynced).
     pub fn is_synced(&self) -> bool {
         self.synced
     }
 
-    /// Whether it hears of what changes.
     pub fn is_following(&self) -> bool {
         self.state == State::Watching
     }
 
-    /// What it holds.
+    /// Returns the cached objects.
     pub fn objects(&self) -> &Collection {
         &self.objects
     }
 
-    /// The revision up to which it has heard.
+    /// Returns the last resource version seen.
     pub fn revision(&self) -> u64 {
         self.revision
     }
 
-    /// The object at `key`.
     pub fn get(&self, key: &Key) -> Option<&Object> {
         self.objects.get(key)
     }
 
-    /// The object at `key` as a `K`.
+    /// Returns the object at `key` as a `K`.
     pub fn get_as<K: Kind>(&self, key: &Key) -> Option<&K> {
         self.objects.get(key)?.get()
     }
 
-    /// The objects that the owner `uid` manages, in the order of their keys.
+    /// Returns the objects whose controller is `uid`, in key order.
     pub fn controlled_by(&self, uid: Uid) -> impl Iterator<Item = &Object> {
         self.indexed(IndexBy::Controller, &IndexValue::Uid(uid))
     }
 
-    /// The objects that `uid` is an owner of, in the order of their keys.
+    /// Returns the objects with an owner reference to `uid`, in key order.
     pub fn owned_by(&self, uid: Uid) -> impl Iterator<Item = &Object> {
         self.indexed(IndexBy::Owner, &IndexValue::Uid(uid))
     }
 
-    /// The pods that are bound to `node`, in the order of their keys.
+    /// Returns the pods bound to `node`, in key order.
     pub fn on_node(&self, node: &str) -> impl Iterator<Item = &Object> {
         self.indexed(IndexBy::Node, &IndexValue::Name(node.into()))
     }
 
-    /// The objects in `namespace` that nobody manages, in the order of their keys.
+    /// Returns the objects in `namespace` that have no controller, in key order.
     pub fn orphans_in(&self, namespace: &str) -> impl Iterator<Item = &Object> {
         self.indexed(IndexBy::Orphan, &IndexValue::Name(namespace.into()))
     }
 
-    /// The slices of a Service, in the order of their keys.
+    /// Returns the EndpointSlices of a Service, in key order.
     pub fn of_service(&self, service: &Key) -> impl Iterator<Item = &Object> {
         self.indexed(IndexBy::Service, &IndexValue::Name(service.as_str().into()))
     }
 
-    /// Lists, or watches on from where it was.
+    /// Starts a list, or resumes the watch from the last resource version.
     pub fn start<T: Clone, M: From<ToServer>, Tm, R>(
         &mut self,
         client: &mut Client<T>,
@@ -183,17 +180,17 @@ impl Informer {
         }
     }
 
-    /// Whether it waits to be started.
+    /// Returns whether the informer is waiting for [`Informer::start`].
     pub fn is_waiting(&self) -> bool {
         self.state == State::Waiting
     }
 
-    /// Lists again when it is started the next time, and keeps what it holds until then.
+    /// Makes the next start relist. The cache is kept until then.
     pub fn begin_anew(&mut self) {
         self.revision = 0;
     }
 
-    /// The answer to its list or watch came.
+    /// Handles the response to a list or watch request.
     pub fn on_response<T: Clone, M: From<ToServer>, Tm, R>(
         &mut self,
         response: &Response,
@@ -214,7 +211,7 @@ impl Informer {
         }
     }
 
-    /// Events of its watch came.
+    /// Applies watch events to the cache and returns the changes.
     pub fn on_events(&mut self, events: &[WatchEvent]) -> Vec<Delta> {
         self.failures = 0;
         let mut deltas = Vec::with_capacity(events.len());
@@ -225,11 +222,11 @@ impl Informer {
         deltas
     }
 
-    /// Its list or watch failed, or its connection broke.
+    /// Handles a failed list or watch, or a broken connection, by backing off.
     pub fn on_failure(&mut self, status: Option<&Status>, rng: &mut Rng) -> Progress {
         self.state = State::Waiting;
         if status.is_some_and(|s| matches!(s.reason, Reason::Expired | Reason::Gone)) {
-            // What happened in between cannot be known: begin anew.
+            // The resource version is too old to resume from, so the informer must relist.
             self.revision = 0;
         }
         let delay = FIRST_RETRY.saturating_mul(1 << self.failures.min(6)).min(LAST_RETRY);
@@ -237,7 +234,8 @@ impl Informer {
         Progress::Retry(delay + rng.up_to(delay))
     }
 
-    /// Its watch ended in the ordinary way, as watches do after a while.
+    /// Handles the end of a watch: restarts at once after a normal close, or backs off after an
+    /// error.
     pub fn on_watch_closed(&mut self, status: Option<&Status>, rng: &mut Rng) -> Progress {
         match status {
             None => {
@@ -254,7 +252,7 @@ impl Informer {
         value: &IndexValue,
     ) -> impl Iterator<Item = &'a Object> + use<'a> {
         let index = self.indexes.iter().find(|index| index.by == by);
-        let keys = index.expect("the index was asked for").entries.get(value);
+        let keys = index.expect("the index is registered").entries.get(value);
         keys.into_iter().flat_map(|keys| side_by_side(keys, &self.objects))
     }
 
@@ -288,7 +286,7 @@ impl Informer {
         (before.is_some() || after.is_some()).then_some(Delta { before, after })
     }
 
-    /// Takes over a whole list and says what differs from before.
+    /// Replaces the cache with a full list and returns the differences.
     fn replace(&mut self, objects: Collection) -> Vec<Delta> {
         let before = std::mem::replace(&mut self.objects, objects);
         let mut deltas = Vec::new();
@@ -330,8 +328,8 @@ impl Informer {
     }
 }
 
-/// The objects at `keys`. Those of one owner mostly lie side by side, and then going on from the
-/// one before is much quicker than looking each of them up; after a few misses that is given up.
+/// Returns the objects at `keys`. One owner's objects are usually adjacent, so advancing a cursor
+/// is much faster than a lookup per key; after a few misses this falls back to lookups.
 fn side_by_side<'a>(
     keys: &'a Set<Key>,
     objects: &'a Collection,

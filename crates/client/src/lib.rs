@@ -1,4 +1,4 @@
-//! Our client-go: what every component uses to talk to an apiserver and to keep in step with it.
+//! client-go: the client library that every component uses to call and watch an apiserver.
 //!
 //! Models staging/src/k8s.io/client-go: rest (requests, rate limits), tools/cache (reflectors and
 //! informers), util/workqueue, tools/leaderelection, tools/record.

@@ -2,34 +2,35 @@
 
 use orrery_sim::{Duration, Time};
 
-/// Lets `burst` requests through at once and `qps` a second in the long run.
+/// A rate limiter that allows bursts of `burst` requests and `qps` per second on average.
 #[derive(Clone, Debug)]
 pub struct Limiter {
     interval: Duration,
     burst: u32,
-    /// When the bucket would be full again if nothing more were taken.
+    /// The time at which the bucket is full again if no more tokens are taken.
     full_at: Time,
 }
 
 impl Limiter {
-    /// A full bucket.
+    /// Creates a full bucket.
     pub fn new(qps: u32, burst: u32) -> Self {
         Self::every(Duration::from_secs(1) / qps.max(1), burst)
     }
 
-    /// A full bucket of `burst` tokens that gets one back each `interval`.
+    /// Creates a full bucket of `burst` tokens that refills one token per `interval`.
     pub fn every(interval: Duration, burst: u32) -> Self {
         Self { interval, burst: burst.max(1), full_at: Time::default() }
     }
 
-    /// Takes a token and says how long to wait for it. Those who ask first are served first.
+    /// Reserves a token and returns the time to wait for it. Reservations are first come, first
+    /// served.
     pub fn reserve(&mut self, now: Time) -> Duration {
         let full_at = self.full_at.max(now) + self.interval;
         self.full_at = full_at;
         (full_at - self.interval * self.burst).since(now)
     }
 
-    /// Takes a token if there is one at once.
+    /// Takes a token if one is available now, and returns whether it did.
     pub fn take(&mut self, now: Time) -> bool {
         let full_at = self.full_at.max(now) + self.interval;
         let there = full_at - self.interval * self.burst <= now;

@@ -1,4 +1,5 @@
-//! A work queue: each key once, never by two workers at a time, again after a while when it failed.
+//! The rate-limited work queue: deduplicates keys, gives each to one worker at a time, and requeues
+//! failures with backoff.
 //!
 //! Models client-go/util/workqueue.
 
@@ -7,31 +8,31 @@ use std::collections::VecDeque;
 use super::Limiter;
 use orrery_sim::{Causes, Duration, Outbox, RecordId, Time, VecMap, VecSet};
 
-/// The usual delays after failures: the first, which doubles with each, and the longest.
-/// Models default_rate_limiters.go.
+/// The default (initial, maximum) backoff; it doubles with each failure. Models
+/// default_rate_limiters.go.
 pub const DELAYS: (Duration, Duration) = (Duration::from_millis(5), Duration::from_secs(1000));
-/// Reasons remembered a key. Many changes merge into one; nobody reads more of them than this.
+/// Maximum number of causing records kept per key, since many changes can merge into one item.
 const REASONS_MAX: usize = 8;
 
-/// Keys that wait for a worker.
+/// A queue of keys to reconcile.
 #[derive(Clone, Debug)]
 pub struct WorkQueue<K> {
     workers: usize,
     ready: VecDeque<K>,
-    /// Keys that have to be worked on, with what put them there.
+    /// Keys that need processing, with the records that enqueued them.
     dirty: VecMap<K, Reasons>,
     processing: VecSet<K>,
     later: VecMap<K, (Time, Reasons)>,
-    /// The keys of `later` in the order in which they are due.
+    /// The keys of `delayed`, ordered by due time.
     due: VecSet<(Time, K)>,
     failures: VecMap<K, u32>,
     delays: (Duration, Duration),
     retries: Limiter,
-    /// When the owner's timer for `later` will go off.
+    /// The time at which the caller's timer for `delayed` fires.
     armed: Option<Time>,
 }
 
-/// The records that put a key into the queue, the first of them first.
+/// The records that enqueued a key, oldest first.
 #[derive(Clone, Debug, Default)]
 struct Reasons(Vec<RecordId>);
 
@@ -51,7 +52,7 @@ impl Reasons {
 }
 
 impl<K: Ord + Clone> WorkQueue<K> {
-    /// A queue for `workers` workers, with the first and the longest delay after failures.
+    /// Creates a queue for `workers` workers with the given (initial, maximum) backoff.
     pub fn new(workers: usize, delays: (Duration, Duration)) -> Self {
         Self {
             workers,
@@ -67,8 +68,8 @@ impl<K: Ord + Clone> WorkQueue<K> {
         }
     }
 
-    /// Puts `key` in because of `reason`. A key that is there already gets one more reason; one
-    /// that is being worked on comes again afterwards.
+    /// Enqueues `key` because of `reason`. An already queued key only gains the reason; a key being
+    /// processed is requeued when it is done.
     pub fn add(&mut self, key: K, reason: RecordId) {
         let reasons = self.dirty.entry(key.clone()).or_default();
         let is_new = reasons.0.is_empty();
@@ -78,7 +79,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
         }
     }
 
-    /// Puts `key` in at `at` because of `reason`, or earlier if that has been asked for.
+    /// Enqueues `key` at `at` because of `reason`, unless it is already due earlier (AddAfter).
     pub fn add_at(&mut self, key: K, at: Time, reason: RecordId) {
         let (due, reasons) = self.later.entry(key.clone()).or_insert((at, Reasons::default()));
         reasons.add(reason);
@@ -88,7 +89,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
         self.due.insert((due, key));
     }
 
-    /// Puts `key` in again after the delay its failures have earned.
+    /// Requeues `key` with exponential backoff (AddRateLimited).
     pub fn retry(&mut self, key: K, now: Time, reason: RecordId) {
         let failures = self.failures.entry(key.clone()).or_default();
         let (first, longest) = self.delays;
@@ -98,17 +99,17 @@ impl<K: Ord + Clone> WorkQueue<K> {
         self.add_at(key, now + delay, reason);
     }
 
-    /// How often `key` has failed in a row.
+    /// Returns the number of consecutive failures of `key`.
     pub fn failures(&self, key: &K) -> u32 {
         self.failures.get(key).copied().unwrap_or_default()
     }
 
-    /// Forgets that `key` ever failed.
+    /// Resets the backoff of `key`.
     pub fn forget(&mut self, key: &K) {
         self.failures.remove(key);
     }
 
-    /// The next key for a worker who is free, and why it is there.
+    /// Returns the next key and its causes, if a worker is free.
     pub fn take(&mut self) -> Option<(K, Causes)> {
         if self.processing.len() >= self.workers {
             return None;
@@ -119,14 +120,14 @@ impl<K: Ord + Clone> WorkQueue<K> {
         Some((key, reasons.causes()))
     }
 
-    /// A worker is done with `key`.
+    /// Marks `key` as processed, and requeues it if it was added in the meantime.
     pub fn done(&mut self, key: &K) {
         if self.processing.remove(key) && self.dirty.contains_key(key) {
             self.ready.push_back(key.clone());
         }
     }
 
-    /// Moves what is due at `now` to those who wait for a worker.
+    /// Enqueues the delayed keys that are due at `now`.
     pub fn wake(&mut self, now: Time) {
         self.armed = self.armed.filter(|at| *at > now);
         while self.due.first().is_some_and(|(at, _)| *at <= now)
@@ -139,7 +140,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
         }
     }
 
-    /// Sees to it that the owner is woken with `token` when the next key is due.
+    /// Sets a timer with `token` for the next delayed key, unless an early enough one is set.
     pub fn arm<M, T, R>(&mut self, out: &mut Outbox<M, T, R>, token: T) {
         let Some(&(next, _)) = self.due.first() else { return };
         if self.armed.is_none_or(|at| next < at) {
@@ -148,17 +149,17 @@ impl<K: Ord + Clone> WorkQueue<K> {
         }
     }
 
-    /// How many keys wait for a worker.
+    /// Returns the number of keys ready for a worker.
     pub fn len(&self) -> usize {
         self.ready.len()
     }
 
-    /// Whether no key waits for a worker.
+    /// Returns whether no key is ready for a worker.
     pub fn is_empty(&self) -> bool {
         self.ready.is_empty()
     }
 
-    /// How many keys are being worked on.
+    /// Returns the number of keys being processed.
     pub fn processing_len(&self) -> usize {
         self.processing.len()
     }

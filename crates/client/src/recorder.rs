@@ -1,4 +1,4 @@
-//! Events: what a component tells about objects, without telling it too often.
+//! The event recorder: emits Events, with deduplication, aggregation and spam filtering.
 //!
 //! Models client-go/tools/record/event.go and events_cache.go.
 
@@ -10,39 +10,39 @@ use orrery_api::types::{Event, EventBody, EventClass, EventSource, ObjectMeta, O
 use orrery_api::{Key, MicroTime, Object, Resource, Str, Timestamp, Value};
 use orrery_sim::{Duration, Fingerprint, Log, Map, Outbox, Time};
 
-/// Events that differ in their message alone are merged beyond this many …
+/// The number of events differing only in their message at which aggregation starts.
 const SIMILAR_MAX: usize = 10;
-/// … within this time.
+/// The time window for aggregating and deduplicating events.
 const SIMILAR_INTERVAL: Duration = Duration::from_secs(600);
-/// Events about one object that get through at once …
+/// The spam filter's burst per object.
 const SPAM_BURST: u32 = 25;
-/// … and how long each further one has to wait.
+/// The spam filter's refill interval.
 const SPAM_INTERVAL: Duration = Duration::from_secs(300);
-/// How many objects and events are remembered.
+/// Maximum number of entries in each cache.
 const REMEMBERED_MAX: usize = 4096;
 
-/// Who tells.
+/// The source of events.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Source {
     /// The component, such as `kubelet`.
     pub component: Str,
-    /// The node it is on, where that matters.
+    /// The component's node, if relevant.
     pub host: Str,
-    /// Whether it uses events.k8s.io, which counts in `series`.
+    /// True if the component uses events.k8s.io, which counts repeats in `series`.
     pub series: bool,
 }
 
-/// Tells events through a client of its owner.
+/// A recorder that emits Events through the caller's client.
 #[derive(Clone, Debug)]
 pub struct Recorder {
     source: Arc<Source>,
-    /// What has been stored, by everything that makes an event the same.
+    /// The Events already created, by deduplication key.
     stored: Map<u64, Stored>,
-    /// The keys of `stored` in the order in which they came.
+    /// The keys of `stored` in insertion order.
     order: Log<u64>,
-    /// Messages lately told, by everything else that makes events similar.
+    /// Recent messages, by aggregation key (object, type and reason).
     similar: Map<u64, Similar>,
-    /// How much may still be told, by object.
+    /// The spam filter's token buckets, by object.
     spam: Map<u64, Limiter>,
 }
 
@@ -59,20 +59,18 @@ struct Similar {
     last: Time,
 }
 
-/// An event that a component wants to be told.
+/// An event that a component wants recorded.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Told {
-    /// What it is about.
+    /// The involved object.
     pub object: ObjectReference,
-    /// Whether its type is `Warning`.
+    /// True for type `Warning`, false for `Normal`.
     pub is_warning: bool,
-    /// Its reason.
     pub reason: &'static str,
-    /// Its message.
     pub message: Str,
 }
 
-/// What is told about which object.
+/// An event being recorded.
 #[derive(Clone, PartialEq, Debug)]
 struct Entry<'a> {
     object: &'a ObjectReference,
@@ -83,7 +81,6 @@ struct Entry<'a> {
 }
 
 impl Recorder {
-    /// A recorder that has told nothing yet.
     pub fn new(source: Source) -> Self {
         Self {
             source: Arc::new(source),
@@ -94,7 +91,7 @@ impl Recorder {
         }
     }
 
-    /// Tells that something of interest happened to `object`.
+    /// Records a `Normal` event for `object`.
     pub fn normal<T: Clone, M: From<ToServer>, Tm, R>(
         &mut self,
         client: &mut Client<T>,
@@ -107,7 +104,7 @@ impl Recorder {
         self.tell(client, out, told, token);
     }
 
-    /// Tells that something went wrong with `object`.
+    /// Records a `Warning` event for `object`.
     pub fn warning<T: Clone, M: From<ToServer>, Tm, R>(
         &mut self,
         client: &mut Client<T>,
@@ -120,7 +117,7 @@ impl Recorder {
         self.tell(client, out, told, token);
     }
 
-    /// Tells an event that somebody has put together.
+    /// Records a prebuilt event.
     pub fn record<T: Clone, M: From<ToServer>, Tm, R>(
         &mut self,
         client: &mut Client<T>,
@@ -135,7 +132,7 @@ impl Recorder {
         }
     }
 
-    /// Tells in the manner of events.k8s.io, with the action that was being taken.
+    /// Records an events.k8s.io-style event, which includes the action being taken.
     pub fn action<T: Clone, M: From<ToServer>, Tm, R>(
         &mut self,
         client: &mut Client<T>,
@@ -149,8 +146,8 @@ impl Recorder {
         self.tell(client, out, told, token);
     }
 
-    /// The answer to something told came. An event that has expired in the meantime is forgotten,
-    /// to be told anew.
+    /// Handles the response to an Event write. An Event that has expired is forgotten, so that its
+    /// next occurrence creates it again.
     pub fn on_response(&mut self, response: &Response) {
         if let Err(status) = response.result.as_ref().map(drop)
             && status.is_not_found()
@@ -181,7 +178,7 @@ impl Recorder {
         match self.stored.get_mut(&same).filter(|stored| now.since(stored.last) < window) {
             Some(stored) => {
                 (stored.count, stored.last) = (stored.count + 1, now);
-                // A series is told to have begun; how it goes on is counted in silence.
+                // Only the start of a series is written; later repeats are counted locally.
                 if self.source.series && stored.count > 2 {
                     return;
                 }
@@ -209,8 +206,8 @@ impl Recorder {
             "" => Str::new_static("default"),
             _ => told.object.namespace.clone(),
         };
-        // Upstream appends the clock's nanoseconds in hexadecimal. Ours counts microseconds, so
-        // what is told decides the last digits.
+        // Upstream appends the time in nanoseconds, in hex. The simulated clock has microseconds,
+        // so the event's hash supplies the last digits.
         let nanos = now.as_micros() * 1000 + self.same_key(told) % 1000;
         let name = format!("{}.{nanos:x}", told.object.name).into();
         let source = &*self.source;
@@ -244,7 +241,8 @@ impl Recorder {
         Object::new(meta, Event { body: body.into() })
     }
 
-    /// Models EventSourceObjectSpamFilter.
+    /// Returns whether the spam filter allows an event for `object`. Models
+    /// EventSourceObjectSpamFilter.
     fn lets_through(&mut self, object: &ObjectReference, now: Time) -> bool {
         let mut hash = Fingerprint::new();
         hash_object(&mut hash, object);
@@ -252,7 +250,7 @@ impl Recorder {
         self.spam.entry_or(hash.finish(), full).take(now)
     }
 
-    /// Models EventAggregator.
+    /// Combines events that differ only in their message. Models EventAggregator.
     fn merge_similar(&mut self, told: &mut Entry<'_>, now: Time) {
         let mut hash = Fingerprint::new();
         hash_object(&mut hash, told.object);
@@ -281,12 +279,12 @@ impl Recorder {
         hash.str(told.reason);
         hash.str(told.action);
         if self.source.series {
-            // Models client-go/tools/events getKey: the text does not matter, and about another
-            // version of the object it is another event.
+            // Models client-go/tools/events getKey: the message is ignored, and another resource
+            // version of the object is a different event.
             hash.str(&told.object.resource_version);
             return hash.finish();
         }
-        // Merged events differ in their text and are the same all the same.
+        // Aggregated events share one key although their messages differ.
         let combined = told.message.starts_with("(combined from similar events)");
         hash.str(if combined { "(combined)" } else { &told.message });
         hash.finish()

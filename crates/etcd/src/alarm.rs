@@ -1,30 +1,28 @@
-//! Alarms: what is wrong with a member that all members must know of.
+//! etcd alarms: cluster-wide NOSPACE and CORRUPT conditions.
 //!
-//! Models etcd's server/etcdserver/api/v3alarm. Invariant: an alarm stays raised until a person
-//! takes it back, whatever becomes of its reason.
+//! Models etcd's server/etcdserver/api/v3alarm. Invariant: an alarm stays active until a user
+//! disarms it, even if its cause is gone.
 
 use std::fmt;
 
-/// An alarm of one member.
+/// An alarm raised for one member.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Alarm {
-    /// The member.
+    /// The member ID.
     pub member: u64,
-    /// What is wrong.
     pub kind: AlarmKind,
 }
 
-/// What can be wrong.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum AlarmKind {
-    /// Its database has reached its quota: nobody may add to it.
+    /// The database reached its quota; puts and lease grants are rejected.
     NoSpace,
-    /// It holds other data than the leader: nobody may read or write.
+    /// The member's data differs from the leader's; reads and writes are rejected.
     Corrupt,
 }
 
 impl AlarmKind {
-    /// The name etcd gives it.
+    /// Returns etcd's name for the alarm type.
     pub const fn name(self) -> &'static str {
         match self {
             Self::NoSpace => "NOSPACE",
@@ -33,7 +31,7 @@ impl AlarmKind {
     }
 }
 
-/// As etcdctl prints it.
+/// Formats the alarm as etcdctl prints it.
 impl fmt::Display for Alarm {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "memberID:{} alarm:{} ", self.member, self.kind.name())

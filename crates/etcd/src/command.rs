@@ -1,7 +1,7 @@
-//! What goes through the log, and the state it makes.
+//! The apply layer: Raft log commands and the state machine they are applied to.
 //!
-//! Models etcd's server/etcdserver/apply. Invariant: the state after entry `n` is the same on every
-//! member that has applied `n`.
+//! Models etcd's server/etcdserver/apply. Invariant: the state after entry `n` is identical on
+//! every member that has applied `n`.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -15,44 +15,34 @@ use super::rpc::{Error, Reply, Text};
 use orrery_raft::EntryData;
 use orrery_sim::{Fingerprint, Memo};
 
-/// A command to be applied by every member.
+/// A replicated command, applied by every member.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Command<V> {
-    /// A transaction.
     Txn(Txn<V>),
-    /// Forgets history up to and including a revision.
+    /// Discards history up to and including a revision.
     Compact(u64),
-    /// Makes a lease.
     LeaseGrant {
-        /// Its number.
         id: i64,
-        /// How long it lives, in seconds.
         ttl_secs: u64,
     },
-    /// Ends a lease.
     LeaseRevoke {
-        /// Which.
         id: i64,
     },
-    /// Raises an alarm.
+    /// Activates an alarm.
     Alarm(Alarm),
-    /// Takes alarms back.
+    /// Deactivates alarms.
     Disarm(Vec<Alarm>),
-    /// A member says who it is.
+    /// Publishes a member's name and client URLs.
     Publish {
-        /// Which member.
         id: u64,
-        /// Its name.
         name: Text,
-        /// Where clients reach it.
         client_urls: Vec<Text>,
     },
-    /// A change of the members. It is the context of a change of the configuration, and applied
-    /// with that.
+    /// A membership change, carried as the context of a Raft conf change and applied with it.
     Member(MemberChange),
 }
 
-/// A command on its way through the log. Clones share.
+/// A command proposed to the Raft log. Clones share one allocation.
 #[derive(Clone, Debug)]
 pub struct Proposal<V: StoredValue>(Arc<Inner<V>>);
 
@@ -64,57 +54,53 @@ struct Inner<V: StoredValue> {
     memo: Memo<Arc<Applied<V>>>,
 }
 
-/// What all members hold alike: keys, leases, alarms, who is a member. Cloned in constant time.
+/// The replicated state: keys, leases, alarms and membership. Clones in constant time.
 #[derive(Clone, Debug)]
 pub struct State<V: StoredValue> {
-    /// The keys.
     pub store: Store<V>,
-    /// The leases.
     pub lessor: Lessor,
-    /// The alarms that are raised.
+    /// The active alarms.
     pub alarms: Arc<BTreeSet<Alarm>>,
-    /// Who is a member.
     pub membership: Arc<Membership>,
-    /// The number of the last entry applied.
+    /// The index of the last applied entry.
     pub applied: u64,
-    /// 0, unless a failing disk has altered it: then it is no other member's state.
+    /// Nonzero after simulated disk corruption, so that memoized results are not shared.
     pub(super) altered: u64,
 }
 
-/// What applying a command led to.
+/// The outcome of applying a command.
 #[derive(Debug)]
 pub struct Applied<V: StoredValue> {
-    /// The state after it.
+    /// The resulting state.
     pub state: State<V>,
-    /// What the one who proposed it is told.
+    /// The response for the proposing client.
     pub result: Result<Reply<V>, Error>,
-    /// What it changed.
+    /// The resulting key events.
     pub events: EventList<V>,
 }
 
 impl<V: StoredValue> Proposal<V> {
-    /// `command`, proposed by `member` as its `number`th.
+    /// Creates `member`'s proposal of `command`, with sequence number `number`.
     pub fn new(member: u64, number: u64, command: Command<V>) -> Self {
         Self(Arc::new(Inner { member, number, command, memo: Memo::new() }))
     }
 
-    /// Who proposed it.
+    /// Returns the ID of the proposing member.
     pub fn member(&self) -> u64 {
         self.0.member
     }
 
-    /// How many that member had proposed before.
+    /// Returns the proposal's sequence number on the proposing member.
     pub fn number(&self) -> u64 {
         self.0.number
     }
 
-    /// What is to be done.
     pub fn command(&self) -> &Command<V> {
         &self.0.command
     }
 
-    /// What applying it to `state` leads to, it being entry `index`. Members that apply the same
-    /// entry to the same state share the outcome.
+    /// Applies the command to `state` as entry `index`. The outcome is memoized across members that
+    /// apply the same entry to the same state.
     pub fn apply(&self, state: &State<V>, index: u64, members: u32) -> Arc<Applied<V>> {
         self.0.memo.follow(state.applied ^ state.altered, members, || {
             let mut state = state.clone();
@@ -123,14 +109,14 @@ impl<V: StoredValue> Proposal<V> {
         })
     }
 
-    /// Forgets what applying it led to; a member that has not applied it yet works it out again.
+    /// Drops the memoized outcome; a member that applies the entry later recomputes it.
     pub fn forget_applied(&self) {
         self.0.memo.forget();
     }
 }
 
 impl<V: StoredValue> State<V> {
-    /// Nothing stored, nothing applied.
+    /// Creates an empty state.
     pub fn new() -> Self {
         Self {
             store: Store::new(),
@@ -142,7 +128,7 @@ impl<V: StoredValue> State<V> {
         }
     }
 
-    /// Whether an alarm of this kind is raised, whoever's it is.
+    /// Returns whether any member has an active alarm of this kind.
     pub fn is_raised(&self, kind: AlarmKind) -> bool {
         self.alarms.iter().any(|alarm| alarm.kind == kind)
     }
@@ -170,7 +156,7 @@ impl<V: StoredValue> State<V> {
         Applied { state: self, result, events }
     }
 
-    /// What changes no key.
+    /// Applies a command that changes no key.
     fn run_unseen(&mut self, command: &Command<V>) -> Result<Reply<V>, Error> {
         match command {
             Command::Compact(revision) => {
@@ -204,19 +190,18 @@ impl<V: StoredValue> State<V> {
         }
     }
 
-    /// Makes a change of the members that can be made.
+    /// Applies an already validated membership change.
     pub(super) fn change_members(&mut self, change: &MemberChange) -> Reply<V> {
         Arc::make_mut(&mut self.membership).apply(change);
         self.members(matches!(change, MemberChange::Add(_)).then(|| change.id()))
     }
 
-    /// The members, as they are told.
+    /// Builds the member list reply.
     pub(super) fn members(&self, added: Option<u64>) -> Reply<V> {
         Reply::Members { members: self.membership.iter().cloned().collect(), added }
     }
 
-    /// Refuses what may not be done while an alarm is raised. Models applierV3Capped and
-    /// applierV3Corrupt.
+    /// Rejects commands that an active alarm forbids. Models applierV3Capped and applierV3Corrupt.
     fn check_alarms(&self, command: &Command<V>) -> Result<(), Error> {
         let adds = match command {
             Command::Txn(txn) => txn.adds(),
@@ -257,7 +242,7 @@ impl<V: StoredValue> EntryData for Proposal<V> {
     type Snapshot = State<V>;
 
     fn encoded_len(&self) -> u64 {
-        // The header of a request comes to about this much.
+        // The request header takes about this many bytes.
         const HEADER: usize = 16;
         let body = match &self.0.command {
             Command::Txn(txn) => txn.encoded_len(),
@@ -267,7 +252,7 @@ impl<V: StoredValue> EntryData for Proposal<V> {
     }
 
     fn quote(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // The number of the start, and how many that process had proposed before.
+        // The high half is the process start count, the low half that process's sequence number.
         let (start, number) = (self.0.number >> 32, self.0.number as u32);
         write!(f, "\"{}/{start}.{number}\"", self.0.member)
     }

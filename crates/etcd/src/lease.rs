@@ -1,17 +1,17 @@
-//! Leases: keys that vanish when nobody cares any longer.
+//! etcd leases: attached keys are deleted unless the lease is kept alive.
 //!
-//! Models etcd's server/lease/lessor.go. Which keys hang on which lease is replicated; when a lease
-//! ends is for the leader alone to say, and it says so by proposing to revoke it.
+//! Models etcd's server/lease/lessor.go. Key attachments are replicated; only the leader tracks
+//! expiry, and it expires a lease by proposing a revoke.
 
 use super::mvcc::{Event, Key, StoredValue};
 use orrery_sim::{Duration, Map, Set, Time};
 
-/// The shortest life of a lease: etcd's least TTL is 1.5 election timeouts, rounded up.
+/// The minimum TTL: 1.5 election timeouts, rounded up, as in etcd.
 const TTL_SECS_MIN: u64 = 2;
-/// The longest. Models MaxLeaseTTL.
+/// The maximum TTL. Models MaxLeaseTTL.
 pub const TTL_SECS_MAX: u64 = 9_000_000_000;
 
-/// All leases, with what hangs on them.
+/// All leases and their attached keys.
 #[derive(Clone, Debug, Default)]
 pub struct Lessor {
     leases: Map<i64, Lease>,
@@ -24,24 +24,23 @@ struct Lease {
 }
 
 impl Lessor {
-    /// Makes a lease and says how long it really lives, in seconds.
+    /// Grants a lease and returns its effective TTL in seconds.
     pub fn grant(&mut self, id: i64, ttl_secs: u64) -> u64 {
         let ttl_secs = ttl_secs.max(TTL_SECS_MIN);
         self.leases.insert(id, Lease { ttl_secs, keys: Set::new() });
         ttl_secs
     }
 
-    /// Ends a lease and returns the keys that hang on it; `None` when there is no such lease.
+    /// Revokes a lease and returns its attached keys, or `None` if it does not exist.
     pub fn revoke(&mut self, id: i64) -> Option<Vec<Key>> {
         self.leases.remove(&id).map(|lease| lease.keys.keys().cloned().collect())
     }
 
-    /// Whether there is a lease `id`.
     pub fn exists(&self, id: i64) -> bool {
         self.leases.contains_key(&id)
     }
 
-    /// Notes which key hangs on which lease after `event`.
+    /// Updates key attachments to reflect `event`.
     pub fn observe<V: StoredValue>(&mut self, event: &Event<V>) {
         let lease = |kv: Option<i64>| kv.filter(|&lease| lease != 0);
         let before = lease(event.before.as_ref().map(|kv| kv.lease));
@@ -57,34 +56,32 @@ impl Lessor {
         }
     }
 
-    /// How many leases there are.
     pub fn len(&self) -> usize {
         self.leases.len()
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.leases.is_empty()
     }
 
-    /// The leases, by id.
+    /// Returns the lease IDs in ascending order.
     pub fn ids(&self) -> impl Iterator<Item = i64> {
         self.leases.keys().copied()
     }
 
-    /// When each lease would end if the whole of its life began at `now`, and some more: what a new
-    /// leader goes by, because it cannot know how old they are. Models Lessor.Promote.
+    /// Returns each lease's expiry as `now` plus its full TTL plus `extension`. A new leader uses
+    /// this because it cannot know the remaining TTLs. Models Lessor.Promote.
     pub fn expiries(&self, now: Time, more: Duration) -> impl Iterator<Item = (i64, Time)> {
         let expiry = move |lease: &Lease| now + Duration::from_secs(lease.ttl_secs) + more;
         self.leases.iter().map(move |(id, lease)| (*id, expiry(lease)))
     }
 
-    /// How long lease `id` lives, in seconds.
+    /// Returns the granted TTL of lease `id`.
     pub fn ttl_secs(&self, id: i64) -> Option<u64> {
         self.leases.get(&id).map(|lease| lease.ttl_secs)
     }
 
-    /// The keys that hang on lease `id`.
+    /// Returns the keys attached to lease `id`.
     pub fn keys(&self, id: i64) -> impl Iterator<Item = &Key> {
         self.leases.get(&id).into_iter().flat_map(|lease| lease.keys.keys())
     }

@@ -1,10 +1,10 @@
-//! etcd: the store behind the apiservers, replicated by Raft.
+//! etcd: the Raft-replicated key-value store behind the apiservers.
 //!
-//! [`raft`] is the pure consensus core, [`mvcc`] the key-value store with its history. A
-//! [`Member`] puts them to work: it persists, sends and applies what the core says, each in its own
-//! time, and answers clients. Models etcd v3.6's server/etcdserver.
+//! [`raft`] is the pure consensus core and [`mvcc`] the multi-version store. A [`Member`] drives
+//! both: it asynchronously persists, sends and applies the core's output, and serves client
+//! requests. Models etcd v3.6's server/etcdserver.
 //!
-//! Invariant: what a member has told anyone is on a quorum of disks.
+//! Invariant: anything a member has acknowledged is persisted on a quorum of disks.
 
 mod alarm;
 mod command;

@@ -1,8 +1,8 @@
-//! Who is a member, as all members know it.
+//! etcd cluster membership.
 //!
 //! Models etcd's server/etcdserver/api/membership/cluster.go. Invariant: membership is part of the
-//! replicated state; it changes only when a change of the configuration is applied, and the ids of
-//! removed members are never given again.
+//! replicated state; it changes only when a conf change is applied, and IDs of removed members are
+//! never reused.
 
 use std::sync::Arc;
 
@@ -10,63 +10,58 @@ use super::rpc::{Error, Text};
 use orrery_raft::{ConfChangeSingle, ConfChangeType};
 use orrery_sim::{Address, Fingerprint, VecMap};
 
-/// Learners there may be. Models etcd's --max-learners.
+/// Maximum number of learners. Models etcd's --max-learners.
 const LEARNERS_MAX: usize = 1;
 
-/// A member.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct MemberInfo {
-    /// Its id.
     pub id: u64,
-    /// Its name; empty until it has started for the first time.
+    /// The name; empty until the member first starts.
     pub name: Text,
-    /// Where others reach it.
     pub peer_urls: Vec<Text>,
-    /// Where clients reach it; none until it has started for the first time.
+    /// The client URLs; empty until the member first starts.
     pub client_urls: Vec<Text>,
-    /// What the first of its peer URLs is in the network, when it is a place at all.
+    /// The network address of the first peer URL; `None` if it does not resolve.
     pub address: Option<Address>,
-    /// Whether it receives the log and does not vote.
+    /// True for a member that replicates the log but does not vote.
     pub is_learner: bool,
 }
 
-/// All members, and those that were.
+/// The current and removed members.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Membership {
     members: VecMap<u64, Arc<MemberInfo>>,
-    /// Those that were, with where they were reached.
+    /// Removed members and their last addresses.
     removed: VecMap<u64, Option<Address>>,
 }
 
-/// A change of the members. It travels with the change of the configuration that puts it in force.
+/// A membership change, carried by the Raft conf change that enacts it.
 #[derive(Clone, PartialEq, Debug)]
 pub enum MemberChange {
-    /// A member is added, as a learner or a voter.
+    /// Adds a learner or a voter.
     Add(Arc<MemberInfo>),
-    /// A learner becomes a voter.
+    /// Promotes a learner to a voter.
     Promote(u64),
-    /// A member leaves for ever.
+    /// Removes a member permanently.
     Remove(u64),
-    /// A member is reached elsewhere.
+    /// Changes a member's peer URLs.
     Update {
-        /// Which.
         id: u64,
-        /// Where.
         peer_urls: Vec<Text>,
-        /// What that is in the network.
+        /// The network address of the first peer URL.
         address: Option<Address>,
     },
 }
 
 impl MemberInfo {
-    /// Whether it has ever started.
+    /// Returns whether the member has ever started.
     pub fn is_started(&self) -> bool {
         !self.name.is_empty()
     }
 }
 
 impl MemberChange {
-    /// Whom it is about.
+    /// Returns the ID of the affected member.
     pub fn id(&self) -> u64 {
         match self {
             Self::Add(member) => member.id,
@@ -74,7 +69,7 @@ impl MemberChange {
         }
     }
 
-    /// What it is to the consensus core.
+    /// Returns the corresponding Raft conf change.
     pub fn raft(&self) -> ConfChangeSingle {
         let kind = match self {
             Self::Add(member) if member.is_learner => ConfChangeType::AddLearnerNode,
@@ -87,54 +82,50 @@ impl MemberChange {
 }
 
 impl Membership {
-    /// Those who found a cluster.
+    /// Creates the membership of a new cluster.
     pub fn of(founders: &[Arc<MemberInfo>]) -> Self {
         let members = founders.iter().map(|member| (member.id, member.clone())).collect();
         Self { members, removed: VecMap::new() }
     }
 
-    /// A member.
     pub fn get(&self, id: u64) -> Option<&Arc<MemberInfo>> {
         self.members.get(&id)
     }
 
-    /// All members, by id.
+    /// Returns all members, ordered by ID.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<MemberInfo>> {
         self.members.values()
     }
 
-    /// Those who vote, by id.
+    /// Returns the voting members, ordered by ID.
     pub fn voters(&self) -> impl Iterator<Item = &Arc<MemberInfo>> {
         self.iter().filter(|member| !member.is_learner)
     }
 
-    /// How many members there are.
     pub fn len(&self) -> usize {
         self.members.len()
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.members.is_empty()
     }
 
-    /// Whether `id` was a member.
     pub fn is_removed(&self, id: u64) -> bool {
         self.removed.contains_key(&id)
     }
 
-    /// Where a member was reached before it was removed.
+    /// Returns the last address of a removed member.
     pub fn removed_from(&self, id: u64) -> Option<Address> {
         self.removed.get(&id).copied().flatten()
     }
 
-    /// An id that no member has or had. etcd draws one from the time and the URLs; counting on
-    /// keeps them as short as a person can remember.
+    /// Returns an ID that has never been used. etcd derives IDs from the time and the URLs;
+    /// sequential IDs are easier for users to remember.
     pub fn next_id(&self) -> u64 {
         self.members.keys().chain(self.removed.keys()).max().map_or(1, |id| id + 1)
     }
 
-    /// Whether a change can be made. Models ValidateConfigurationChange.
+    /// Validates a change. Models ValidateConfigurationChange.
     pub fn check(&self, change: &MemberChange) -> Result<(), Error> {
         let known = |id| self.members.get(&id).ok_or(Error::MemberNotFound);
         let taken = |id: u64, urls: &[Text]| {
@@ -164,7 +155,7 @@ impl Membership {
         }
     }
 
-    /// Makes a change that can be made.
+    /// Applies an already validated change.
     pub fn apply(&mut self, change: &MemberChange) {
         match change {
             MemberChange::Add(member) => _ = self.members.insert(member.id, member.clone()),
@@ -180,7 +171,7 @@ impl Membership {
         }
     }
 
-    /// A member says who it is.
+    /// Records the name and client URLs that a member published.
     pub fn publish(&mut self, id: u64, name: &Text, client_urls: &[Text]) {
         self.edit(id, |member| {
             member.name = name.clone();
@@ -188,29 +179,28 @@ impl Membership {
         });
     }
 
-    /// Whether enough members have started for a voter to be added. Models
-    /// IsReadyToAddVotingMember.
+    /// Returns whether enough members have started to add a voter. Models IsReadyToAddVotingMember.
     pub fn is_ready_to_add_voter(&self) -> bool {
         let (voters, started) = self.count_voters(None);
-        // One that is alone needs nobody to agree with.
+        // A single-member cluster may always grow.
         started == 1 && voters == 1 || started > voters.div_ceil(2)
     }
 
-    /// Whether enough members have started for a learner, which counts as one of them, to become a
-    /// voter. Models IsReadyToPromoteMember.
+    /// Returns whether enough members have started to promote a learner, which itself counts as
+    /// started. Models IsReadyToPromoteMember.
     pub fn is_ready_to_promote(&self) -> bool {
         let (voters, started) = self.count_voters(None);
         started + 1 > voters.div_ceil(2)
     }
 
-    /// Whether enough members that have started are left when the voter `id` goes. Models
+    /// Returns whether enough started members remain without voter `id`. Models
     /// IsReadyToRemoveVotingMember.
     pub fn is_ready_to_remove(&self, id: u64) -> bool {
         let (voters, started) = self.count_voters(Some(id));
         started > voters / 2
     }
 
-    /// Adds who is a member to a hash.
+    /// Adds the membership to a hash.
     pub fn fingerprint(&self, hash: &mut Fingerprint) {
         for member in self.iter() {
             hash.u64(member.id << 1 | u64::from(member.is_learner));
@@ -219,7 +209,7 @@ impl Membership {
         }
     }
 
-    /// How many voters there are without one of them, and how many of those have started.
+    /// Returns the numbers of voters and of started voters, excluding `without`.
     fn count_voters(&self, without: Option<u64>) -> (usize, usize) {
         let voters = || self.voters().filter(|member| Some(member.id) != without);
         (voters().count(), voters().filter(|member| member.is_started()).count())

@@ -1,4 +1,4 @@
-//! What etcd has to tell.
+//! Trace records emitted by etcd members.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,80 +9,69 @@ use super::rpc::Text;
 use orrery_raft::{Line, Role};
 use orrery_sim::Fingerprint;
 
-/// One entry of what happened in a member.
+/// A trace record from one member.
 #[derive(Clone, Debug)]
 pub enum Record {
     /// The member's role or term changed.
     Role {
-        /// The member.
         member: u64,
-        /// What it is now.
+        /// The new role.
         role: Role,
-        /// Its term.
         term: u64,
-        /// Who leads as far as it knows; 0 when it does not.
+        /// The leader ID; 0 if unknown.
         leader: u64,
-        /// The name of that member; empty when it is not known.
+        /// The leader's name; empty if unknown.
         leader_name: Text,
     },
-    /// A key was written, for the first time on any member.
+    /// A key was written. Emitted only by the first member to apply the write.
     Written {
-        /// The revision.
         revision: u64,
-        /// The key.
         key: Key,
-        /// What became of it.
         change: KeyChange,
     },
-    /// An entry by which no key was written was applied, for the first time on any member: the
-    /// first of a leader, a change of members, a lease.
+    /// An entry that wrote no key was applied, such as a leader's empty entry, a conf change or a
+    /// lease grant. Emitted only by the first member to apply it.
     Committed {
-        /// The term it is of.
         term: u64,
-        /// Its place in the log.
         index: u64,
     },
-    /// The core said something.
+    /// A log line from the Raft core.
     Said(Arc<Line>),
-    /// A process ends of its own accord.
+    /// The process exited on its own.
     Exited {
-        /// The member.
         member: u64,
-        /// Why.
+        /// The exit reason.
         why: Exit,
     },
 }
 
-/// How far it has been told what was applied: all members apply the same entries, and the first of
-/// them tells.
+/// The highest revision and index recorded so far. Shared by all members, so that only the first to
+/// apply an entry records it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Told {
-    /// The last revision of the store.
+    /// The last recorded store revision.
     pub revision: u64,
-    /// The last entry of the log.
+    /// The last recorded log index.
     pub index: u64,
 }
 
 impl Default for Told {
-    /// An empty store has revision 1.
+    /// Starts at revision 1, like an empty store.
     fn default() -> Self {
         Self { revision: 1, index: 0 }
     }
 }
 
-/// What became of a key.
+/// The effect of a write on a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum KeyChange {
-    /// It is new.
     Created,
-    /// It has another value.
     Updated,
-    /// It is gone.
     Deleted,
 }
 
 impl Record {
-    /// The key of the store it is about, if it is about one.
+    /// Returns the store key that the record refers to, if any.
     pub fn key(&self) -> Option<&Key> {
         if let Self::Written { key, .. } = self { Some(key) } else { None }
     }
@@ -109,7 +98,7 @@ impl Record {
     }
 }
 
-/// Writes the record in etcd's words where it has them.
+/// Formats the record, using etcd's log messages where they exist.
 impl fmt::Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,7 +1,7 @@
-//! A copy of a member's database: what `etcdctl snapshot save` writes and `etcdutl` restores from.
+//! Database snapshots, as written by `etcdctl snapshot save` and restored by `etcdutl`.
 //!
-//! Models etcd's etcdutl/snapshot. Invariant: a copy that was cut or altered is told from a whole
-//! one by its hash, and nothing is restored from it.
+//! Models etcd's etcdutl/snapshot. Invariant: a truncated or corrupted snapshot fails its hash
+//! check and is never restored.
 
 use std::fmt;
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use super::membership::Membership;
 use super::mvcc::{KeyRange, StoredValue};
 use orrery_sim::Fingerprint;
 
-/// A copy of a database. Cloned in constant time.
+/// A database snapshot. Clones in constant time.
 #[derive(Clone, Debug)]
 pub struct Backup<V: StoredValue> {
     state: State<V>,
@@ -19,49 +19,47 @@ pub struct Backup<V: StoredValue> {
     bytes: u64,
 }
 
-/// What is in a copy.
+/// A summary of a snapshot's contents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BackupStatus {
-    /// Its hash.
     pub hash: u32,
-    /// The revision of the store in it.
+    /// The store revision.
     pub revision: u64,
-    /// How many keys it has, all their revisions counted.
+    /// The number of keys, counting every revision.
     pub keys: u64,
-    /// How large it is, in bytes.
+    /// The size in bytes.
     pub bytes: u64,
 }
 
-/// Why nothing can be restored from a copy.
+/// An error restoring a snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum BackupError {
-    /// It is not the copy that was made.
+    /// The contents do not match the stored hash.
     HashMismatch {
-        /// The hash it was made with.
+        /// The hash stored when the snapshot was taken.
         expected: u32,
-        /// The hash it has.
+        /// The hash of the current contents.
         found: u32,
     },
 }
 
 impl<V: StoredValue> Backup<V> {
-    /// A copy of what a member holds, whose database has `bytes` bytes.
+    /// Snapshots `state`; `bytes` is the member's database size.
     pub(super) fn new(state: State<V>, bytes: u64) -> Self {
         Self { hash: hash_of(&state), state, bytes }
     }
 
-    /// The same copy after a disk has altered it.
+    /// Returns a copy with simulated disk corruption.
     #[must_use]
     pub fn altered(&self) -> Self {
         let mut state = self.state.clone();
         if !state.store.corrupt() {
-            // There is no key to alter; then it is the hash that is.
+            // The store has no key to corrupt, so the hash is corrupted instead.
             return Self { hash: !self.hash, ..self.clone() };
         }
         Self { state, ..self.clone() }
     }
 
-    /// What is in it.
     pub fn status(&self) -> BackupStatus {
         let store = &self.state.store;
         let live = store.range(&KeyRange::prefix(""), store.compacted().max(1), 1);
@@ -76,8 +74,8 @@ impl<V: StoredValue> Backup<V> {
         }
     }
 
-    /// What a member that is restored from it begins with: keys and leases, and nothing of the
-    /// cluster it is from.
+    /// Returns the initial state of a restored member: the keys and leases, without the old
+    /// cluster's membership and alarms.
     pub fn restore(&self) -> Result<State<V>, BackupError> {
         let found = hash_of(&self.state);
         if found != self.hash {
@@ -92,7 +90,7 @@ impl<V: StoredValue> Backup<V> {
 fn hash_of<V: StoredValue>(state: &State<V>) -> u32 {
     let mut hash = Fingerprint::new();
     hash.u64(u64::from(state.store.hash_kv(0).map_or(0, |hash| hash.hash)));
-    // The keys as they are now: what history says of them was hashed above.
+    // This hashes the current keys; their history was hashed above.
     hash.u64(state.store.hash());
     for id in state.lessor.ids() {
         hash.u64(id as u64);
@@ -100,7 +98,7 @@ fn hash_of<V: StoredValue>(state: &State<V>) -> u32 {
     hash.finish() as u32
 }
 
-/// The 32 bytes that stand for a hash, as Go prints bytes.
+/// Expands a hash to 32 bytes, formatted like a Go byte slice.
 fn digest(hash: u32) -> String {
     let byte = |n: u32| {
         let mut one = Fingerprint::new();

@@ -1,8 +1,8 @@
-//! The flags of etcd that decide how its members agree: what a person turns on the bench.
+//! etcd's consensus flags, which users adjust in the Raft sandbox.
 //!
-//! Models the checks of server/embed/config.go Validate, with their texts. Invariant: a cluster
-//! only ever runs with flags for which [`Tuning::check`] has no complaint. etcd reads its flags
-//! when it starts; here they change while it runs, so that one sees what they do.
+//! Models the checks and messages of server/embed/config.go Validate. Invariant: a cluster only
+//! runs with flags that pass [`Tuning::check`]. etcd reads its flags at startup; here they can
+//! change at run time to show their effect.
 
 use std::fmt;
 
@@ -11,44 +11,44 @@ use serde::{Deserialize, Serialize};
 use super::member::Settings;
 use orrery_sim::Duration;
 
-/// The longest election timeout, in milliseconds. Models maxElectionMs.
+/// Maximum election timeout in milliseconds. Models maxElectionMs.
 const ELECTION_MS_MAX: u32 = 50_000;
-/// How often a leader is heard from at least before a follower gives it up.
+/// Minimum number of heartbeat intervals per election timeout.
 const HEARTBEATS_MIN: u32 = 5;
 
-/// Flags that all members of a cluster have in common.
+/// Flags shared by all members of a cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Tuning {
     /// --heartbeat-interval.
     pub heartbeat_ms: u32,
-    /// --election-timeout: how long a follower waits for its leader at least.
+    /// --election-timeout: the minimum time a follower waits for its leader.
     pub election_ms: u32,
-    /// Up to how much longer it waits, by luck. In etcd as long as the timeout itself.
+    /// The maximum random addition to the election timeout. In etcd it equals the timeout.
     pub spread_ms: u32,
     /// --pre-vote.
     pub pre_vote: bool,
-    /// Whether a leader that hears from no majority steps down, and voters keep to a leader they
-    /// have just heard from. etcd has no flag for it: it always does.
+    /// Raft's CheckQuorum: a leader that loses contact with a quorum steps down, and voters ignore
+    /// candidates while their leader is active. Always on in etcd, which has no flag for it.
     pub check_quorum: bool,
-    /// Whether a message carries one entry at most. In etcd it carries up to a mebibyte of them.
+    /// Limits each message to one entry. etcd sends up to 1 MiB of entries per message.
     pub single_entries: bool,
-    /// --snapshot-count: entries between two snapshots. Half as many, and no more than etcd's
-    /// 5,000, are kept in the log for followers that are a little behind.
+    /// --snapshot-count: entries between snapshots. Half that number, capped at etcd's 5,000, stay
+    /// in the log for lagging followers.
     pub snapshot_count: u64,
-    /// --corrupt-check-time: how often a leader compares what the others hold; never if 0.
+    /// --corrupt-check-time: the interval between the leader's hash checks; 0 disables them.
     pub corrupt_check_ms: u32,
 }
 
-/// Why flags cannot work, in etcd's words.
+/// A flag validation error, displayed with etcd's message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TuningError {
-    /// No heartbeat at all.
+    /// The heartbeat interval is 0.
     NoHeartbeat,
-    /// No time to wait at all.
+    /// The election timeout is 0.
     NoElection,
-    /// Followers would give leaders up between two heartbeats: election timeout and heartbeat.
+    /// The election timeout (first) is less than five heartbeat intervals (second), in ms.
     TooShort(u32, u32),
-    /// Nobody would notice that a leader is gone: the election timeout.
+    /// The election timeout, in ms, exceeds the maximum.
     TooLong(u32),
 }
 
@@ -68,12 +68,12 @@ impl Default for Tuning {
 }
 
 impl Tuning {
-    /// How many ticks a follower waits at least. As etcd has it: as many whole ones as fit.
+    /// Returns the election timeout in ticks, rounded down as in etcd.
     pub fn election_ticks(&self) -> u64 {
         u64::from(self.election_ms / self.heartbeat_ms.max(1))
     }
 
-    /// Whether members can run with these flags.
+    /// Validates the flags.
     pub const fn check(&self) -> Result<(), TuningError> {
         let Self { heartbeat_ms, election_ms, .. } = *self;
         if heartbeat_ms == 0 {
@@ -91,7 +91,7 @@ impl Tuning {
 }
 
 impl Settings {
-    /// These settings, but with the flags of `tuning`.
+    /// Returns these settings with the flags of `tuning` applied.
     #[must_use]
     pub fn tuned(self, tuning: &Tuning) -> Self {
         let heartbeat_ms = tuning.heartbeat_ms.max(1);
@@ -111,7 +111,7 @@ impl Settings {
     }
 }
 
-/// Writes those that are not etcd's defaults, as a script has them, each after a blank.
+/// Formats the non-default flags in script syntax, each preceded by a space.
 impl fmt::Display for Tuning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let usual = Self::default();

@@ -1,8 +1,8 @@
-//! Who is told of which changes.
+//! etcd watches: delivers key events to watchers.
 //!
-//! Models etcd's server/storage/mvcc/watchable_store.go. Watchers are told in order, whole
-//! revisions at a time, and each change once. Invariant: a watcher is synced or it ends; one that
-//! is behind is told everything it missed in one pass.
+//! Models etcd's server/storage/mvcc/watchable_store.go. Events are delivered in order, in whole
+//! revisions, exactly once. Invariant: a watcher is either synced or canceled; a lagging watcher
+//! catches up in one pass.
 
 use super::mvcc::{Event, EventList, KeyRange, RangeError, Store, StoredValue};
 use super::rpc::{Cancelled, Error, Events, WatchOptions};
@@ -20,26 +20,24 @@ struct Watcher {
     id: u32,
     range: KeyRange,
     options: WatchOptions,
-    /// The first revision it has not been told of.
+    /// The first revision not yet delivered.
     next: u64,
-    /// When it was told anything last.
+    /// The time of the last notification.
     told: Time,
 }
 
-/// What a watcher is to be told.
+/// A pending message to one watcher.
 #[derive(Clone, Debug)]
 pub struct Notice<V: StoredValue> {
-    /// Who.
     pub client: Address,
-    /// The number of its watch.
+    /// The watch ID.
     pub id: u32,
-    /// What; an error ends the watch.
+    /// The events; an error cancels the watch.
     pub events: Result<Events<V>, Cancelled>,
 }
 
 impl WatchHub {
-    /// Adds a watcher that wants everything from revision `from` on (0: from now on). What has
-    /// happened since is told at once.
+    /// Adds a watcher starting at revision `from` (0: the next one) and returns any past events.
     pub fn add<V: StoredValue>(
         &mut self,
         (client, id): (Address, u32),
@@ -57,17 +55,17 @@ impl WatchHub {
         notice
     }
 
-    /// Ends one watch.
+    /// Cancels one watch.
     pub fn remove(&mut self, client: Address, id: u32) {
         self.watchers.retain(|watcher| (watcher.client, watcher.id) != (client, id));
     }
 
-    /// Ends all watches of a client.
+    /// Cancels all watches of a client.
     pub fn disconnected(&mut self, client: Address) {
         self.watchers.retain(|watcher| watcher.client != client);
     }
 
-    /// What everyone is to be told now that the store has come this far.
+    /// Syncs all watchers to the store's current revision and returns their notifications.
     pub fn notices<V: StoredValue>(&mut self, now: Time, store: &Store<V>) -> Vec<Notice<V>> {
         let mut notices = Vec::new();
         self.watchers.retain_mut(|watcher| {
@@ -79,7 +77,7 @@ impl WatchHub {
         notices
     }
 
-    /// Tells those who wish it how far they have been told, after so long a silence.
+    /// Returns progress notifications for watchers that opted in and were idle for `interval`.
     pub fn progress<V: StoredValue>(
         &mut self,
         now: Time,
@@ -92,7 +90,7 @@ impl WatchHub {
         self.watchers.iter_mut().filter(is_due).map(|watcher| watcher.bookmark(now)).collect()
     }
 
-    /// Ends the watches that are worth nothing without a leader.
+    /// Cancels the watches that require a leader.
     pub fn leaderless<V: StoredValue>(&mut self, compacted: u64) -> Vec<Notice<V>> {
         let (gone, kept) = std::mem::take(&mut self.watchers)
             .into_iter()
@@ -106,7 +104,7 @@ impl WatchHub {
         Vec::into_iter(gone).map(ended).collect()
     }
 
-    /// Tells one watcher how far it has been told.
+    /// Returns a progress notification for one watcher, if it is synced.
     pub fn progress_of<V: StoredValue>(
         &mut self,
         now: Time,
@@ -142,7 +140,7 @@ impl Watcher {
         Some(Notice { client: self.client, id: self.id, events })
     }
 
-    /// No events, and how far it has been told.
+    /// Builds a progress notification: no events, only the delivered revision.
     fn bookmark<V: StoredValue>(&mut self, now: Time) -> Notice<V> {
         self.told = now;
         let events = Ok(Events { events: EventList::default(), revision: self.next - 1 });
@@ -157,16 +155,16 @@ impl Watcher {
         !filtered && self.range.contains(event.key())
     }
 
-    /// The events it has not been told of; `None` when there is none for it.
+    /// Returns the undelivered events that match the watcher, or `None` if there are none.
     fn collect<V: StoredValue>(
         &self,
         store: &Store<V>,
     ) -> Result<Option<EventList<V>>, RangeError> {
-        // A watch may begin at the compacted revision: what is left of it is told again.
+        // A watch may start at the compacted revision, whose surviving writes are replayed.
         let begins_at_compacted = self.next != 0 && self.next == store.compacted();
         let from = if begins_at_compacted { self.next } else { self.next - 1 };
         let mut revisions = store.since(from)?;
-        // Mostly one revision happened, and all of it is watched: then its list is passed on.
+        // Fast path: a single new revision whose events all match reuses its event list.
         if !begins_at_compacted
             && let (Some(only), None) = (revisions.next(), revisions.next())
             && only.iter().all(|event| self.wants(event))
@@ -188,7 +186,7 @@ mod tests {
 
     const CLIENT: Address = Address::new(HostId(1), 1);
 
-    /// A store in which `a/1` … `a/n` were put at revisions 2 … n+1, and the first one deleted.
+    /// Builds a store with `a/1` … `a/n` put at revisions 2 … n+1, then `a/1` deleted.
     fn store(n: u64) -> Store<String> {
         let mut store = Store::new();
         let put = |n| Op::Put { key: format!("a/{n}").into(), value: "x".to_owned(), lease: 0 };
@@ -215,13 +213,13 @@ mod tests {
         let (mut store, all) = (store(4), WatchOptions::default());
         assert_eq!(watch(&store, 0, all), None);
         assert_eq!(watch(&store, 4, all), Some(Ok(vec![4, 5, 6])));
-        assert_eq!(watch(&store, 9, all), None, "it waits for what has not happened");
+        assert_eq!(watch(&store, 9, all), None, "a future revision has no events yet");
         assert_eq!(watch(&store, 4, WatchOptions { no_put: true, ..all }), Some(Ok(vec![6])));
         assert_eq!(watch(&store, 4, WatchOptions { no_delete: true, ..all }), Some(Ok(vec![4, 5])));
         store.compact(4).unwrap();
         let error = Error::Range(RangeError::Compacted);
         assert_eq!(watch(&store, 3, all), Some(Err(Cancelled { error, compacted: 4 })));
-        assert_eq!(watch(&store, 4, all), Some(Ok(vec![4, 5, 6])), "it resumes where it may");
+        assert_eq!(watch(&store, 4, all), Some(Ok(vec![4, 5, 6])), "replays the compacted one");
     }
 
     #[test]

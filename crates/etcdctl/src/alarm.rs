@@ -1,5 +1,4 @@
-//! `etcdctl alarm`: what is wrong that all members must know of. Models
-//! etcdctl/ctlv3/command/alarm_command.go.
+//! `etcdctl alarm`: lists and disarms alarms. Models etcdctl/ctlv3/command/alarm_command.go.
 
 use super::command::{Command, Format};
 use super::json::{self, Json};

@@ -1,7 +1,7 @@
-//! Which commands there are, and how a command line becomes one of them.
+//! The cobra command tree: resolves a command line to a command, its flags and its arguments.
 //!
-//! Models github.com/spf13/cobra as etcdctl and etcdutl use it. Invariant: a line is read by the
-//! table of its command alone.
+//! Models github.com/spf13/cobra as etcdctl and etcdutl use it. Invariant: a command line is parsed
+//! only with its own command's flag table.
 
 use super::script::{Ctx, Endpoint, Env, Flow, Next, bad_args, exit};
 use super::{
@@ -11,20 +11,20 @@ use super::{
 use orrery_api::quote;
 use orrery_cli_runtime::flags::{self, Flags, Tables};
 
-/// A command.
+/// An etcdctl or etcdutl subcommand.
 #[derive(Debug)]
 pub struct Command {
-    /// The program it belongs to.
+    /// `etcdctl` or `etcdutl`.
     pub program: &'static str,
-    /// Its words, such as `lease grant`.
+    /// The subcommand path, such as `lease grant`.
     pub path: &'static str,
-    /// Its own flags.
+    /// The command's flags, excluding global ones.
     pub flags: Tables,
-    /// Does the next step.
+    /// The function that runs one step of the command.
     pub step: fn(&mut Ctx<'_>) -> Flow<Next>,
 }
 
-/// Every command, in the order of the help.
+/// All commands, in help order.
 pub const COMMANDS: &[&Command] = &[
     &get::COMMAND,
     &put::COMMAND,
@@ -56,38 +56,33 @@ pub const COMMANDS: &[&Command] = &[
     &version::UTL,
 ];
 
-/// The commands that are not here; what begins like one of them as well is no longer clear.
+/// Commands that are not simulated; they still make abbreviations ambiguous.
 const OTHERS: [&str; 9] =
     ["auth", "check", "completion", "elect", "help", "lock", "make-mirror", "role", "user"];
 
-/// How many endpoints are tried; more than clusters have members.
+/// Maximum number of endpoints tried; more than any cluster has members.
 const ENDPOINTS_MAX: usize = 64;
 
-/// How answers are written.
+/// The output format (`--write-out`).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Format {
-    /// As lines for people.
     #[default]
     Simple,
-    /// Field by field.
     Fields,
-    /// As JSON.
     Json,
-    /// As a table.
     Table,
 }
 
-/// What a command line comes to.
+/// A parsed command line.
 #[derive(Clone, Debug)]
 pub enum Found {
-    /// A command, and what it knows.
+    /// A command to run, with its environment.
     Command(&'static Command, Box<Env>),
-    /// Help.
+    /// Help text to print.
     Help(String),
 }
 
-/// Finds the command of a command line and reads the rest of it. An error is what is said, and the
-/// exit code.
+/// Resolves and parses a command line. An error is a message and an exit code.
 pub fn find(start: &Start) -> Result<Found, (String, i32)> {
     let (program, args) = start.words.split_first().expect("a program has a name");
     let program = program.rsplit('/').next().unwrap_or_default();
@@ -109,7 +104,7 @@ pub fn find(start: &Start) -> Result<Found, (String, i32)> {
         let asks = args.iter().any(|arg| arg == "--help" || arg == "-h");
         let known = help::of(program, first).filter(|_| is_group || asks);
         if let Some(text) = known {
-            // Flags are read before it is seen that there is no such command within.
+            // cobra reports an unknown flag before an unknown subcommand.
             let all: Vec<&flags::Flag> = options::GLOBALS.iter().collect();
             return match unknown_flag(args, &all) {
                 Some(flag) => {
@@ -141,7 +136,7 @@ fn env(start: &Start, flags: Flags, args: Vec<String>) -> Result<Env, (String, i
         (false, Some(variable)) => variable.to_string(),
         _ => flags.text("endpoints").to_owned(),
     };
-    // Who works on a machine has to show what the members trust; elsewhere that is seen to.
+    // On a machine the user must present a client certificate; elsewhere one is implied.
     let shows = |flag: &str, variable: &str| {
         flags.is_given(flag) || start.variables.get(variable).is_some_and(|value| !value.is_empty())
     };
@@ -182,7 +177,7 @@ fn env(start: &Start, flags: Flags, args: Vec<String>) -> Result<Env, (String, i
     })
 }
 
-/// Another name of a command.
+/// Returns a command's alias, or its name if it has none.
 fn alias(name: &str) -> &str {
     match name {
         "compaction" => "compact",
@@ -190,8 +185,8 @@ fn alias(name: &str) -> &str {
     }
 }
 
-/// The first word among those of `paths` that is meant by `typed`: the same, or the only one that
-/// begins so. Models findNext with EnablePrefixMatching.
+/// Returns the first segment of `paths` that `typed` matches exactly or as a unique prefix. Models
+/// findNext with EnablePrefixMatching.
 fn meant(paths: impl Iterator<Item = &'static str>, typed: &str) -> Option<&'static str> {
     let mut names: Vec<&str> = paths.filter_map(|path| path.split(' ').next()).collect();
     names.dedup();
@@ -203,14 +198,14 @@ fn meant(paths: impl Iterator<Item = &'static str>, typed: &str) -> Option<&'sta
     <[&str; 1]>::try_from(names).ok().map(|[name]| name)
 }
 
-/// The first long flag of a line that is none of these.
+/// Returns the first long flag in `args` that is not in `known`.
 fn unknown_flag<'a>(args: &'a [String], known: &[&flags::Flag]) -> Option<&'a str> {
     let names = args.iter().take_while(|arg| *arg != "--").filter_map(|arg| arg.strip_prefix("--"));
     let mut names = names.map(|name| name.split('=').next().unwrap_or_default());
     names.find(|name| !known.iter().any(|flag| flag.name == *name))
 }
 
-/// Whether a flag takes the argument after it, in any command.
+/// Returns whether the flag `arg` consumes the next argument, searching all commands.
 fn takes_next(arg: &str) -> bool {
     let tables = COMMANDS.iter().flat_map(|command| command.flags.iter());
     let mut all = tables.flat_map(|table| table.iter()).chain(options::GLOBALS);
@@ -221,7 +216,7 @@ fn takes_next(arg: &str) -> bool {
     all.find(is_it).is_some_and(|flag| flag.kind != flags::Kind::Bool)
 }
 
-/// What may follow `words` of a line of `program`: the commands within a command.
+/// Returns the subcommands of `program` that may follow `args`.
 pub fn names_within(program: &str, words: &[&str]) -> Vec<String> {
     let begins = match words.is_empty() {
         true => String::new(),
@@ -232,7 +227,7 @@ pub fn names_within(program: &str, words: &[&str]) -> Vec<String> {
     rest.filter_map(|rest| rest.split(' ').next()).map(str::to_owned).collect()
 }
 
-/// The arguments, of which there must be so many.
+/// Returns the arguments if there are exactly `count`; otherwise fails with `message`.
 pub fn exactly<'a>(ctx: &Ctx<'a>, count: usize, otherwise: &str) -> Flow<&'a [String]> {
     let env = ctx.env;
     if env.args.len() == count { Ok(&env.args) } else { bad_args(otherwise) }

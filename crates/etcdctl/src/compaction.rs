@@ -1,4 +1,5 @@
-//! `etcdctl compaction`: forgets history. Models etcdctl/ctlv3/command/compaction_command.go.
+//! `etcdctl compaction`: discards old revisions. Models
+//! etcdctl/ctlv3/command/compaction_command.go.
 
 use super::command::{Command, exactly};
 use super::script::{Ctx, Flow, Next, bad_args};
@@ -6,7 +7,6 @@ use orrery_api::quote;
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::Request;
 
-/// The command.
 pub const COMMAND: Command = Command {
     program: "etcdctl",
     path: "compaction",

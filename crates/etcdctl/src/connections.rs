@@ -1,10 +1,10 @@
-//! The connections of a process to members of etcd, and which of them a request can take.
+//! The clientv3 balancer: a process's connections to etcd members, and the choice among them.
 //!
-//! Models the balancer of client/v3: it connects to every endpoint at once and asks one that has
-//! answered. Invariant: nothing is sent to a member that has not been reached.
+//! Models the balancer of client/v3, which dials all endpoints at once and uses one that responded.
+//! Invariant: no request is sent to a member before its connection is open.
 //!
-//! Departure: of those that answer at about the same time, the one that was named first is asked,
-//! so that what people see depends on what they typed; gRPC begins with any.
+//! Departure: among endpoints that connect at about the same time, the first listed is used, so
+//! that the output depends on what the user typed; gRPC starts with an arbitrary one.
 
 use std::sync::Arc;
 
@@ -13,28 +13,27 @@ use orrery_cli_runtime::{Message, Out};
 use orrery_etcd::rpc::Request;
 use orrery_sim::{Address, Duration, Time};
 
-/// How long others may answer later than the first and still count as having answered with it.
+/// The window after the first connection in which others count as simultaneous.
 const TOGETHER: Duration = Duration::from_millis(5);
 
-/// All connections of a process.
 #[derive(Clone, Debug, Default)]
 pub struct Connections {
     links: Vec<(Address, Link)>,
-    /// From when on any member that has been reached is good enough, once one has been.
+    /// The time from which any open connection may be used; `None` until one opens.
     pub settled: Option<Time>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Link {
-    /// The member has been asked with this number whether it is there.
+    /// The `Connect` request with this number is in flight.
     Opening(u32),
     Open,
-    /// It could not be reached, or is gone: it is left alone for a while.
+    /// The member is unreachable and is not redialed for a while.
     Lost,
 }
 
 impl Connections {
-    /// The first of `endpoints` that has been reached; nobody while one before it may still answer.
+    /// Returns the first connected endpoint, or `None` while an earlier one may still connect.
     pub fn reached(&self, endpoints: &[Endpoint], now: Time) -> Option<Address> {
         let is_open = |member: &Address| self.links.contains(&(*member, Link::Open));
         let found = endpoints.iter().filter_map(|endpoint| endpoint.address).find(is_open);
@@ -42,8 +41,7 @@ impl Connections {
         found.filter(|_| is_first || self.settled.is_some_and(|settled| settled <= now))
     }
 
-    /// Connects to those of `endpoints` to which there is no connection yet; the questions are
-    /// numbered from `next` on.
+    /// Dials the `endpoints` that have no connection yet, numbering the requests from `next`.
     pub fn connect(&mut self, endpoints: &[Endpoint], next: &mut u32, out: &mut Out) {
         for member in endpoints.iter().filter_map(|endpoint| endpoint.address) {
             if !self.links.iter().any(|(known, _)| *known == member) {
@@ -54,7 +52,7 @@ impl Connections {
         }
     }
 
-    /// The question with this number has been answered. Says whether that opened a connection.
+    /// Handles the response to request `number`. Returns whether it opened a connection.
     pub fn opened(&mut self, number: u32, now: Time) -> bool {
         let mut links = self.links.iter_mut();
         let found = links.find(|(_, link)| *link == Link::Opening(number));
@@ -64,19 +62,19 @@ impl Connections {
         true
     }
 
-    /// A member cannot be reached any longer.
+    /// Marks a member as unreachable.
     pub fn lost(&mut self, member: Address) {
         for (_, link) in self.links.iter_mut().filter(|(known, _)| *known == member) {
             *link = Link::Lost;
         }
     }
 
-    /// Whether any member has been lost.
+    /// Returns whether any member is marked unreachable.
     pub fn any_lost(&self) -> bool {
         self.links.iter().any(|(_, link)| *link == Link::Lost)
     }
 
-    /// Those that were lost may be tried again.
+    /// Allows unreachable members to be redialed.
     pub fn forget_lost(&mut self) {
         self.links.retain(|(_, link)| *link != Link::Lost);
     }

@@ -1,4 +1,4 @@
-//! `etcdctl defrag`: gives space back to disks. Models etcdctl/ctlv3/command/defrag_command.go.
+//! `etcdctl defrag`: reclaims free database space. Models etcdctl/ctlv3/command/defrag_command.go.
 
 use super::command::Command;
 use super::endpoint::meant;
@@ -7,7 +7,6 @@ use super::options::CLUSTER;
 use super::script::{Ctx, Flow, Next};
 use orrery_etcd::rpc::Request;
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "defrag", flags: &[&[CLUSTER]], step };
 

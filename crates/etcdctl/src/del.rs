@@ -10,10 +10,9 @@ use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::mvcc::{Op, OpResult, Txn};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "del", flags: FLAGS, step };
 
-/// Its flags, which transactions take as well.
+/// The flags of `del`, also accepted inside `txn`.
 pub const FLAGS: &[&[Flag]] = &[&[
     PREFIX,
     FROM_KEY,

@@ -1,4 +1,4 @@
-//! Answers field by field, a line each.
+//! `--write-out=fields`: prints responses one field per line.
 //!
 //! Models etcdctl/ctlv3/command/printer_fields.go.
 
@@ -6,17 +6,17 @@ use super::script::{Ctx, Header};
 use orrery_api::{Stored, quote};
 use orrery_etcd::mvcc::{KeyValue, StoredValue};
 
-/// A field.
+/// Formats one field.
 pub fn field(name: &str, value: impl std::fmt::Display) -> String {
     format!("\"{name}\" : {value}\n")
 }
 
-/// A text, in quotes.
+/// Formats a quoted string field.
 pub fn text(name: &str, value: &str) -> String {
     field(name, quote(value))
 }
 
-/// The number of a cluster or a member.
+/// Formats a cluster or member ID.
 pub fn id(ctx: &Ctx<'_>, name: &str, id: u64) -> String {
     match ctx.env.flags.is_on("hex") {
         true => field(name, format_args!("{id:x}")),
@@ -24,7 +24,7 @@ pub fn id(ctx: &Ctx<'_>, name: &str, id: u64) -> String {
     }
 }
 
-/// The number of a lease.
+/// Formats a lease ID.
 pub fn lease(ctx: &Ctx<'_>, name: &str, id: i64) -> String {
     match ctx.env.flags.is_on("hex") {
         true => field(name, format_args!("{id:016x}")),
@@ -32,7 +32,7 @@ pub fn lease(ctx: &Ctx<'_>, name: &str, id: i64) -> String {
     }
 }
 
-/// A header. One without a revision is about no keys.
+/// Formats a response header, omitting a zero revision.
 pub fn header(ctx: &Ctx<'_>, header: &Header) -> String {
     let revision = match header.revision {
         0 => String::new(),
@@ -42,7 +42,7 @@ pub fn header(ctx: &Ctx<'_>, header: &Header) -> String {
     ids + &revision + &field("RaftTerm", header.term)
 }
 
-/// A key with its value; `prefix` says whether that is what was there before.
+/// Formats a key-value; `prefix` is `Prev` for a previous value, otherwise empty.
 pub fn kv(ctx: &Ctx<'_>, prefix: &str, kv: &KeyValue<Stored>, keys_only: bool) -> String {
     let name = |name| format!("{prefix}{name}");
     let value = if keys_only { String::new() } else { kv.value.text() };

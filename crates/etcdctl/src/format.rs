@@ -1,10 +1,10 @@
-//! How etcdctl writes durations, sizes and tables.
+//! etcdctl's formatting of durations, sizes and tables.
 //!
 //! Models time.Duration.String, dustin/go-humanize and olekukonko/tablewriter as etcdctl uses them.
 
 use orrery_sim::Duration;
 
-/// A duration as Go writes it: `2.09ms`.
+/// Formats a duration as Go does: `2.09ms`.
 pub fn duration(duration: Duration) -> String {
     let micros = duration.as_micros();
     let (unit, digits, name) = match micros {
@@ -21,7 +21,7 @@ pub fn duration(duration: Duration) -> String {
     }
 }
 
-/// A size as people read it: `25 kB`.
+/// Formats a human-readable size: `25 kB`.
 pub fn bytes(bytes: u64) -> String {
     const UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
     let (mut unit, mut at) = (1, 0);
@@ -33,7 +33,7 @@ pub fn bytes(bytes: u64) -> String {
     match tenths {
         _ if at == 0 => format!("{bytes} B"),
         0..100 => format!("{}.{} {}", tenths / 10, tenths % 10, UNITS[at]),
-        // Go rounds a half to the even number.
+        // Go rounds half to even.
         _ => {
             let (whole, rest) = (tenths / 10, tenths % 10);
             let rounded = whole + u64::from(rest > 5 || rest == 5 && whole % 2 == 1);
@@ -42,7 +42,7 @@ pub fn bytes(bytes: u64) -> String {
     }
 }
 
-/// A table in a frame: headings in the middle, cells to the right.
+/// Formats a bordered table with centered headings and right-aligned cells.
 pub fn table(heading: &[&str], rows: &[Vec<String>]) -> String {
     let width = |column: usize| {
         let cells = rows.iter().map(|row| row[column].chars().count());
@@ -68,7 +68,7 @@ pub fn table(heading: &[&str], rows: &[Vec<String>]) -> String {
     text + &rule
 }
 
-/// Rows as the simple format has them: cells separated by commas.
+/// Formats rows in the `simple` format, with comma-separated cells.
 pub fn rows(rows: &[Vec<String>]) -> String {
     rows.iter().map(|row| row.join(", ") + "\n").collect()
 }

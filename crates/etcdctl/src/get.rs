@@ -13,7 +13,6 @@ use orrery_etcd::mvcc::{KeyRange, KeyValue, RangeEnd, Ranged, StoredValue};
 use orrery_etcd::rpc::{Reply, Request};
 use orrery_sim::SharedSort;
 
-/// The command.
 pub const COMMAND: Command = Command {
     program: "etcdctl",
     path: "get",
@@ -50,7 +49,7 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     };
     let order = Order::of(flags)?;
     let (revision, limit) = (flags.int("rev").max(0) as u64, flags.int("limit").max(0) as usize);
-    // Sorting comes before cutting, so that the member is asked for everything.
+    // Sorting must precede the limit, so a sorted read fetches every key.
     let asked = if order.is_plain() { limit } else { 0 };
     let request = Request::Range { range, revision, limit: asked, serializable };
     let (header, reply) = ctx.call(request)?;
@@ -67,7 +66,7 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     show(ctx, &header, &found, parts, count_only)
 }
 
-/// The keys that arguments mean.
+/// Parses the key range from the arguments and flags.
 pub fn range_of(args: &[String], flags: &Flags, command: &str) -> Flow<KeyRange> {
     let Some((key, rest)) = args.split_first() else {
         return bad_args(format!(
@@ -116,13 +115,13 @@ fn show(
     Ok(Next::Exit(0))
 }
 
-/// What was found, field by field.
+/// Formats a range result in the `fields` format.
 pub fn in_fields(ctx: &Ctx<'_>, found: &Ranged<Stored>, keys_only: bool) -> String {
     let kvs: String = found.kvs.iter().map(|kv| fields::kv(ctx, "", kv, keys_only)).collect();
     kvs + &fields::field("More", found.more) + &fields::field("Count", found.count)
 }
 
-/// In which order keys are wanted.
+/// The sort order from `--order` and `--sort-by`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Order {
     by: By,

@@ -1,34 +1,33 @@
-//! What etcdctl and etcdutl say of how they are used.
+//! `--help` output of etcdctl and etcdutl.
 //!
-//! Models pkg/cobrautl/help.go, by which etcdctl writes its help, and cobra's own form, which
-//! etcdutl keeps. The texts are those of etcd v3.6.8, in `help.txt`: a line for each command (its
-//! words, what follows them, what it does), then its flags, its description and its examples.
+//! Models pkg/cobrautl/help.go for etcdctl and cobra's default template for etcdutl. The texts in
+//! `help.txt` are from etcd v3.6.8: a line per command (path, arguments, summary), followed by its
+//! flags, description and examples.
 
 use super::version;
 use orrery_sim::SharedSort;
 
 const TEXTS: &str = include_str!("help.txt");
-/// How far apart tabs are.
+/// The tab width.
 const TAB: usize = 8;
-/// The least width of the names of commands, as cobra lists them.
+/// cobra's minimum width of the command name column.
 const NAME_MIN: usize = 11;
 
-/// A flag.
 #[derive(Clone, Copy, Debug)]
 struct Flag<'a> {
     name: &'a str,
     letter: &'a str,
-    /// Whether the commands below take it, too.
+    /// True if subcommands inherit the flag.
     is_persistent: bool,
-    /// Its default, as etcdctl shows it: in brackets if it can stand alone.
+    /// The default as etcdctl prints it, in brackets if the flag needs no value.
     default: &'a str,
     about: &'a str,
 }
 
-/// A command.
+/// One command in `help.txt`.
 #[derive(Clone, Debug, Default)]
 struct Entry<'a> {
-    /// All its words, the program's name first.
+    /// The full command path, starting with the program name.
     path: &'a str,
     arguments: &'a str,
     about: &'a str,
@@ -38,7 +37,7 @@ struct Entry<'a> {
 }
 
 impl<'a> Entry<'a> {
-    /// All commands there are.
+    /// Parses all commands from `help.txt`.
     fn all() -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for line in TEXTS.lines() {
@@ -73,7 +72,7 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// How a command is used, by its words below the name of its program; none if there is none such.
+/// Returns the help for `path` within `program`, or `None` if there is no such command.
 pub fn of(program: &str, path: &str) -> Option<String> {
     let all = Entry::all();
     let whole = format!("{program} {path}");
@@ -94,7 +93,7 @@ pub fn of(program: &str, path: &str) -> Option<String> {
     })
 }
 
-/// The form of etcdctl.
+/// Renders help in etcdctl's layout.
 fn sections(
     entry: &Entry<'_>,
     below: &[&Entry<'_>],
@@ -137,7 +136,7 @@ fn sections(
     out
 }
 
-/// A flag as lists begin with it: `  -h, --help`.
+/// Formats a flag's names: `  -h, --help`.
 fn named(flag: &Flag<'_>) -> String {
     match flag.letter {
         "" => format!("      --{}", flag.name),
@@ -150,7 +149,7 @@ fn options<'a>(flags: &[Flag<'a>]) -> Vec<(String, &'a str)> {
     flags.iter().map(row).collect()
 }
 
-/// Two columns with tabs between them. Models text/tabwriter with tabs for padding.
+/// Aligns two columns with tabs. Models text/tabwriter with tabs for padding.
 fn tabbed(rows: &[(String, &str)]) -> String {
     let longest = rows.iter().map(|(cell, _)| cell.len()).max().unwrap_or_default();
     let width = (longest + 1).next_multiple_of(TAB);
@@ -161,7 +160,7 @@ fn tabbed(rows: &[(String, &str)]) -> String {
     rows.iter().map(line).collect()
 }
 
-/// The form of etcdutl, which is that of cobra.
+/// Renders help in cobra's default layout, which etcdutl uses.
 fn plain(
     entry: &Entry<'_>,
     below: &[&Entry<'_>],
@@ -193,7 +192,7 @@ fn plain(
     out
 }
 
-/// Flags with the kinds of their values. Models pflag's FlagUsages.
+/// Lists flags with their value types. Models pflag's FlagUsages.
 fn typed(flags: &[Flag<'_>]) -> String {
     let row = |flag: &Flag<'_>| {
         let default = flag.default.trim_start_matches('=');

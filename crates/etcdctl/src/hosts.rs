@@ -1,6 +1,6 @@
-//! Where names and addresses lead.
+//! Name resolution: maps host names, IP addresses and URLs to simulated hosts.
 //!
-//! Models /etc/hosts and the routing table. Invariant: a name leads to one host or to none.
+//! Models /etc/hosts and the routing table. Invariant: a name resolves to at most one host.
 
 use std::sync::Arc;
 
@@ -10,28 +10,28 @@ use orrery_sim::{Address, HostId};
 /// The hosts that can be reached by name.
 #[derive(Clone, Debug, Default)]
 pub struct Hosts {
-    /// The person's own.
+    /// The user's workstation.
     pub own: HostId,
-    /// All of them: name, IP address, and which it is.
+    /// Every host's name, IP address and ID.
     pub all: Arc<[(Str, Str, HostId)]>,
-    /// The IP addresses of those that run etcd.
+    /// The IP addresses of the hosts that run etcd.
     pub members: Arc<[Str]>,
 }
 
 impl Hosts {
-    /// The host called by a name or an IP address.
+    /// Returns the host with this name or IP address.
     pub fn find(&self, name: &str) -> Option<HostId> {
         self.all.iter().find(|(known, ip, _)| known == name || ip == name).map(|(.., host)| *host)
     }
 
-    /// The endpoints of all members, as a variable names them.
+    /// Returns all members' endpoints in the format of `ETCDCTL_ENDPOINTS`.
     pub fn endpoints(&self) -> Str {
         let urls: Vec<String> =
             self.members.iter().map(|ip| format!("https://{ip}:2379")).collect();
         urls.join(",").into()
     }
 
-    /// Where a URL or `HOST:PORT` leads, as seen from `here`.
+    /// Resolves a URL or `HOST:PORT`, with `here` as localhost.
     pub fn resolve(&self, url: &str, here: Option<HostId>) -> Option<Address> {
         let bare = ["https://", "http://"].iter().find_map(|scheme| url.strip_prefix(scheme));
         let (name, port) = bare.unwrap_or(url).trim_end_matches('/').rsplit_once(':')?;

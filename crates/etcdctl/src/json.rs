@@ -1,7 +1,7 @@
-//! The JSON of answers: protocol buffers as Go's encoding/json writes them.
+//! `--write-out=json`: protobuf responses as Go's encoding/json prints them.
 //!
-//! Models etcdctl/ctlv3/command/printer_json.go. Fields stand in the order of their messages, and
-//! those that are empty are left out, as their tags say.
+//! Models etcdctl/ctlv3/command/printer_json.go. Fields keep their message order, and `omitempty`
+//! fields are left out when empty.
 
 use super::print::Parts;
 use super::script::Header;
@@ -9,17 +9,16 @@ use orrery_api::{Stored, Value, base64};
 use orrery_etcd::MemberInfo;
 use orrery_etcd::mvcc::{KeyValue, OpResult, StoredValue};
 
-/// An object under construction.
+/// A JSON object builder.
 #[derive(Default)]
 pub struct Json(String);
 
 impl Json {
-    /// No fields.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A field with a value that is JSON already.
+    /// Adds a field whose value is already JSON.
     #[must_use]
     pub fn raw(mut self, name: &str, value: impl std::fmt::Display) -> Self {
         let comma = if self.0.is_empty() { "" } else { "," };
@@ -27,46 +26,46 @@ impl Json {
         self
     }
 
-    /// A number or a truth, unless it is nothing.
+    /// Adds a number or boolean, unless it is zero or false.
     #[must_use]
     pub fn some<T: std::fmt::Display + Default + PartialEq>(self, name: &str, value: T) -> Self {
         if value == T::default() { self } else { self.raw(name, value) }
     }
 
-    /// A text, unless it is empty.
+    /// Adds a string, unless it is empty.
     #[must_use]
     pub fn text(self, name: &str, value: &str) -> Self {
         if value.is_empty() { self } else { self.raw(name, string(value)) }
     }
 
-    /// A list, unless it is empty.
+    /// Adds an array, unless it is empty.
     #[must_use]
     pub fn list(self, name: &str, values: &[String]) -> Self {
         if values.is_empty() { self } else { self.raw(name, list(values)) }
     }
 
-    /// The object.
+    /// Returns the finished object.
     pub fn object(self) -> String {
         format!("{{{}}}", self.0)
     }
 
-    /// The object as a line.
+    /// Returns the finished object followed by a newline.
     pub fn line(self) -> String {
         self.object() + "\n"
     }
 }
 
-/// A text as JSON.
+/// Encodes a JSON string.
 pub fn string(text: &str) -> String {
     Value::from(text).to_json()
 }
 
-/// Values as a list.
+/// Joins encoded values into a JSON array.
 pub fn list(values: &[String]) -> String {
     format!("[{}]", values.join(","))
 }
 
-/// The fields of a header.
+/// Starts an object with the header's fields inline.
 pub fn header_fields(header: &Header) -> Json {
     Json::new()
         .some("cluster_id", header.cluster)
@@ -75,12 +74,12 @@ pub fn header_fields(header: &Header) -> Json {
         .some("raft_term", header.term)
 }
 
-/// An object that begins with a header.
+/// Starts an object with a `header` field.
 pub fn with_header(header: &Header) -> Json {
     Json::new().raw("header", header_fields(header).object())
 }
 
-/// A key with its value.
+/// Encodes a key-value.
 pub fn kv(kv: &KeyValue<Stored>, keys_only: bool) -> String {
     let value = if keys_only { String::new() } else { kv.value.text() };
     Json::new()
@@ -93,7 +92,7 @@ pub fn kv(kv: &KeyValue<Stored>, keys_only: bool) -> String {
         .object()
 }
 
-/// A member.
+/// Encodes a member.
 pub fn member(member: &MemberInfo) -> String {
     let urls = |urls: &[orrery_etcd::rpc::Text]| urls.iter().map(|url| string(url)).collect();
     let (peers, clients): (Vec<String>, Vec<String>) =
@@ -107,7 +106,7 @@ pub fn member(member: &MemberInfo) -> String {
         .object()
 }
 
-/// The answer to an operation of a transaction.
+/// Encodes the response to one transaction operation.
 pub fn response(result: &OpResult<Stored>, header: &Header, parts: Parts) -> String {
     let inner = Json::new().raw("header", Json::new().some("revision", header.revision).object());
     let (name, inner) = match result {

@@ -1,10 +1,10 @@
-//! etcdctl and etcdutl, the command lines of etcd, as processes of the simulation.
+//! `etcdctl` and `etcdutl`: etcd's command-line tools, as simulated processes.
 //!
-//! A command line is taken apart by the table of its command ([`command`]) and runs as a
-//! [`process`] that talks to members of etcd over the network ([`script`]). One file a command.
-//! Models etcd's etcdctl/ctlv3 and etcdutl, v3.6.
+//! A command line is parsed with its command's flag table ([`command`]) and runs as a [`process`]
+//! that calls etcd members over the network ([`replay`]). Each command has its own file. Models
+//! etcd's etcdctl/ctlv3 and etcdutl, v3.6.
 //!
-//! Invariant: it knows of etcd what its members tell it, and nothing else.
+//! Invariant: the tools learn about etcd only from its members' responses.
 
 pub mod alarm;
 pub mod command;
@@ -37,10 +37,10 @@ pub use command::names_within;
 pub use hosts::Hosts;
 pub use process::{Process, Start};
 
-/// The variable that names the members to talk to.
+/// The environment variable that lists the endpoints.
 pub const ENDPOINTS: &str = "ETCDCTL_ENDPOINTS";
 
-/// Whether a word is the name of one of the programs.
+/// Returns whether `name` is `etcdctl` or `etcdutl`.
 pub fn is_program(word: &str) -> bool {
     matches!(word, "etcdctl" | "etcdutl")
 }

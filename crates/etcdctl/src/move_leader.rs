@@ -1,4 +1,4 @@
-//! `etcdctl move-leader`: hands leadership over. Models
+//! `etcdctl move-leader`: transfers leadership. Models
 //! etcdctl/ctlv3/command/move_leader_command.go.
 
 use super::command::{Command, Format, exactly};
@@ -7,10 +7,9 @@ use super::script::{Ctx, Flow, Next, bad_args, unexpected};
 use super::{json, print};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "move-leader", flags: &[], step };
 
-/// Finds the leader among the endpoints and asks it.
+/// Finds the leader among the endpoints and sends it the transfer request.
 fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     let to = id_of(&exactly(ctx, 1, "move-leader command needs 1 argument")?[0])?;
     let mut leader = None;

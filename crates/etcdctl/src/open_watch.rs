@@ -1,7 +1,6 @@
-//! A watch that is open, and from where it goes on when the member that tells it is gone.
+//! Watch resumption: tracks the revision from which an open watch resumes on another member.
 //!
-//! Models client/v3/watch.go, whose streams are opened again elsewhere, from the first revision
-//! that was not told.
+//! Models client/v3/watch.go, which reopens a broken stream from the first undelivered revision.
 
 use std::sync::Arc;
 
@@ -10,28 +9,27 @@ use orrery_api::Stored;
 use orrery_etcd::rpc::Request;
 use orrery_sim::Address;
 
-/// A watch.
 #[derive(Clone, Debug)]
 pub struct OpenWatch {
-    /// The number of the request that opened it, and of each that opens it again.
+    /// The request number, reused when the watch is reopened.
     pub number: u32,
-    /// Who tells it, if anybody does.
+    /// The member serving the watch; `None` while disconnected.
     pub with: Option<Address>,
-    /// Who may tell it.
+    /// The endpoints that may serve the watch.
     pub endpoints: Arc<[Endpoint]>,
-    /// What is asked of the next member.
+    /// The request that reopens the watch.
     pub request: Arc<Request<Stored>>,
 }
 
 impl OpenWatch {
-    /// The member has opened it when its store was at `revision`.
+    /// Pins a watch without a start revision to the `revision` at which it was created.
     pub fn opened(&mut self, revision: u64) {
         if matches!(*self.request, Request::Watch { from: 0, .. }) {
             self.told(revision);
         }
     }
 
-    /// Everything up to `revision` has been told.
+    /// Records that all events up to `revision` were received.
     pub fn told(&mut self, revision: u64) {
         if let Request::Watch { from, .. } = Arc::make_mut(&mut self.request) {
             *from = revision + 1;

@@ -1,11 +1,11 @@
-//! Flags that several commands take, and those that all do.
+//! etcdctl's global flags, and flags shared by several commands.
 //!
 //! Models etcdctl/ctlv3/ctl.go and command/global.go.
 
 use orrery_cli_runtime::flags::{Flag, Kind};
 
-/// The flags every command takes. Those about certificates, users and logs are taken and change
-/// nothing: the simulation has none of these.
+/// The global flags. The TLS, user and logging flags are accepted but their values are ignored; on
+/// a machine, `--cert` and `--key` only have to be present.
 pub const GLOBALS: &[Flag] = &[
     Flag::text("endpoints", "The members to talk to.").default("127.0.0.1:2379"),
     Flag::text("write-out", "Output format: fields, json, simple or table.")
@@ -35,16 +35,10 @@ pub const GLOBALS: &[Flag] = &[
     Flag::switch("help", "Show help.").short('h'),
 ];
 
-/// Whether the key is the beginning of keys.
 pub const PREFIX: Flag = Flag::switch("prefix", "All keys that begin with the key.");
-/// Whether the key is the first of keys.
 pub const FROM_KEY: Flag = Flag::switch("from-key", "All keys from the key on.");
-/// Whether what was there before is printed.
 pub const PREV_KV: Flag = Flag::switch("prev-kv", "Return the previous key-value pairs.");
-/// A revision.
 pub const REV: Flag = Flag::int("rev", "0", "The revision that is meant.");
-/// Whether all members are meant.
 pub const CLUSTER: Flag =
     Flag::switch("cluster", "Use all endpoints from the cluster member list.");
-/// Whether only values are printed.
 pub const VALUE_ONLY: Flag = Flag::switch("print-value-only", "Only print values.");

@@ -1,4 +1,4 @@
-//! How answers about keys are printed.
+//! `--write-out=simple` for key-values, and checks for unsupported formats.
 //!
 //! Models etcdctl/ctlv3/command/printer.go and util.go printKV.
 
@@ -7,18 +7,18 @@ use super::script::{Ctx, Flow, Stop, exit};
 use orrery_api::Stored;
 use orrery_etcd::mvcc::{KeyValue, StoredValue};
 
-/// What of a key is printed.
+/// Options for printing a key-value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Parts {
-    /// Not its value: its line stays empty.
+    /// Leaves the value line empty.
     pub keys_only: bool,
-    /// Not the key.
+    /// Omits the key line.
     pub value_only: bool,
-    /// Bytes as hexadecimal numbers.
+    /// Prints bytes as hex escapes.
     pub hex: bool,
 }
 
-/// A key and its value, a line each.
+/// Formats a key and its value, one line each.
 pub fn kv(kv: &KeyValue<Stored>, parts: Parts) -> String {
     let value = if parts.keys_only { String::new() } else { kv.value.text() };
     let shown = |text: &str| if parts.hex { hex(text) } else { text.to_owned() };
@@ -32,7 +32,7 @@ fn hex(text: &str) -> String {
     text.bytes().map(|byte| format!("\\x{byte:02x}")).collect()
 }
 
-/// Refuses the format that is made for lists of members.
+/// Fails for `--write-out=table`, which only list-like commands support.
 pub fn no_table(ctx: &Ctx<'_>) -> Flow<()> {
     match ctx.env.format {
         Format::Table => unsupported("table"),
@@ -40,7 +40,7 @@ pub fn no_table(ctx: &Ctx<'_>) -> Flow<()> {
     }
 }
 
-/// Refuses the formats that do not know what was done to a member.
+/// Fails for `--write-out=fields` or `table`, which member changes do not support.
 pub fn no_fields(ctx: &Ctx<'_>) -> Flow<()> {
     match ctx.env.format {
         Format::Fields => unsupported("fields"),

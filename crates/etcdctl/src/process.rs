@@ -1,8 +1,8 @@
-//! A running etcdctl: sends what its command asks for, waits, and runs the command on.
+//! A running etcdctl process: sends its command's requests, waits, and resumes the command.
 //!
-//! Models one process with its clientv3: a request goes to an endpoint that has been reached, and
-//! what can be asked twice is asked again when nothing came of it. Invariant: an answer that comes
-//! after the process has ended is not heard by the next one.
+//! Models one process with its clientv3: a request goes to a connected endpoint, and is retried
+//! after a transient failure if that is safe. Invariant: a response that arrives after the process
+//! exits is never delivered to the next one.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -21,85 +21,83 @@ use orrery_cli_runtime::{Message, Out, Timer};
 use orrery_etcd::rpc::{Cancelled, Events, Request, Response};
 use orrery_sim::{Address, Duration, HostId, Map, Time};
 
-/// How long the program takes to begin.
+/// The program's startup time.
 const STARTUP: Duration = Duration::from_millis(20);
-/// How long it waits before it tries again to reach anybody. Models the least back-off of gRPC.
+/// The delay before redialing. Models gRPC's minimum backoff.
 const RECONNECT: Duration = Duration::from_secs(1);
-/// How long it waits before a request is sent again. Models defaultBackoffWaitBetween.
+/// The delay before retrying a request. Models defaultBackoffWaitBetween.
 const RETRY: Duration = Duration::from_millis(25);
-/// What is said when an answer does not come in time.
+/// The error for a request that times out.
 const LATE: &str = "context deadline exceeded";
-/// What is said when the member that has a request goes, and nobody knows what became of it.
+/// The error for a request whose connection breaks, leaving the outcome unknown.
 const CUT_OFF: &str = "rpc error: code = Unavailable desc = error reading from server: EOF";
 
-/// What a process is started with.
+/// The inputs for starting a process.
 #[derive(Clone, Debug)]
 pub struct Start {
-    /// The program and its arguments.
+    /// The program name and its arguments.
     pub words: Vec<String>,
-    /// Where it runs, if that is known.
+    /// The host the process runs on, if known.
     pub host: Option<HostId>,
-    /// Variables.
+    /// Environment variables.
     pub variables: Map<Str, Str>,
-    /// The files there are.
     pub files: Files,
-    /// The copies of databases that files stand for.
+    /// The snapshots behind the snapshot files.
     pub copies: Copies,
-    /// Where names lead.
     pub hosts: Hosts,
-    /// What was piped into it.
     pub stdin: Option<Str>,
-    /// The number of the process.
+    /// The process number, which keeps its request numbers and timers distinct.
     pub number: u32,
-    /// Whether members answer only who shows them a certificate.
+    /// True if members require a client certificate.
     pub needs_certificates: bool,
-    /// The host in whose container it runs, if it does: then kubectl says how it ended.
+    /// The host whose container runs the process under `kubectl exec`, if any. kubectl then reports
+    /// a nonzero exit code.
     pub inside: Option<Str>,
 }
 
-/// A running process.
+/// A running etcdctl or etcdutl process.
 #[derive(Clone, Debug)]
 pub struct Process {
     found: Result<(&'static Command, Arc<Env>), (Piece, i32)>,
     inside: Option<Str>,
     memory: Memory,
-    /// The time at which the step began.
+    /// The start time of the current step.
     since: Time,
     replies: Vec<(Time, Heard)>,
-    /// How much of what the step prints has been shown.
+    /// The number of the step's output pieces already printed.
     shown: usize,
     waiting: Option<Waiting>,
     connections: Connections,
     watch: Option<OpenWatch>,
     heard: VecDeque<Result<Events<Stored>, Cancelled>>,
     next_request: u32,
-    /// The number of the timer that counts; those of the past mean nothing.
+    /// The ID of the current timer; older timers are ignored.
     timer: u64,
 }
 
 #[derive(Clone, Debug)]
 enum Waiting {
-    /// Requests that are under way, and when they are given up, if ever.
+    /// In-flight requests and their deadline, if any.
     Answers(Vec<Asked>, Option<Time>),
     Events,
     Pause,
 }
 
-/// A request under way.
+/// An in-flight request.
 #[derive(Clone, Debug)]
 struct Asked {
-    /// Its place among those that were sent at once.
+    /// The index within its batch of concurrent requests.
     place: usize,
     request: Arc<Request<Stored>>,
-    /// The endpoints that may answer.
+    /// The endpoints that may serve the request.
     endpoints: Arc<[Endpoint]>,
-    /// The member that has it, if one has.
+    /// The member it was sent to; `None` while unsent.
     with: Option<Address>,
     number: u32,
 }
 
 impl Process {
-    /// Begins a process: it will wake up when its start is over.
+    /// Starts a process, which runs its first step after the startup delay.
     pub fn start(start: Start, now: Time, out: &mut Out) -> Self {
         let timer = u64::from(start.number) << 32;
         out.timer(STARTUP, Timer(timer));
@@ -124,7 +122,7 @@ impl Process {
         }
     }
 
-    /// Something has happened.
+    /// Handles an event and resumes the command if its wait is over.
     pub fn handle(&mut self, now: Time, event: Event, out: &mut Out) -> Step {
         let goes_on = match event {
             Event::Answer(number, response) => self.on_answer(now, number, *response, out),
@@ -149,19 +147,19 @@ impl Process {
         step
     }
 
-    /// The host in whose container it runs, if it does.
+    /// Returns the host whose container runs the process, if any.
     pub fn inside(&self) -> Option<&Str> {
         self.inside.as_ref()
     }
 
-    /// Closes its connections.
+    /// Cancels the open watch, if any.
     pub fn hang_up(&mut self, out: &mut Out) {
         if let Some(OpenWatch { number, with: Some(member), .. }) = self.watch.take() {
             out.send(member, Message::CancelStore(number));
         }
     }
 
-    /// Each of these says whether what the step waits for has come.
+    /// Handles a response. Like the other `on_*` handlers, returns whether the step can resume.
     fn on_answer(
         &mut self,
         now: Time,
@@ -204,8 +202,8 @@ impl Process {
         matches!(self.waiting, Some(Waiting::Events)) && self.tell(now)
     }
 
-    /// A member can be reached no longer. Whoever has asked it asks another, unless it may have
-    /// done already what can be done only once.
+    /// Handles a lost connection. Its requests move to another member, except those unsafe to
+    /// retry, which fail.
     fn on_gone(&mut self, now: Time, member: Address, out: &mut Out) -> bool {
         self.connections.lost(member);
         if let Some(watch) = self.watch.as_mut().filter(|watch| watch.with == Some(member)) {
@@ -254,7 +252,7 @@ impl Process {
         }
     }
 
-    /// Sends what waits for a member that can be reached, and sees to it that members are.
+    /// Sends unsent requests over open connections, and dials where there is none.
     fn go_on(&mut self, now: Time, out: &mut Out) {
         let (links, next) = (&mut self.connections, &mut self.next_request);
         let mut deadline = None;
@@ -303,13 +301,13 @@ impl Process {
         }
     }
 
-    /// Sets the timer, which there is one of.
+    /// Sets the process's only timer, superseding the previous one.
     fn wake(&mut self, at: Time, out: &mut Out) {
         self.timer += 1;
         out.timer_at(at, Timer(self.timer));
     }
 
-    /// One request has come to its end. Says whether all have that were sent with it.
+    /// Records one request's result. Returns whether its whole batch is complete.
     fn answered(&mut self, now: Time, heard: Heard) -> bool {
         self.replies.push((now, heard));
         let is_over = matches!(&self.waiting, Some(Waiting::Answers(left, _)) if left.is_empty());
@@ -320,7 +318,7 @@ impl Process {
         is_over
     }
 
-    /// Tells the step what the watch told first, if it told anything.
+    /// Delivers the oldest buffered watch response to the step. Returns whether there was one.
     fn tell(&mut self, now: Time) -> bool {
         let heard = self.heard.pop_front();
         heard.is_some_and(|heard| self.reply(now, Heard::Events(heard)))
@@ -365,7 +363,7 @@ impl Process {
                     return;
                 }
                 Err(Stop::Waiting) => {
-                    let want = want.expect("a step that waits says for what");
+                    let want = want.expect("a waiting step sets `wait_for`");
                     if !self.wait(now, want, &env, out) {
                         return;
                     }
@@ -374,7 +372,7 @@ impl Process {
         }
     }
 
-    /// Sees to it that what is wanted comes. Says whether it has come already.
+    /// Starts the wait that a step requested. Returns whether it is already over.
     fn wait(&mut self, now: Time, want: Want, env: &Env, out: &mut Out) -> bool {
         match want {
             Want::Answers(of, request, is_bounded) => {

@@ -10,10 +10,9 @@ use orrery_cli_runtime::flags::{Flag, Flags};
 use orrery_etcd::mvcc::{Op, OpResult, Txn};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "put", flags: FLAGS, step };
 
-/// Its flags, which transactions take as well.
+/// The flags of `put`, also accepted inside `txn`.
 pub const FLAGS: &[&[Flag]] = &[&[
     Flag::text("lease", "The lease to attach to the key, in hexadecimal.").default("0"),
     Flag::switch("ignore-value", "Update the key using its current value."),
@@ -48,7 +47,7 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     Ok(Next::Exit(0))
 }
 
-/// The operation that arguments mean.
+/// Builds the put operation from the arguments, flags and stdin.
 pub fn op_of(args: &[String], flags: &Flags, stdin: Option<&str>) -> Flow<Op<Stored>> {
     let (keep_value, keep_lease) = (flags.is_on("ignore-value"), flags.is_on("ignore-lease"));
     let Some(key) = args.first() else {

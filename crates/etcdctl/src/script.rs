@@ -1,9 +1,9 @@
-//! How a command waits: it is run again from the beginning of its step each time something it
-//! waits for has come, and what it has heard before is told to it once more.
+//! Blocking calls by replay: whenever a wait completes, the command's current step is rerun from
+//! the start and given the recorded results of its earlier waits.
 //!
-//! So a command reads like a program that blocks, while it is plain data. Models no part of
-//! etcdctl; it stands for its goroutines. Invariant: a step is a function of [`Env`], its memory
-//! and the replies so far.
+//! A command therefore reads like blocking code while its state is plain data. Models no part of
+//! etcdctl; it replaces goroutines. Invariant: a step is a pure function of its [`CommandEnv`], its
+//! [`StepState`] and the completions so far.
 
 use std::sync::Arc;
 
@@ -19,125 +19,116 @@ use orrery_sim::{Address, Duration, Time};
 
 /// Exit codes. Models pkg/cobrautl/error.go.
 pub mod exit {
-    /// It failed.
+    /// A general failure.
     pub const ERROR: i32 = 1;
-    /// Nobody could be talked to, or it went wrong.
+    /// A connection or RPC failure.
     pub const BAD_CONNECTION: i32 = 2;
-    /// What was read from stdin makes no sense.
+    /// Invalid input on stdin.
     pub const INVALID_INPUT: i32 = 3;
-    /// This cannot be done in that way.
+    /// An unsupported flag value or output format.
     pub const BAD_FEATURE: i32 = 4;
-    /// The arguments make no sense.
+    /// Invalid arguments.
     pub const BAD_ARGS: i32 = 128;
 }
 
-/// Why a step stops before its end.
+/// The reason a step returns early.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Stop {
-    /// It waits for something.
+    /// The step is blocked on a wait.
     Waiting,
-    /// It failed, and with it the command: what is said, and the exit code.
+    /// The command failed, with this message and exit code.
     Failed(String, i32),
 }
 
-/// What a step comes to, if it does not have to wait.
+/// The result of an operation that may block or fail.
 pub type Flow<T> = Result<T, Stop>;
 
-/// What follows a step.
+/// The action after a step completes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Next {
-    /// Another step.
+    /// Runs another step.
     Again,
-    /// Nothing: the command ends with this exit code.
+    /// Exits with this code.
     Exit(i32),
 }
 
-/// What a command remembers from one step to the next.
+/// The state a command keeps between steps.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Memory {
-    /// How many steps it has made.
+    /// The number of completed steps.
     pub steps: u32,
 }
 
-/// A place to talk to.
+/// An etcd endpoint.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Endpoint {
-    /// As it was named.
+    /// The endpoint as the user wrote it.
     pub name: String,
-    /// Where that is, if anywhere.
+    /// The resolved address; `None` if the endpoint is unreachable.
     pub address: Option<Address>,
 }
 
-/// What a command knows from the beginning.
+/// A command's immutable inputs.
 #[derive(Clone, Debug)]
 pub struct Env {
-    /// Its flags.
     pub flags: Flags,
-    /// Its arguments.
+    /// The positional arguments.
     pub args: Vec<String>,
-    /// Whom to talk to.
     pub endpoints: Vec<Endpoint>,
-    /// How answers are written.
     pub format: Format,
-    /// How long to wait for an answer.
+    /// `--command-timeout`.
     pub timeout: Duration,
-    /// What was piped into it.
     pub stdin: Option<Str>,
-    /// The files there are.
     pub files: Files,
-    /// The copies of databases that files stand for.
+    /// The snapshots behind the snapshot files.
     pub copies: Copies,
-    /// Where URLs lead.
     pub hosts: super::Hosts,
 }
 
-/// What a step waits for.
+/// The event a step is blocked on.
 #[derive(Clone, Debug)]
 pub enum Want {
-    /// The answers to a request that is sent so often at once, each time to any of some endpoints;
-    /// within the timeout, or ever.
+    /// Responses to a request sent concurrently to one endpoint of each set. The flag is true if
+    /// the command timeout applies.
     Answers(Vec<Arc<[Endpoint]>>, Arc<Request<Stored>>, bool),
-    /// Events of the watch.
+    /// The next watch response.
     Events,
-    /// That so much time passes.
+    /// A sleep.
     Pause(Duration),
 }
 
-/// What a step has heard.
+/// The recorded result of a wait.
 #[derive(Clone, Debug)]
 pub enum Heard {
-    /// An answer, and to which of the requests that were sent at once.
+    /// A response, with the request's index in its batch.
     Answer(usize, Arc<Response<Stored>>),
-    /// No answer to this one, and why.
+    /// A request that got no response: its index in its batch, and the error.
     Silence(usize, &'static str),
-    /// What came of the watch.
+    /// Watch events, or the watch's cancellation.
     Events(Result<Events<Stored>, Cancelled>),
-    /// The time has passed.
+    /// The sleep ended.
     Paused,
 }
 
-/// Who answered, and where its store was.
+/// etcd's response header.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Header {
-    /// The cluster.
+    /// The cluster ID.
     pub cluster: u64,
-    /// The member.
+    /// The member ID.
     pub member: u64,
-    /// The revision.
     pub revision: u64,
-    /// The term.
+    /// The Raft term.
     pub term: u64,
 }
 
-/// What came of a request: an answer, or what is said of its failure.
+/// The result of a request: a response or an error message.
 pub type Answer = Result<(Header, Reply<Stored>), String>;
 
-/// What a step works with.
+/// The context of one run of a step.
 #[derive(Debug)]
 pub struct Ctx<'a> {
-    /// What the command knows from the beginning.
     pub env: &'a Env,
-    /// What it remembers.
     pub memory: Memory,
     replies: std::slice::Iter<'a, (Time, Heard)>,
     now: Time,
@@ -146,40 +137,38 @@ pub struct Ctx<'a> {
     saved: Vec<Saved>,
 }
 
-/// What is left of a step that was run.
+/// The effects of one run of a step.
 #[derive(Debug)]
 pub struct Outcome {
-    /// What it waits for, if it does.
+    /// The event the step is blocked on, if any.
     pub want: Option<Want>,
-    /// Everything it printed.
+    /// Everything the step printed.
     pub shown: Vec<Piece>,
-    /// The files it leaves behind.
+    /// The files the step wrote.
     pub saved: Vec<Saved>,
-    /// What it remembers.
     pub memory: Memory,
-    /// The time at its end.
+    /// The time at which the run ended.
     pub now: Time,
 }
 
 impl<'a> Ctx<'a> {
-    /// What a step works with that began at `now` and has heard `replies`.
+    /// Creates the context for a step that started at `now`, replaying `completions`.
     pub fn new(env: &'a Env, memory: Memory, now: Time, replies: &'a [(Time, Heard)]) -> Self {
         let replies = replies.iter();
         Self { env, memory, replies, now, want: None, shown: Vec::new(), saved: Vec::new() }
     }
 
-    /// What is left of the step.
     pub fn finish(self) -> Outcome {
         let Self { want, shown, saved, memory, now, .. } = self;
         Outcome { want, shown, saved, memory, now }
     }
 
-    /// The time, as of what was heard last.
+    /// Returns the time of the last replayed completion, or else the step's start time.
     pub fn now(&self) -> Time {
         self.now
     }
 
-    /// Prints text as it is.
+    /// Prints text to stdout.
     pub fn print(&mut self, text: impl Into<String>) {
         let text: String = text.into();
         if !text.is_empty() {
@@ -187,39 +176,39 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// Prints a line.
+    /// Prints a line to stdout.
     pub fn say(&mut self, line: impl std::fmt::Display) {
         self.print(format!("{line}\n"));
     }
 
-    /// Prints a line on stderr.
+    /// Prints a line to stderr.
     pub fn complain(&mut self, line: impl std::fmt::Display) {
         self.shown.push(Piece::err(format!("{line}\n")));
     }
 
-    /// Leaves a file behind.
+    /// Writes a snapshot file.
     pub fn save(&mut self, saved: Saved) {
         self.saved.push(saved);
     }
 
-    /// Lets time pass.
+    /// Sleeps for `duration`.
     pub fn pause(&mut self, duration: Duration) -> Flow<()> {
         self.hear(Want::Pause(duration)).map(drop)
     }
 
-    /// Asks any endpoint, and fails when it refuses or nobody answers.
+    /// Sends a request to any endpoint, and fails the command on an error or timeout.
     pub fn call(&mut self, request: Request<Stored>) -> Flow<(Header, Reply<Stored>)> {
         self.ask(request)?.map_err(failed)
     }
 
-    /// Asks one endpoint, wherever it is.
+    /// Sends a request to one specific endpoint.
     pub fn ask_at(&mut self, endpoint: &Endpoint, request: Request<Stored>) -> Flow<Answer> {
         let want = Want::Answers(vec![[endpoint.clone()].into()], Arc::new(request), true);
         Ok(self.hear_answer(want)?.1)
     }
 
-    /// Asks all of these endpoints at once. The answers come in the order in which they were given,
-    /// each with the place of its endpoint and the time.
+    /// Sends a request to all `endpoints` concurrently. Returns the results in arrival order, each
+    /// with its endpoint's index and arrival time.
     pub fn ask_each(
         &mut self,
         endpoints: &[Endpoint],
@@ -235,7 +224,7 @@ impl<'a> Ctx<'a> {
         Ok(answers)
     }
 
-    /// Asks any endpoint.
+    /// Sends a request to any endpoint.
     pub fn ask(&mut self, request: Request<Stored>) -> Flow<Answer> {
         let lasts = matches!(request, Request::Watch { .. } | Request::Snapshot);
         let any = vec![self.env.endpoints.as_slice().into()];
@@ -251,15 +240,15 @@ impl<'a> Ctx<'a> {
                 Ok((place, result.map_err(|error| error.to_string())))
             }
             Heard::Silence(place, why) => Ok((place, Err(why.to_owned()))),
-            Heard::Events(_) | Heard::Paused => unreachable!("a request is answered by an answer"),
+            Heard::Events(_) | Heard::Paused => unreachable!("a request yields a response"),
         }
     }
 
-    /// Waits for events of the watch.
+    /// Waits for the next watch response.
     pub fn events(&mut self) -> Flow<Result<Events<Stored>, Cancelled>> {
         match self.hear(Want::Events)? {
             Heard::Events(events) => Ok(events),
-            _ => unreachable!("what is waited for is what comes"),
+            _ => unreachable!("the completion matches the wait"),
         }
     }
 
@@ -277,17 +266,17 @@ impl<'a> Ctx<'a> {
     }
 }
 
-/// The arguments make no sense.
+/// Fails with the exit code for invalid arguments.
 pub fn bad_args<T>(text: impl Into<String>) -> Flow<T> {
     Err(Stop::Failed(text.into(), exit::BAD_ARGS))
 }
 
-/// It came to nothing.
+/// Returns a general failure with message `text`.
 pub fn failed(text: String) -> Stop {
     Stop::Failed(text, exit::ERROR)
 }
 
-/// A member has answered what was not asked.
+/// Fails because the reply type does not match the request.
 pub fn unexpected<T>() -> Flow<T> {
     Err(Stop::Failed("unexpected response".to_owned(), exit::ERROR))
 }

@@ -1,8 +1,7 @@
-//! `etcdctl txn`: several requests in one transaction, read from stdin. Models
-//! etcdctl/ctlv3/command/txn_command.go.
+//! `etcdctl txn`: runs a transaction read from stdin. Models etcdctl/ctlv3/command/txn_command.go.
 //!
-//! Three blocks, each ended by an empty line: comparisons, what is done if they hold, what is done
-//! if they do not.
+//! The input has three blocks, each ended by an empty line: comparisons, success requests and
+//! failure requests.
 
 use super::command::{Command, Format};
 use super::print::{self, Parts};
@@ -13,7 +12,6 @@ use orrery_cli_runtime::flags::{self, Flag};
 use orrery_etcd::mvcc::{Compare, CompareOp, CompareTarget, Op, OpResult, Txn};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command = Command {
     program: "etcdctl",
     path: "txn",
@@ -84,8 +82,8 @@ fn prompt(ctx: &mut Ctx<'_>, what: &str) {
     }
 }
 
-/// What the lines up to the next empty one say. A block that breaks off is an error, so that half
-/// a transaction is never committed. Models readCompares and readOps.
+/// Parses the lines up to the next empty one. An unterminated block is an error, so a truncated
+/// transaction is never committed. Models readCompares and readOps.
 fn block<T>(rest: &mut &str, read: impl Fn(&str) -> Flow<T>) -> Flow<Vec<T>> {
     let mut found = Vec::new();
     loop {
@@ -102,7 +100,7 @@ fn invalid<T>(text: String) -> Flow<T> {
     Err(Stop::Failed(text, exit::INVALID_INPUT))
 }
 
-/// A comparison such as `mod("key") > "0"`. Models ParseCompare.
+/// Parses a comparison such as `mod("key") > "0"`. Models ParseCompare.
 fn compare_of(line: &str) -> Flow<Compare<Stored>> {
     let malformed = || format!("malformed comparison: {line}");
     let parsed = (|| {
@@ -139,7 +137,7 @@ fn compare_of(line: &str) -> Flow<Compare<Stored>> {
     Ok(Compare { key: key.as_str().into(), op, target })
 }
 
-/// The text in quotes at the beginning of `text`, and what comes after it.
+/// Parses the quoted string at the start of `text` and returns it with the remainder.
 fn quoted(text: &str) -> Option<(String, &str)> {
     let mut out = String::new();
     let mut chars = text.strip_prefix('"')?.char_indices();
@@ -157,8 +155,7 @@ fn quoted(text: &str) -> Option<(String, &str)> {
     None
 }
 
-/// A request such as `put key "a value"`, and what is printed of its answer. Models
-/// parseRequestUnion.
+/// Parses a request such as `put key "a value"` and its print options. Models parseRequestUnion.
 fn op_of(line: &str) -> Flow<(Op<Stored>, Parts)> {
     let words = words(line);
     let Some((name, args)) = words.split_first().filter(|(_, args)| !args.is_empty()) else {
@@ -187,7 +184,7 @@ fn op_of(line: &str) -> Flow<(Op<Stored>, Parts)> {
     Ok((op, Parts { keys_only, ..Parts::default() }))
 }
 
-/// The words of a line; those in quotes keep their blanks. Models Argify.
+/// Splits a line into arguments, keeping spaces inside quotes. Models Argify.
 fn words(line: &str) -> Vec<String> {
     let (mut words, mut rest) = (Vec::new(), line.trim_start());
     while !rest.is_empty() {

@@ -3,9 +3,8 @@
 use super::command::Command;
 use super::script::{Ctx, Flow, Next};
 
-/// The version of etcd: the one kubeadm v1.36 brings.
+/// The etcd version that kubeadm v1.36 installs.
 pub const VERSION: &str = "3.6.8";
-/// The version of the API.
 pub const API_VERSION: &str = "3.6";
 
 /// `etcdctl version`.

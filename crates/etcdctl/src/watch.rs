@@ -14,7 +14,6 @@ use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::mvcc::Event;
 use orrery_etcd::rpc::{Request, WatchOptions};
 
-/// The command.
 pub const COMMAND: Command = Command {
     program: "etcdctl",
     path: "watch",
@@ -27,7 +26,7 @@ pub const COMMAND: Command = Command {
     step,
 };
 
-/// The first step asks; each later one prints what has come.
+/// Opens the watch in the first step; each later step prints one watch response.
 fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     let flags = &ctx.env.flags;
     if ctx.memory.steps == 0 {

@@ -1,5 +1,5 @@
-//! A small apiserver for the tests of crates that talk to one: it stores, watches and refuses as
-//! the real one does, has one client, and takes no time.
+//! A fake apiserver for client tests. It stores, watches and rejects like the real one, serves one
+//! client, and has no latency.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,31 +12,30 @@ use orrery_api::types::{Node, Pod, PodCondition, Uid};
 use orrery_api::{Body, Change, Collection, Key, Object, Resource, Status, Timestamp, Value};
 use orrery_sim::Time;
 
-/// A small apiserver with one client.
+/// A fake apiserver with one client.
 #[derive(Default)]
 pub struct FakeServer {
     objects: BTreeMap<Resource, Collection>,
     revision: u64,
     changes: Vec<Arc<Change>>,
     watches: Vec<(u32, Selection)>,
-    /// What is still to be sent.
+    /// Messages not yet delivered to the client.
     outbox: Vec<ToClient>,
-    /// Whether every request is refused.
+    /// Makes every request fail as unavailable.
     pub is_down: bool,
 }
 
 impl FakeServer {
-    /// The objects of a resource.
+    /// Returns all objects of a resource.
     pub fn objects(&self, resource: Resource) -> Collection {
         self.objects.get(&resource).cloned().unwrap_or_default()
     }
 
-    /// An object.
     pub fn get(&self, resource: Resource, key: &Key) -> Option<Object> {
         self.objects.get(&resource)?.get(key).cloned()
     }
 
-    /// Handles what the client says.
+    /// Handles a message from the client.
     pub fn handle(&mut self, now: Time, message: ToServer) {
         match message {
             ToServer::Request(id, request) => {
@@ -55,18 +54,18 @@ impl FakeServer {
         }
     }
 
-    /// The connection broke: watches are gone, and what was still to be said.
+    /// Simulates a broken connection: drops all watches and undelivered messages.
     pub fn disconnect(&mut self) {
         self.watches.clear();
         self.outbox.clear();
     }
 
-    /// What the client is to be told.
+    /// Takes the messages queued for the client.
     pub fn take_messages(&mut self) -> Vec<ToClient> {
         std::mem::take(&mut self.outbox)
     }
 
-    /// Answers a call as if the client had made it.
+    /// Executes a call as if the client had sent it.
     pub fn answer(&mut self, now: Time, id: u32, call: &Call) -> Result<Answer, Status> {
         match call {
             Call::Get { resource, key, .. } => Ok(Answer::Object(self.find(*resource, key)?)),
@@ -93,7 +92,7 @@ impl FakeServer {
             Call::Patch { resource, key, patch, .. } => self.patch(*resource, key, patch),
             Call::Delete { resource, key, options } => self.delete(now, *resource, key, options),
             Call::Bind { key, node, .. } => self.bind(now, key, node),
-            other => panic!("{other:?} is not asked by the rooms that test with this"),
+            other => panic!("{other:?} is not supported by the fake server"),
         }
     }
 
@@ -143,7 +142,7 @@ impl FakeServer {
                 merge(&mut value, patch);
                 Object::load(resource, &value)
             }
-            other => panic!("{other:?} is not asked by the rooms that test with this"),
+            other => panic!("{other:?} is not supported by the fake server"),
         };
         Ok(Answer::Object(self.write(Some(old), Some(new))))
     }
@@ -194,7 +193,7 @@ impl FakeServer {
         Ok(Answer::Done)
     }
 
-    /// Stores what came of a change and tells the watches.
+    /// Stores a change and notifies the matching watches.
     fn write(&mut self, before: Option<Object>, after: Option<Object>) -> Object {
         self.revision += 1;
         let after = after.map(|object| object.at_revision(self.revision));

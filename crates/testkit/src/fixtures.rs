@@ -4,21 +4,22 @@ use std::path::{Path, PathBuf};
 
 use orrery_api::{Resource, Value};
 
-/// Recordings of one kind that were made for this project: those in `tests/recordings`, or in the
-/// folder `$ORRERY_CONFORMANCE` where that has some.
+/// Returns the directory of this project's own recordings of `kind`: under `$ORRERY_CONFORMANCE` if
+/// it exists there, otherwise under `tests/recordings`.
 pub fn recordings(kind: &str) -> PathBuf {
     named(kind).unwrap_or_else(|| checkout().join("tests/recordings").join(kind))
 }
 
-/// Test data that others wrote and that is therefore no part of the repository: in the folder
-/// `$ORRERY_CONFORMANCE`, by default in `../shared/conformance`. `tests/recordings/outside.sha256`
-/// names the files. Without them their tests are left out, which is said, except in CI.
+/// Returns the directory of third-party test data, which is not in the repository: under
+/// `$ORRERY_CONFORMANCE`, by default `../shared/conformance`. `tests/recordings/outside.sha256`
+/// lists the files. If the data is missing, prints a skip notice and returns `None`; in CI it
+/// panics.
 pub fn outside(kind: &str) -> Option<PathBuf> {
     let beside = checkout().join("../shared/conformance").join(kind);
     let found = named(kind).or_else(|| Some(beside).filter(|folder| folder.is_dir()));
     if found.is_none() {
         assert!(std::env::var_os("CI").is_none(), "CI needs {kind}: set ORRERY_CONFORMANCE");
-        println!("left out: no {kind} here; set ORRERY_CONFORMANCE to the folder that has it");
+        println!("skipped: {kind} not found; set ORRERY_CONFORMANCE to its parent directory");
     }
     found
 }
@@ -33,7 +34,7 @@ pub fn checkout() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// The documents of a YAML text.
+/// Parses all documents of a YAML stream.
 pub fn documents(text: &str) -> Vec<Value> {
     use serde::Deserialize;
     let documents = serde_yaml::Deserializer::from_str(text);
@@ -41,17 +42,17 @@ pub fn documents(text: &str) -> Vec<Value> {
     values.map(from_yaml).filter(|value| !value.is_null()).collect()
 }
 
-/// The only document of a YAML text.
+/// Parses a single YAML document.
 pub fn document(text: &str) -> Value {
     documents(text).pop().expect("a document")
 }
 
-/// A JSON text.
+/// Parses JSON text.
 pub fn json(text: &str) -> Value {
     from_json(&serde_json::from_str(text).expect("JSON"))
 }
 
-/// A value from serde's.
+/// Converts a `serde_json` value.
 pub fn from_json(value: &serde_json::Value) -> Value {
     match value {
         serde_json::Value::Null => Value::Null,
@@ -91,22 +92,22 @@ fn from_yaml(value: serde_yaml::Value) -> Value {
     }
 }
 
-/// The resource an object says it is of.
+/// Returns the resource that matches an object's `apiVersion` and `kind`.
 pub fn resource_of(object: &Value) -> Option<Resource> {
     Resource::of_kind(object.at("apiVersion").text(), object.at("kind").text())
 }
 
-/// One command of a recorded case, with what it printed.
+/// One command of a recorded case, with its output.
 pub struct Step {
     /// The command after the `$`.
     pub command: String,
-    /// Its output; `None` where two recordings differed.
+    /// The output; `None` if it differed between two recordings.
     pub output: Option<String>,
-    /// The files there were.
+    /// The (name, contents) of the files that existed when the command ran.
     pub files: Vec<(String, String)>,
 }
 
-/// The commands of a recorded case.
+/// Parses the commands of a recorded case.
 pub fn steps(text: &str) -> Vec<Step> {
     let (mut steps, mut files) = (Vec::<Step>::new(), Vec::new());
     let mut lines = text.lines();

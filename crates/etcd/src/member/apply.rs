@@ -1,7 +1,7 @@
-//! What is committed becomes state, and those who wait for it are told.
+//! The apply loop: applies committed entries, then responds to clients and notifies watchers.
 //!
 //! Models etcd's server/etcdserver/server.go applyEntries and snapshot. Invariant: entries are
-//! applied in the order of the log, each once.
+//! applied in log order, exactly once.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use crate::record::{KeyChange, Record, Told};
 use orrery_raft::{Entry, Payload, Snapshot};
 use orrery_sim::{Causes, RecordId};
 
-/// So many entries later, every member that keeps up is expected to have applied one.
+/// The number of entries after which every up-to-date member should have applied an entry.
 const FOLLOWERS_LAG_MAX: u64 = 512;
 
 impl<V: StoredValue> Member<V> {
@@ -26,7 +26,7 @@ impl<V: StoredValue> Member<V> {
     pub(super) fn on_applied(&mut self, told: &mut Told, out: &mut Out<V>) {
         self.applying = false;
         for entry in std::mem::take(&mut self.committed) {
-            // A snapshot may have overtaken what was being applied.
+            // A snapshot may have superseded entries that were waiting to be applied.
             if entry.index > self.state.applied {
                 self.apply(&entry, told, out);
             }
@@ -73,8 +73,8 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Tells of an entry that was applied, or of the `events` that came of it, if nobody has yet.
-    /// Returns what was current before.
+    /// Records an applied entry or its `events`, unless another member already has. Returns the
+    /// previously current record.
     fn record(
         &self,
         entry: &Entry<Proposal<V>>,
@@ -118,7 +118,7 @@ impl<V: StoredValue> Member<V> {
         let made = storage.create_snapshot(applied, conf_state, state);
         let behind = applied.saturating_sub(self.settings.catch_up_entries);
         if made.is_ok() && behind >= storage.first_index() {
-            storage.compact(behind).expect("what lies behind a snapshot can be compacted");
+            storage.compact(behind).expect("entries before a snapshot can be compacted");
         }
     }
 

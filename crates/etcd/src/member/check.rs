@@ -1,9 +1,8 @@
-//! Whether members hold the same: hashes are asked for and compared.
+//! Corruption checks: members request and compare KV hashes.
 //!
-//! Models etcd's server/etcdserver/corrupt.go. A member that starts compares itself with the
-//! others and does not stay when it differs; a leader compares the others with itself from time
-//! to time and raises an alarm for one that differs. Invariant: only hashes of one revision, from
-//! one compaction on, are compared.
+//! Models etcd's server/etcdserver/corrupt.go. A starting member exits if its hash differs from a
+//! peer's; the leader periodically checks its peers and raises a CORRUPT alarm for any that
+//! differs. Invariant: hashes are compared only at the same revision and compact revision.
 
 use super::{Exit, Member, Message, Out};
 use crate::alarm::{Alarm, AlarmKind};
@@ -11,17 +10,16 @@ use crate::command::Command;
 use crate::mvcc::{KeyHash, StoredValue};
 use crate::rpc::{Reply, Request, Response};
 
-/// Why a hash was asked for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Purpose {
-    /// This member has just started.
+    /// The check at member startup.
     Start,
-    /// This member leads.
+    /// The leader's periodic check.
     Lead,
 }
 
 impl<V: StoredValue> Member<V> {
-    /// Asks all others for their hash of what this member holds.
+    /// Requests every peer's hash at this member's current revision.
     pub(super) fn ask_hashes(&mut self, purpose: Purpose, out: &mut Out<V>) {
         let Ok(own) = self.state.store.hash_kv(0) else { return };
         let id = self.node.id();
@@ -35,19 +33,19 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Compares, when it is time for a leader to do so.
+    /// Starts the leader's periodic check if it is due.
     pub(super) fn check_others(&mut self, out: &mut Out<V>) {
         let now = out.now();
         let is_due = |interval| now.since(self.checked) >= interval;
         if self.settings.corrupt_check.is_some_and(is_due) {
             self.checked = now;
-            // Whoever has not answered until now will not.
+            // Requests still outstanding from the previous round are abandoned.
             self.checks.clear();
             self.ask_hashes(Purpose::Lead, out);
         }
     }
 
-    /// Another member tells its hash.
+    /// Compares a peer's hash with the local one.
     pub(super) fn compare(
         &mut self,
         (purpose, own): (Purpose, KeyHash),

@@ -1,7 +1,7 @@
-//! Requests of clients: what is refused, proposed, read, watched, and what takes too long.
+//! Client request handling: validation, proposals, reads, watches and timeouts.
 //!
-//! Models etcd's server/etcdserver/v3_server.go and api/v3rpc. Invariant: every request is answered
-//! once, at the latest when its time is over.
+//! Models etcd's server/etcdserver/v3_server.go and api/v3rpc. Invariant: every request gets one
+//! response, at the latest when it times out.
 
 use std::sync::Arc;
 
@@ -13,9 +13,10 @@ use crate::watch::Notice;
 use orrery_raft::{ConfChange, Role};
 use orrery_sim::{Address, Duration, Time, VecMap};
 
-/// How many entries may be committed and not applied. Models maxGapBetweenApplyAndCommitIndex.
+/// Maximum number of committed but unapplied entries. Models maxGapBetweenApplyAndCommitIndex.
 const UNAPPLIED_MAX: u64 = 5000;
-/// How many election timeouts watches that need a leader outlast without. Models maxNoLeaderCnt.
+/// Election timeouts without a leader before require-leader watches are canceled. Models
+/// maxNoLeaderCnt.
 const LEADERLESS_MAX: u32 = 3;
 
 impl<V: StoredValue> Member<V> {
@@ -71,7 +72,7 @@ impl<V: StoredValue> Member<V> {
         self.propose(Some(client), command, out);
     }
 
-    /// Refuses what need not be tried.
+    /// Rejects requests that are invalid or cannot be served, before they reach Raft.
     fn check_request(&mut self, request: &Request<V>, out: &mut Out<V>) -> Result<(), Error> {
         let is_for_learners = matches!(
             request,
@@ -110,7 +111,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// The connection to a client broke, or the one to another member.
+    /// Handles a broken connection to a client or a peer.
     pub(super) fn on_disconnected(&mut self, other: Address) {
         self.watches.disconnected(other);
         if let Some(id) = self.member_at(other) {
@@ -118,7 +119,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// A client hears no more. What it proposed and nobody has taken yet is not proposed any more.
+    /// Cancels a client's watch or request, and drops its proposal if Raft has not received it yet.
     pub(super) fn on_cancel(&mut self, client: (Address, u32)) {
         self.watches.remove(client.0, client.1);
         let mut pending = self.pending.iter();
@@ -129,7 +130,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Proposes a command, and gives its number.
+    /// Proposes a command and returns the proposal number.
     pub(super) fn propose(
         &mut self,
         client: Option<(Address, u32)>,
@@ -145,7 +146,7 @@ impl<V: StoredValue> Member<V> {
         number
     }
 
-    /// Hands proposals to the core as soon as somebody leads.
+    /// Submits queued proposals to Raft once there is a leader.
     pub(super) fn propose_held(&mut self) {
         while self.node.leader() != 0 {
             let Some(proposal) = self.held.pop_front() else { return };
@@ -166,7 +167,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Whoever waits for a proposal of this member.
+    /// Removes and returns the pending entry for `proposal`, if this member proposed it.
     pub(super) fn take_pending(&mut self, proposal: &Proposal<V>) -> Option<Waiting> {
         let is_own = proposal.member() == self.node.id();
         is_own.then(|| self.pending.remove(&proposal.number())).flatten()
@@ -184,7 +185,7 @@ impl<V: StoredValue> Member<V> {
         self.notify(notice, out);
     }
 
-    /// Ends watches that need a leader when there has been none for long. Models monitorLeader of
+    /// Cancels require-leader watches after a long time without a leader. Models monitorLeader of
     /// api/v3rpc/interceptor.go.
     pub(super) fn end_leaderless_watches(&mut self, out: &mut Out<V>) {
         let now = out.now();
@@ -199,7 +200,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Refuses what has waited too long.
+    /// Fails proposals, reads and forwarded requests that have timed out.
     pub(super) fn time_out(&mut self, out: &mut Out<V>) {
         let (now, limit) = (out.now(), self.settings.request_timeout());
         let is_late = |waiting: &Waiting| now.since(waiting.since) > limit;
@@ -219,7 +220,7 @@ impl<V: StoredValue> Member<V> {
         self.time_out_forwarded(out);
     }
 
-    /// Why a proposal made at `since` came to nothing. Models parseProposeCtxErr.
+    /// Returns the error for a timed-out proposal made at `since`. Models parseProposeCtxErr.
     fn why_late(&self, since: Time, now: Time) -> Error {
         let elected = self.leading.elected;
         let lost = elected - self.settings.election_timeout() * 2;
@@ -248,7 +249,7 @@ impl<V: StoredValue> Member<V> {
         self.respond_after(Duration::ZERO, client, result, out);
     }
 
-    /// Answers when some more work is done.
+    /// Responds after an additional `delay`.
     pub(super) fn respond_after(
         &self,
         takes: Duration,
@@ -275,8 +276,8 @@ impl<V: StoredValue> Member<V> {
     }
 }
 
-/// Whether a range begins at no key. The range of all keys does, and is meant; etcd's clients write
-/// it as one from the least key on.
+/// Returns whether `range` is the single empty key. The all-keys range also starts at the empty key
+/// but is valid; etcd's clients send it as a range from the smallest key.
 fn is_keyless(range: &KeyRange) -> bool {
     *range == KeyRange::one("")
 }

@@ -1,7 +1,7 @@
-//! The cycle of the core: messages and ticks in; persist, send and commit out.
+//! The Raft Ready loop: steps messages and ticks, then persists, sends and commits.
 //!
-//! Models etcd's server/etcdserver/raft.go start. Invariant: what a message promises is on the disk
-//! before it is sent.
+//! Models etcd's server/etcdserver/raft.go start. Invariant: state is persisted before any message
+//! that acknowledges it is sent.
 
 use std::sync::Arc;
 
@@ -16,8 +16,8 @@ use orrery_sim::{RecordId, Time};
 impl<V: StoredValue> Member<V> {
     pub(super) fn on_peer(&mut self, peer: Peer<V>, out: &mut Out<V>) {
         let from = peer.message.from;
-        // Somebody may still look here for a member that was here before. Models the header
-        // X-Raft-To of rafthttp.
+        // A peer may still be addressing a member that used to run here. Models rafthttp's
+        // X-Raft-To header.
         if peer.cluster != self.cluster || peer.message.to != self.node.id() {
             return;
         }
@@ -33,7 +33,7 @@ impl<V: StoredValue> Member<V> {
         }
         let proposed = (peer.message.kind == MessageType::MsgProp).then_some(peer.causes);
         let before = self.node.last_index();
-        // A refusal concerns proposals only: those time out where they were made.
+        // Only proposals can fail here, and those time out on the proposing member.
         let _ = self.node.step(peer.message);
         if let Some(causes) = proposed {
             for (index, cause) in (before + 1..=self.node.last_index()).zip(causes) {
@@ -42,7 +42,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Sees to it that the next tick is at `at`.
+    /// Schedules the next tick for `at`.
     pub(super) fn tick_at(&mut self, at: Time, out: &mut Out<V>) {
         self.next_tick = at;
         out.timer_at(at, Timer::Tick);
@@ -51,7 +51,7 @@ impl<V: StoredValue> Member<V> {
     pub(super) fn on_tick(&mut self, out: &mut Out<V>) {
         let now = out.now();
         if now < self.next_tick {
-            // The ticker has been set anew since.
+            // The ticker was reset after this timer was set.
             return;
         }
         self.node.tick();
@@ -69,7 +69,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Does what the core wants done, until the disk is busy or there is nothing more.
+    /// Processes `Ready` batches until the disk is busy or none is left.
     pub(super) fn poll(&mut self, out: &mut Out<V>) {
         self.propose_held();
         self.pass_on(out);
@@ -81,7 +81,7 @@ impl<V: StoredValue> Member<V> {
                 self.on_read_index(read.request, read.index);
             }
             if self.node.role() == Role::Leader {
-                // A leader writes to its disk while its followers write to theirs.
+                // The leader writes to its disk in parallel with its followers.
                 self.send(std::mem::take(&mut ready.messages), out);
             }
             if ready.must_sync {
@@ -103,7 +103,8 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// What comes after the disk has answered.
+    /// Completes a `Ready` once it is persisted: sends its messages and queues its committed
+    /// entries.
     fn finish(&mut self, ready: Ready<Proposal<V>>, out: &mut Out<V>) {
         self.store(&ready);
         if let Some(snapshot) = ready.snapshot {
@@ -114,11 +115,11 @@ impl<V: StoredValue> Member<V> {
         self.node.advance();
     }
 
-    /// Puts what there is to store onto the disk.
+    /// Writes a `Ready`'s snapshot, entries and hard state to storage.
     pub(super) fn store(&mut self, ready: &Ready<Proposal<V>>) {
         let storage = self.node.storage_mut();
         if let Some(snapshot) = &ready.snapshot {
-            // An older one than is stored was overtaken; then there is nothing to do.
+            // A snapshot older than the stored one is obsolete and can be ignored.
             let _ = storage.apply_snapshot(snapshot.clone());
         }
         storage.append(&ready.entries);
@@ -134,8 +135,8 @@ impl<V: StoredValue> Member<V> {
                 continue;
             };
             if message.kind == MessageType::MsgSnap {
-                // A snapshot shares what it holds, so that sending it takes no time and succeeds; a
-                // follower that it does not reach is found out when it is next probed.
+                // A snapshot shares its data, so sending is instant and reported as successful; a
+                // follower that misses it is detected at the next probe.
                 self.node.report_snapshot(message.to, true);
                 self.freshen(&mut message);
             }
@@ -146,8 +147,8 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Sends what has been applied by now in place of the snapshot that is stored, which may be
-    /// from before the receiver was a member. Models createMergedSnapshotMessage.
+    /// Replaces the message's stored snapshot, which may predate the receiver's membership, with
+    /// the current applied state. Models createMergedSnapshotMessage.
     fn freshen(&self, message: &mut RaftMessage<Proposal<V>>) {
         let index = self.state.applied;
         let stored = message.snapshot.as_ref().map_or(0, |snapshot| snapshot.last.index);
@@ -162,7 +163,7 @@ impl<V: StoredValue> Member<V> {
         if entry.index != 0 {
             return self.cause((entry.term, entry.index)).unwrap_or_default();
         }
-        // A proposal on its way to the leader has no place in the log yet.
+        // A proposal being forwarded to the leader has no log index yet.
         let proposal = match &entry.payload {
             Payload::Data(proposal) => proposal,
             Payload::ConfChange(change) => match &change.context {
@@ -183,7 +184,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Tells of what the core has said and become.
+    /// Records Raft's log lines, then records and handles any change of role, term or leader.
     fn tell(&mut self, out: &mut Out<V>) {
         for line in self.node.drain_lines() {
             out.record(Record::Said(Arc::new(line)));

@@ -1,4 +1,4 @@
-//! What survives a stop.
+//! A member's data directory: the state that survives a restart.
 
 use std::sync::Arc;
 
@@ -10,18 +10,18 @@ use crate::snapshot::{Backup, BackupError};
 use orrery_raft::{ConfState, EntryId, HardState, Snapshot, Storage};
 use orrery_sim::Fingerprint;
 
-/// How large a database is that holds nothing, in bytes.
+/// The size of an empty database.
 pub const DB_BYTES_MIN: u64 = 20 * 1024;
 
-/// What survives a stop: the data directory of a member.
+/// A member's data directory.
 #[derive(Clone, Debug)]
 pub struct Disk<V: StoredValue> {
-    /// Whose it is; 0 while nobody has begun to use it.
+    /// The member ID; 0 if the disk is unused.
     pub(super) id: u64,
     pub(super) cluster: u64,
-    /// Whether others founded the cluster.
+    /// True if the member joined an existing cluster.
     pub(super) joins: bool,
-    /// How many processes have started from it.
+    /// The number of process starts from this disk.
     pub(super) starts: u32,
     pub(super) storage: Storage<Proposal<V>>,
     pub(super) state: State<V>,
@@ -30,7 +30,7 @@ pub struct Disk<V: StoredValue> {
 }
 
 impl<V: StoredValue> Disk<V> {
-    /// An empty disk.
+    /// Creates an empty disk.
     pub fn new() -> Self {
         Self {
             id: 0,
@@ -44,15 +44,14 @@ impl<V: StoredValue> Disk<V> {
         }
     }
 
-    /// The disk of a member that has been added to a cluster and has nothing yet: it is sent what
-    /// it lacks.
+    /// Creates the disk of a member newly added to `cluster`, which gets its data from the leader.
     pub fn joining(id: u64, cluster: u64) -> Self {
         Self { id, cluster, joins: true, ..Self::new() }
     }
 
-    /// The disk of one of the founders of a new cluster that begins with a copy of an old one's
-    /// database. Models etcdutl/snapshot/v3_snapshot.go: the log begins after a snapshot, so that
-    /// members who join later are sent it.
+    /// Creates the disk of an initial member of a new cluster restored from `backup`. Models
+    /// etcdutl/snapshot/v3_snapshot.go: the log starts after a snapshot, so members that join later
+    /// receive that snapshot.
     pub fn restored(
         id: u64,
         founders: &[Arc<MemberInfo>],
@@ -75,27 +74,27 @@ impl<V: StoredValue> Disk<V> {
         Ok(Self { id, cluster, joins, starts, storage, state, db_bytes, is_corrupt })
     }
 
-    /// Whose it is; 0 while nobody has begun to use it.
+    /// Returns the member ID, or 0 if the disk is unused.
     pub const fn id(&self) -> u64 {
         self.id
     }
 
-    /// What is stored on it.
+    /// Returns the stored applied state.
     pub fn state(&self) -> &State<V> {
         &self.state
     }
 
-    /// What of the log is stored on it.
+    /// Returns the stored Raft log.
     pub const fn storage(&self) -> &Storage<Proposal<V>> {
         &self.storage
     }
 
-    /// Makes its snapshot unreadable: no process starts from it any more.
+    /// Makes the snapshot unreadable, so that no process can start from this disk.
     pub const fn corrupt(&mut self) {
         self.is_corrupt = true;
     }
 
-    /// Whether a process that starts from it founds a cluster.
+    /// Returns whether a process starting from this disk bootstraps a new cluster.
     pub(super) fn is_empty(&self) -> bool {
         !self.joins && self.storage.last_index() == 0 && self.storage.hard_state().is_empty()
     }
@@ -108,7 +107,7 @@ impl<V: StoredValue> Default for Disk<V> {
 }
 
 impl<V: StoredValue> Member<V> {
-    /// What its disk holds now.
+    /// Converts the member into its current disk contents.
     pub(super) fn disk(self) -> Disk<V> {
         Disk {
             id: self.node.id(),
@@ -123,7 +122,7 @@ impl<V: StoredValue> Member<V> {
     }
 }
 
-/// The id of the cluster that these members found.
+/// Derives a cluster ID from the initial members.
 pub fn cluster_of(founders: &[Arc<MemberInfo>]) -> u64 {
     let mut hash = Fingerprint::new();
     hash.str("etcd-cluster");

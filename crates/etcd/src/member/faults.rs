@@ -1,8 +1,7 @@
-//! What a person may do to a member from outside, to see what becomes of it.
+//! Fault injection for a member: SIGSTOP, a slow or full disk, corruption and early timers.
 //!
-//! Models nothing of etcd: these are SIGSTOP, a slow disk, a timer that goes off early. Invariant:
-//! no fault makes a member break its promises to others, but for a disk that lies, which is what
-//! hashes are for.
+//! These faults are not part of etcd. Invariant: no fault makes a member violate its guarantees,
+//! except disk corruption, which hash checks exist to detect.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -12,36 +11,34 @@ use crate::mvcc::StoredValue;
 use crate::tuning::Tuning;
 use orrery_sim::{Duration, Time};
 
-/// How many inputs a paused process keeps: what its sockets hold.
+/// Maximum number of inputs queued for a paused process, standing in for its socket buffers.
 const BACKLOG_MAX: usize = 4096;
 
-/// Something that befalls a member.
+/// A fault injected into a member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fault {
-    /// Its process is stopped where it stands.
+    /// Suspends the process (SIGSTOP).
     Pause,
-    /// And goes on.
+    /// Resumes the process (SIGCONT).
     Resume,
-    /// Its election timer goes off.
+    /// Fires the election timer.
     TimeOut,
-    /// Its disk takes so much longer to sync.
+    /// Adds this latency to every fsync.
     SlowDisk(Duration),
-    /// Its disk is full, or is no longer.
+    /// Marks the disk as full or not full.
     FullDisk(bool),
-    /// Its disk alters a value.
+    /// Corrupts one stored value.
     CorruptData,
-    /// It runs with other flags from now on.
+    /// Switches to new flags.
     Tune(Tuning),
-    /// Its election timer begins anew at this time and goes off after so many ticks.
+    /// Schedules the next tick for this time and restarts the election timer with this many ticks.
     Timers(Time, u64),
 }
 
-/// What the machine beneath is like.
+/// The faults currently affecting a member's disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Hardware {
-    /// How much longer than usual its disk takes to sync.
     pub sync_more: Duration,
-    /// Whether its disk is full.
     pub is_full: bool,
 }
 
@@ -50,13 +47,13 @@ impl<V: StoredValue> Member<V> {
         match fault {
             Fault::Pause => self.backlog = Some(VecDeque::new()),
             Fault::Resume => {}
-            // One that leads, or may not stand, says so itself.
+            // Raft itself logs why a leader or an ineligible member does not campaign.
             Fault::TimeOut => _ = self.node.campaign(),
             Fault::SlowDisk(more) => self.hardware.sync_more = more,
             Fault::FullDisk(is_full) => self.hardware.is_full = is_full,
             Fault::CorruptData => {
                 if self.state.store.corrupt() {
-                    // Nobody who holds the right state may take over what follows from this one.
+                    // Healthy members must not reuse results memoized from the corrupted state.
                     self.state.altered = self.rng.next_u64() | 1 << 63;
                 }
             }
@@ -73,8 +70,8 @@ impl<V: StoredValue> Member<V> {
     }
 }
 
-/// Keeps an input for a paused process. Ticks that nobody takes do not pile up, what finds no room
-/// is lost, and one that is paused cannot be paused again.
+/// Queues an input for a paused process. Ticks are coalesced, network input beyond `BACKLOG_MAX` is
+/// dropped, and a second pause is ignored.
 pub fn defer<V: StoredValue>(backlog: &mut VecDeque<Input<V>>, input: Input<V>) {
     let is_tick = |input: &Input<V>| matches!(input, Input::Timer(Timer::Tick));
     let is_own = matches!(input, Input::Timer(_) | Input::Fault(_));

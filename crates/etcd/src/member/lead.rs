@@ -1,8 +1,8 @@
-//! What only the leader knows or may decide: when leases end, who is well, who shall be a member.
+//! Leader-only duties: lease expiry, peer health, membership changes and leadership transfer.
 //!
-//! Models etcd's server/lease/leasehttp, and what server.go passes on to the leader. A member that
-//! does not lead hands such requests on, and its answer back. Invariant: a request is passed on
-//! once, and only the leader lets leases end.
+//! Models etcd's server/lease/leasehttp and the requests server.go forwards to the leader. A
+//! follower forwards such requests and relays the response. Invariant: a request is forwarded at
+//! most once, and only the leader expires leases.
 
 use std::sync::Arc;
 
@@ -14,26 +14,26 @@ use crate::rpc::{Error, LeaseStatus, Reply, Request, Response};
 use orrery_raft::Role;
 use orrery_sim::{Address, Duration, SharedSort, Time, VecMap};
 
-/// How long a leader waits before it proposes again to revoke a lease that has ended. Models
+/// The delay before the leader re-proposes revoking an expired lease. Models
 /// expiredLeaseRetryInterval.
 const REVOKE_RETRY: Duration = Duration::from_secs(3);
-/// How many leases a leader lets end at once. Models leaseRevokeRate, for half a second.
+/// Maximum number of leases expired at once. Models leaseRevokeRate over half a second.
 const REVOKES_MAX: usize = 500;
 
-/// What a member does because it leads, or so that the leader does it.
+/// State for acting as the leader or forwarding requests to it.
 #[derive(Clone, Debug)]
 pub struct Leading<V: StoredValue> {
-    /// When leases end, as far as a leader knows, and when each is revoked if it has.
+    /// Each lease's expiry time and next revoke attempt. Authoritative only on the leader.
     expiries: VecMap<i64, (Time, Time)>,
-    /// Since when others have been heard from without a gap, and when last.
+    /// Each peer's start of uninterrupted contact and time of last contact.
     heard: VecMap<u64, (Time, Time)>,
-    /// Since when somebody leads, as far as it knows.
+    /// The time this member learned of the latest leader.
     pub elected: Time,
-    /// Since when nobody has led, as far as it knows, if nobody does.
+    /// The time since which this member has had no leader; `None` while it has one.
     pub leaderless: Option<Time>,
-    /// Requests for the leader, by the number they are passed on with.
+    /// Requests for the leader, by forwarded request number.
     forwarded: VecMap<u32, Forwarded<V>>,
-    /// A client that waits for leadership to go from one to another.
+    /// The pending leadership transfer: client, start time, old leader and transferee.
     moving: Option<(Client, Time, u64, u64)>,
     next_number: u32,
 }
@@ -45,7 +45,7 @@ struct Forwarded<V: StoredValue> {
     client: Client,
     since: Time,
     request: Arc<Request<V>>,
-    /// Whether it has been passed on: there may be no leader yet.
+    /// False while the request is still waiting for a leader.
     is_sent: bool,
 }
 
@@ -64,12 +64,12 @@ impl<V: StoredValue> Default for Leading<V> {
 }
 
 impl<V: StoredValue> Leading<V> {
-    /// A lease ends then.
+    /// Sets a lease's expiry time.
     fn expire_at(&mut self, id: i64, at: Time) {
         self.expiries.insert(id, (at, at));
     }
 
-    /// A number for a question to another member.
+    /// Allocates a number for a request to a peer.
     pub fn number(&mut self) -> u32 {
         let number = self.next_number;
         self.next_number = number.wrapping_add(1);
@@ -78,7 +78,7 @@ impl<V: StoredValue> Leading<V> {
 }
 
 impl<V: StoredValue> Member<V> {
-    /// A request that only the leader can answer.
+    /// Serves a leader-only request, or forwards it to the leader.
     pub(super) fn ask_to_lead(
         &mut self,
         client: Client,
@@ -89,7 +89,7 @@ impl<V: StoredValue> Member<V> {
             return self.lead(client, &request, out);
         }
         if self.member_at(client.0).is_some() {
-            // Whoever passed it on was wrong; passing it on again could go round for ever.
+            // The forwarding peer had a stale leader; forwarding again could loop forever.
             return self.respond(client, Err(Error::NotLeader), out);
         }
         let number = self.leading.number();
@@ -98,7 +98,7 @@ impl<V: StoredValue> Member<V> {
         self.pass_on(out);
     }
 
-    /// Passes on what waits for a leader, as soon as there is one.
+    /// Sends queued requests to the leader once there is one, or serves them if this member leads.
     pub(super) fn pass_on(&mut self, out: &mut Out<V>) {
         let (own, leader) = (self.node.id(), self.node.leader());
         if leader == 0 || self.leading.forwarded.values().all(|forwarded| forwarded.is_sent) {
@@ -122,7 +122,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// The leader has answered, or another member that was asked for its hash.
+    /// Handles a peer's response: a forwarded request's result, a hash, or a removal notice.
     pub(super) fn on_forwarded(&mut self, number: u32, response: Response<V>, out: &mut Out<V>) {
         if number == NO_QUESTION {
             if response.result.err() == Some(Error::MemberRemoved(self.node.id())) {
@@ -135,7 +135,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Does what a leader is asked for.
+    /// Serves a leader-only request.
     fn lead(&mut self, client: Client, request: &Request<V>, out: &mut Out<V>) {
         let now = out.now();
         let reply = match request {
@@ -171,7 +171,7 @@ impl<V: StoredValue> Member<V> {
         Some(LeaseStatus { granted_secs, left_secs: left.as_secs(), keys })
     }
 
-    /// Notes what an applied command means for when leases end.
+    /// Updates lease expiries for an applied command.
     pub(super) fn account_lease(&mut self, command: &Command<V>, applied: &Applied<V>, now: Time) {
         match (command, &applied.result) {
             (Command::LeaseGrant { id, .. }, Ok(Reply::Granted { ttl_secs, .. })) => {
@@ -182,13 +182,13 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Whether the time of a lease has not come yet. One that is about to be revoked cannot be kept
-    /// alive any more.
+    /// Returns whether a lease has not expired. An expired lease awaiting revocation cannot be
+    /// renewed.
     fn lives(&self, id: i64, now: Time) -> bool {
         self.leading.expiries.get(&id).is_none_or(|(at, _)| *at > now)
     }
 
-    /// The leases there are, those first that will end first. Only a leader knows which.
+    /// Returns the lease IDs, ordered by expiry on the leader and by ID elsewhere.
     pub(super) fn leases(&self) -> Vec<i64> {
         let leads = self.node.role() == Role::Leader;
         let mut ids: Vec<i64> = self.state.lessor.ids().collect();
@@ -196,7 +196,7 @@ impl<V: StoredValue> Member<V> {
         ids
     }
 
-    /// Lets leases end whose time has come, and proposes it again when nothing came of it.
+    /// Proposes revoking expired leases, and retries revokes that were not applied.
     pub(super) fn expire_leases(&mut self, out: &mut Out<V>) {
         let now = out.now();
         let expired: Vec<i64> = self
@@ -219,15 +219,15 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// It leads from now on. Nobody knows how old leases are: their lives begin anew, and are
-    /// longer by the time in which nobody led.
+    /// Restarts every lease's TTL on becoming leader, since the remaining TTLs are unknown, and
+    /// adds an election timeout for the leaderless period.
     pub(super) fn begin_to_lead(&mut self, now: Time) {
         let more = self.settings.election_timeout();
         let expiries = self.state.lessor.expiries(now, more);
         self.leading.expiries = expiries.map(|(id, at)| (id, (at, at))).collect();
     }
 
-    /// Hands leadership over. Models server.go MoveLeader.
+    /// Starts a leadership transfer. Models server.go MoveLeader.
     pub(super) fn move_leader(&mut self, client: Client, to: u64, out: &mut Out<V>) {
         let own = self.node.id();
         let is_voter = self.state.membership.voters().any(|member| member.id == to);
@@ -244,7 +244,7 @@ impl<V: StoredValue> Member<V> {
         self.respond(client, reply, out);
     }
 
-    /// Tells whoever waits for it where leadership has gone.
+    /// Responds to the pending leadership transfer once it has completed or timed out.
     pub(super) fn finish_move(&mut self, out: &mut Out<V>) {
         let Some((client, since, from, to)) = self.leading.moving else { return };
         let is_late = out.now().since(since) > self.settings.election_timeout();
@@ -257,7 +257,7 @@ impl<V: StoredValue> Member<V> {
         self.respond(client, reply, out);
     }
 
-    /// Refuses what the leader has not answered for too long.
+    /// Fails forwarded requests that have timed out.
     pub(super) fn time_out_forwarded(&mut self, out: &mut Out<V>) {
         let (now, limit) = (out.now(), self.settings.request_timeout());
         let is_late = |forwarded: &Forwarded<V>| now.since(forwarded.since) > limit;
@@ -273,7 +273,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Another member has been heard from.
+    /// Records contact with peer `id`.
     pub(super) fn hear(&mut self, id: u64, now: Time) {
         let silence_max = self.settings.election_timeout();
         let (since, last) = self.leading.heard.entry(id).or_insert((now, now));
@@ -283,7 +283,7 @@ impl<V: StoredValue> Member<V> {
         *last = now;
     }
 
-    /// Whether a member is heard from, and has been for so long.
+    /// Returns whether member `id` is in contact and has been for at least `span`.
     pub(super) fn is_well(&self, id: u64, span: Duration, now: Time) -> bool {
         let silence_max = self.settings.election_timeout();
         id == self.node.id()

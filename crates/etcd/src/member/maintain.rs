@@ -1,7 +1,7 @@
-//! How a member is, and what a person does to keep it well.
+//! The Maintenance API and the backend quota: status, hashes, defragmentation and snapshots.
 //!
 //! Models etcd's server/etcdserver/api/v3rpc/maintenance.go and quota.go. Invariant: a database
-//! grows until it is defragmented; that it is full is an alarm until a person takes it back.
+//! only grows until it is defragmented; a NOSPACE alarm stays active until a user disarms it.
 
 use super::disk::DB_BYTES_MIN;
 use super::{Member, Out};
@@ -12,13 +12,13 @@ use crate::rpc::{Error, Reply, Request, Status};
 use crate::snapshot::Backup;
 use orrery_sim::{Address, Duration};
 
-/// How long a member takes to write a database of so many bytes anew: 200 MB a second.
+/// Returns the time to rewrite a database of `bytes` bytes at 200 MB/s.
 const fn rewriting(bytes: u64) -> Duration {
     Duration::from_micros(bytes / 200)
 }
 
 impl<V: StoredValue> Member<V> {
-    /// Answers a request about this member alone.
+    /// Serves a request from this member's local state.
     pub(super) fn maintain(
         &mut self,
         client: (Address, u32),
@@ -65,7 +65,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Whether the database may grow by so much. If not, everybody shall know.
+    /// Checks that the database may grow by `bytes`; otherwise raises a NOSPACE alarm and fails.
     pub(super) fn check_quota(&mut self, bytes: u64, out: &mut Out<V>) -> Result<(), Error> {
         if !self.hardware.is_full && self.db_bytes + bytes <= self.settings.quota_bytes {
             return Ok(());
@@ -77,7 +77,7 @@ impl<V: StoredValue> Member<V> {
         Err(Error::NoSpace)
     }
 
-    /// The database has what was applied.
+    /// Grows the database size to cover the applied state.
     pub(super) fn grow(&mut self) {
         self.db_bytes = self.db_bytes.max(DB_BYTES_MIN + self.state.store.bytes());
     }

@@ -1,11 +1,11 @@
-//! A member at work: persist, send and apply what the consensus core says, and answer clients.
+//! The etcd server: persists, sends and applies the Raft core's output, and serves clients.
 //!
-//! Models etcd's server/etcdserver/raft.go and server.go. Each of the three takes its own time: the
-//! disk is asked and answers later, entries are applied after they are committed, and meanwhile
-//! messages keep arriving.
+//! Models etcd's server/etcdserver/raft.go and server.go. The three stages are asynchronous: disk
+//! writes complete later, entries are applied some time after they commit, and messages keep
+//! arriving meanwhile.
 //!
-//! Invariant: a member changes only in [`Member::handle`], and what it holds of the replicated
-//! state changes only by applying entries and snapshots.
+//! Invariant: a member changes only in [`Member::handle`], and its replicated state changes only by
+//! applying entries and snapshots.
 
 mod apply;
 mod check;
@@ -38,17 +38,17 @@ use orrery_raft::{Config, Entry, Level, Message as RaftMessage, RawNode, Ready, 
 use orrery_sim::{Address, Duration, Outbox, RecordId, Rng, Time, VecMap};
 use reads::Read;
 
-/// How long etcd's work takes.
+/// Simulated latencies of etcd's operations.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Costs {
-    /// Writing to the log and waiting until it is on the disk. A data-centre SSD takes about one
-    /// or two milliseconds; etcd warns from 10 on.
+    /// The time to write and fsync the WAL. A data center SSD takes 1 to 2 ms; etcd warns from 10
+    /// ms.
     pub fsync: Duration,
-    /// How much longer it may take.
+    /// The maximum random addition to `fsync`.
     pub fsync_jitter: Duration,
-    /// Applying a batch of entries to the store, which is in memory until its next commit.
+    /// The time to apply a batch of entries to the store, which is in memory until its next commit.
     pub apply: Duration,
-    /// Answering a request that needs no agreement.
+    /// The time to serve a request that needs no consensus.
     pub request: Duration,
 }
 
@@ -63,42 +63,41 @@ impl Default for Costs {
     }
 }
 
-/// How a member is set up. The defaults are etcd's.
+/// A member's configuration. The defaults are etcd's.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Settings {
-    /// The time between heartbeats, which is also one tick of the core.
+    /// The heartbeat interval, which is also one Raft tick.
     pub heartbeat: Duration,
-    /// Ticks without a leader before a member stands for election.
+    /// Ticks without a leader before a member campaigns.
     pub election_ticks: u64,
-    /// Up to how many ticks more each waits, by luck. Members that all wait equally long split
-    /// their votes for ever.
+    /// The maximum random addition to `election_ticks`. With identical timeouts, votes split
+    /// forever.
     pub spread_ticks: u64,
-    /// Whether a member asks if it could win before it raises its term. Models --pre-vote.
+    /// Enables a pre-vote round before a candidate increments its term. Models --pre-vote.
     pub pre_vote: bool,
-    /// Whether a leader that hears from no majority steps down. etcd has no flag for it.
+    /// Makes a leader step down when it loses contact with a quorum. etcd has no flag for this.
     pub check_quorum: bool,
-    /// How large a message of several entries may be. Models maxSizePerMsg.
+    /// Maximum size of a multi-entry message, in bytes. Models maxSizePerMsg.
     pub size_per_msg_max: u64,
     /// Entries applied between two snapshots.
     pub snapshot_count: u64,
-    /// Entries kept in the log beside a snapshot, for followers that are a little behind.
+    /// Entries kept in the log after a snapshot, for lagging followers.
     pub catch_up_entries: u64,
-    /// How large the database may become, in bytes. Models --quota-backend-bytes.
+    /// Maximum database size. Models --quota-backend-bytes.
     pub quota_bytes: u64,
-    /// How large a request may be, in bytes. Models --max-request-bytes.
+    /// Maximum request size. Models --max-request-bytes.
     pub request_bytes_max: u64,
-    /// How long a watcher that wishes to know that it is up to date hears nothing.
+    /// The idle time after which a watcher that opted in gets a progress notification.
     pub progress_interval: Duration,
-    /// Whether members are changed only while enough others are well. Models
+    /// Rejects membership changes unless enough members are healthy. Models
     /// --strict-reconfig-check.
     pub strict_reconfig: bool,
-    /// Whether a member that starts compares what it holds with the others. Models the feature gate
-    /// InitialCorruptCheck.
+    /// Compares hashes with the peers at startup. Models the feature gate InitialCorruptCheck.
     pub initial_corrupt_check: bool,
-    /// How often a leader compares what the others hold with what it holds itself, if ever. Models
+    /// The interval between the leader's hash checks; `None` disables them. Models
     /// --corrupt-check-time.
     pub corrupt_check: Option<Duration>,
-    /// How long the work takes.
+    /// Simulated latencies.
     pub costs: Costs,
 }
 
@@ -125,12 +124,12 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// The shortest time without a leader after which a member stands for election.
+    /// Returns the minimum time without a leader before a member campaigns.
     pub fn election_timeout(&self) -> Duration {
         self.heartbeat * self.election_ticks as u32
     }
 
-    /// How the core of member `id` is set up.
+    /// Returns the Raft configuration for member `id`.
     pub(super) fn raft(&self, id: u64) -> Config {
         Config {
             election_tick: self.election_ticks,
@@ -143,97 +142,93 @@ impl Settings {
         }
     }
 
-    /// How long a request may take. Models ReqTimeout: 5 s and two election timeouts.
+    /// Returns the request timeout. Models ReqTimeout: 5 s plus two election timeouts.
     pub fn request_timeout(&self) -> Duration {
         Duration::from_secs(5) + self.election_timeout() * 2
     }
 }
 
-/// Who a member says it is.
+/// The attributes a member publishes to its cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Identity {
-    /// Its name.
     pub name: Text,
-    /// Where clients reach it.
     pub client_urls: Vec<Text>,
 }
 
-/// Why a process ends of its own accord.
+/// The reason a process exits on its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Exit {
-    /// It has been removed from its cluster.
+    /// The member was removed from its cluster.
     Removed,
-    /// What its leader says contradicts what it has stored.
+    /// The leader's messages contradict the member's stored log.
     Halted,
-    /// What is on its disk cannot be read.
+    /// The data directory is unreadable.
     Unreadable,
-    /// It holds other data than the others.
+    /// The member's data differs from its peers'.
     Inconsistent,
 }
 
-/// A message between members, with the records that caused the entries in it: causes travel
-/// beside the core, not in its messages.
+/// A peer message: a Raft message plus the trace records that caused its entries. Causes are
+/// carried outside the Raft core's messages.
 #[derive(Clone, Debug)]
 pub struct Peer<V: StoredValue> {
-    /// The core's message.
     pub message: RaftMessage<Proposal<V>>,
-    /// One record an entry.
+    /// The causing record of each entry.
     pub causes: Vec<RecordId>,
-    /// The cluster of the sender; members of another do not listen.
+    /// The sender's cluster ID; members of other clusters drop the message.
     pub cluster: u64,
-    /// Where the sender is reached: the receiver may not have heard yet that it is a member. Models
-    /// the header X-PeerURLs of rafthttp.
+    /// The sender's address, for a receiver that does not yet know it as a member. Models
+    /// rafthttp's X-PeerURLs header.
     pub sender: Option<Address>,
 }
 
-/// What comes to a member.
+/// An input to a member.
 #[derive(Clone, Debug)]
 pub enum Input<V: StoredValue> {
     /// The process starts.
     Start,
     /// A message from another member.
     Peer(Box<Peer<V>>),
-    /// A request, with the number the client gave it.
+    /// A client request, with the client's address and request number.
     Request(Address, u32, Arc<Request<V>>),
-    /// The answer to a request that was passed on to the leader.
+    /// The response to a request that this member sent to a peer.
     Response(u32, Box<Response<V>>),
-    /// A client wants to hear no more of a request or a watch.
+    /// A client cancels a request or a watch.
     Cancel(Address, u32),
     /// The connection to a client or to another member broke.
     Disconnected(Address),
-    /// A timer went off.
     Timer(Timer),
-    /// A person interferes.
+    /// A fault injected by the user.
     Fault(Fault),
 }
 
-/// What a member waits for.
+/// A member's timers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Timer {
-    /// The next tick of the core.
+    /// The next Raft tick.
     Tick,
-    /// The disk has what it was given.
+    /// The disk write completed.
     Persisted,
     /// A batch of entries has been applied.
     Applied,
-    /// A member that was removed has told the others all it had to.
+    /// A removed member's grace period ended.
     Removed,
 }
 
-/// What a member sends.
+/// An outgoing message from a member.
 #[derive(Clone, Debug)]
 pub enum Message<V: StoredValue> {
-    /// To another member.
+    /// A Raft message to another member.
     Peer(Box<Peer<V>>),
-    /// A client's request, to the leader, who alone can answer it.
+    /// A request to a peer: a leader-only client request, or a hash check.
     Forward(u32, Arc<Request<V>>),
-    /// An answer to a client.
+    /// A response to a client.
     Response(u32, Box<Response<V>>),
-    /// Changes, to a client that watches.
+    /// Events for a watching client.
     Events(u32, Result<Events<V>, Cancelled>),
 }
 
-/// Where a member's effects go.
+/// A member's outbox.
 pub type Out<V> = Outbox<Message<V>, Timer, Record>;
 
 /// One member of the cluster.
@@ -242,55 +237,52 @@ pub struct Member<V: StoredValue> {
     own: Arc<Identity>,
     settings: Arc<Settings>,
     cluster: u64,
-    /// Whether others founded it.
+    /// True if the member joined an existing cluster.
     joins: bool,
-    /// How many processes have started from its disk, this one included.
+    /// The number of process starts from this disk, including this one.
     starts: u32,
-    /// The members as they were when it first started: where others are reached until its own
-    /// state says so.
+    /// The members at first start, used to address peers until the replicated state has them.
     known: Arc<[Arc<MemberInfo>]>,
-    /// Where members are reached of whom it knows only by their messages.
+    /// Addresses of peers known only from their messages.
     remotes: VecMap<u64, Address>,
     node: RawNode<Proposal<V>>,
     state: State<V>,
-    /// How large its database has become; it grows, and shrinks only when it is defragmented.
+    /// The database size, which only defragmentation reduces.
     db_bytes: u64,
     hardware: Hardware,
-    /// What comes while the process is paused.
+    /// Inputs queued while the process is paused; `None` while it runs.
     backlog: Option<VecDeque<Input<V>>>,
     exit: Option<Exit>,
     rng: Rng,
     role: (Role, u64, u64),
     next_tick: Time,
-    /// What the disk is busy with.
+    /// The `Ready` being persisted.
     writing: Option<Ready<Proposal<V>>>,
     committed: VecDeque<Entry<Proposal<V>>>,
     applying: bool,
-    /// The latest entries applied and the revision after each, an entry at its index modulo the
-    /// length.
+    /// A ring buffer of (entry index, revision after it) for the latest applied entries.
     revisions: [(u64, u64); REVISIONS],
     /// The record that caused each entry, by (term, index), for the latest entries.
     causes: VecMap<(u64, u64), RecordId>,
     next_number: u64,
-    /// Proposals of clients of this member, by number.
+    /// This member's in-flight proposals, by number.
     pending: VecMap<u64, Waiting>,
-    /// Proposals that wait for a leader.
+    /// Proposals waiting for a leader.
     held: VecDeque<Proposal<V>>,
-    /// The proposal by which it says who it is; `None` once that is known.
+    /// The number of the member's publish proposal; `None` once it is applied.
     publishing: Option<u64>,
     reads: VecMap<u64, Read<V>>,
-    /// The question to the leader that is under way: on behalf of all reads up to this number, and
-    /// when it was last put.
+    /// The in-flight ReadIndex request: the highest read number it covers, and its last send time.
     asked: Option<(u64, Time)>,
     watches: WatchHub,
     leading: Leading<V>,
-    /// The hashes that others were asked for, by the numbers of the questions.
+    /// Outstanding hash checks, by request number.
     checks: VecMap<u32, (Purpose, KeyHash)>,
-    /// When a leader has last asked.
+    /// The time of the leader's last hash check.
     checked: Time,
 }
 
-/// A client that waits for a proposal.
+/// An in-flight proposal and the client waiting for it, if any.
 #[derive(Clone, Debug)]
 struct Waiting {
     client: Option<(Address, u32)>,
@@ -298,15 +290,15 @@ struct Waiting {
     cause: RecordId,
 }
 
-/// Entries of which the revision is known: as many as one looks at.
+/// The number of recent entries whose revision is kept for display.
 const REVISIONS: usize = 16;
 
-/// Causes kept: more than a follower is ever behind before it needs a snapshot of its own.
+/// Maximum number of causes kept; more than a follower can lag before it needs a snapshot.
 const CAUSES_MAX: usize = 1024;
 
 impl<V: StoredValue> Member<V> {
-    /// Member `id`, with what its disk holds. With an empty disk it founds a cluster together with
-    /// the members it knows of, unless the disk says that it joins theirs.
+    /// Creates member `id` from its disk. With an empty disk it bootstraps a new cluster of
+    /// `initial_members`, unless the disk is marked as joining an existing one.
     pub fn new(
         (id, own): (u64, Identity),
         settings: Settings,
@@ -346,8 +338,8 @@ impl<V: StoredValue> Member<V> {
             applying: false,
             revisions: [(0, 0); REVISIONS],
             causes: VecMap::new(),
-            // What an earlier process has proposed may yet be applied, and is nobody's here. Models
-            // pkg/idutil, whose numbers begin with the time of the start.
+            // Proposals of an earlier process may still be applied and must not match this one's.
+            // Models pkg/idutil, whose IDs begin with the start time.
             next_number: u64::from(starts) << 32 | 1,
             pending: VecMap::new(),
             held: VecDeque::new(),
@@ -361,8 +353,8 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Ends the process. What it has written and not yet synced is lost when the machine loses its
-    /// power, and only then.
+    /// Stops the process and returns its disk. Unsynced writes are lost only on power loss
+    /// (`loses_unsynced`).
     pub fn stop(mut self, loses_unsynced: bool) -> Disk<V> {
         if let Some(ready) = self.writing.take().filter(|_| !loses_unsynced) {
             self.store(&ready);
@@ -370,37 +362,37 @@ impl<V: StoredValue> Member<V> {
         self.disk()
     }
 
-    /// The consensus core, to be looked at.
+    /// Returns the Raft node, for inspection.
     pub fn node(&self) -> &RawNode<Proposal<V>> {
         &self.node
     }
 
-    /// What has been applied so far.
+    /// Returns the applied state.
     pub fn state(&self) -> &State<V> {
         &self.state
     }
 
-    /// The cluster it belongs to.
+    /// Returns the cluster ID.
     pub fn cluster(&self) -> u64 {
         self.cluster
     }
 
-    /// Why its process ends now, if it does.
+    /// Returns the exit reason if the process must exit now.
     pub fn exit(&self) -> Option<Exit> {
         self.exit.or_else(|| self.node.halted().map(|_| Exit::Halted))
     }
 
-    /// Whether it is paused.
     pub fn is_paused(&self) -> bool {
         self.backlog.is_some()
     }
 
-    /// The record that caused the entry named by (term, index), if it is still known.
+    /// Returns the record that caused the entry (term, index), if still known.
     pub fn cause(&self, id: (u64, u64)) -> Option<RecordId> {
         self.causes.get(&id).copied()
     }
 
-    /// The revision that entry `index` made, if it was applied lately and changed a key.
+    /// Returns the revision that entry `index` created, if it was applied recently and changed a
+    /// key.
     pub fn revision_of(&self, index: u64) -> Option<u64> {
         let after = |index: u64| {
             let (entry, revision) = self.revisions[index as usize % REVISIONS];
@@ -410,13 +402,13 @@ impl<V: StoredValue> Member<V> {
         (after(index.checked_sub(1)?)? < revision).then_some(revision)
     }
 
-    /// Whether the disk is busy, and whether entries are being applied.
+    /// Returns whether the member is (persisting, applying).
     pub fn phases(&self) -> (bool, bool) {
         (self.writing.is_some(), self.applying)
     }
 
-    /// Takes an input in. `told` is how far any member has told of: each entry is recorded
-    /// once, by whoever applies it first.
+    /// Handles one input. All members share `watermark`, so only the first to apply an entry
+    /// records it.
     pub fn handle(&mut self, input: Input<V>, told: &mut Told, out: &mut Out<V>) {
         let Some(backlog) = &mut self.backlog else { return self.handle_awake(input, told, out) };
         if let Input::Fault(Fault::Resume) = input {
@@ -428,7 +420,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Ends its own process.
+    /// Exits the process.
     fn leave(&mut self, why: Exit, out: &mut Out<V>) {
         self.exit = Some(why);
         out.record(Record::Exited { member: self.node.id(), why });
@@ -437,7 +429,7 @@ impl<V: StoredValue> Member<V> {
     fn handle_awake(&mut self, input: Input<V>, told: &mut Told, out: &mut Out<V>) {
         match input {
             Input::Start => {
-                // Processes do not start in step: neither do their tickers.
+                // A random phase keeps the members' tickers from running in lockstep.
                 let phase = self.rng.up_to(self.settings.heartbeat);
                 self.tick_at(out.now() + phase, out);
                 if let Some(why) = self.exit {

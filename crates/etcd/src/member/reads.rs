@@ -1,7 +1,7 @@
-//! Reads that agree with all writes before them: the leader is asked how far they must see.
+//! Linearizable reads, using Raft's ReadIndex.
 //!
-//! Models etcd's server/etcdserver/v3_server.go linearizableReadLoop. Invariant: a read is answered
-//! from a state that has everything that was committed when it was asked for.
+//! Models etcd's server/etcdserver/v3_server.go linearizableReadLoop. Invariant: a read is served
+//! from a state that includes everything committed when the request arrived.
 
 use std::sync::Arc;
 
@@ -11,22 +11,22 @@ use crate::mvcc::StoredValue;
 use crate::rpc::{Error, Reply, Request};
 use orrery_sim::{Address, Duration, RecordId, Time, VecMap};
 
-/// How long to wait for the leader's answer before it is asked again.
+/// The time to wait for a ReadIndex response before retrying.
 const READ_INDEX_RETRY: Duration = Duration::from_millis(500);
 
-/// A read that waits.
+/// A pending linearizable read.
 #[derive(Clone, Debug)]
 pub struct Read<V: StoredValue> {
     client: (Address, u32),
     pub since: Time,
     request: Arc<Request<V>>,
     cause: RecordId,
-    /// The index up to which must have been applied, once it is known.
+    /// The index that must be applied first; `None` until ReadIndex returns.
     index: Option<u64>,
 }
 
 impl<V: StoredValue> Member<V> {
-    /// A read that must see everything that was written before.
+    /// Queues a linearizable read.
     pub(super) fn ask_to_read(
         &mut self,
         client: (Address, u32),
@@ -39,8 +39,8 @@ impl<V: StoredValue> Member<V> {
         self.reads.insert(number, read);
     }
 
-    /// Asks the leader how far a read must see: once for all reads that wait, and again when no
-    /// answer has come. Models linearizableReadLoop and its readIndexRetryTime.
+    /// Sends one ReadIndex request for all pending reads, and retries if no response arrives.
+    /// Models linearizableReadLoop and its readIndexRetryTime.
     pub(super) fn ask_leader(&mut self, now: Time) {
         let number = match self.asked {
             Some((number, since)) if now.since(since) >= READ_INDEX_RETRY => number,
@@ -63,7 +63,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Answers reads whose index has been applied.
+    /// Serves the reads whose index has been applied.
     pub(super) fn answer_reads(&mut self, out: &mut Out<V>) {
         let applied = self.state.applied;
         let ready = |read: &Read<V>| read.index.is_some_and(|index| index <= applied);
@@ -83,7 +83,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Answers a request that only looks.
+    /// Serves a read-only request from the local state.
     pub(super) fn answer(
         &mut self,
         client: (Address, u32),
@@ -99,7 +99,8 @@ impl<V: StoredValue> Member<V> {
                 found.map(Reply::Ranged).map_err(Error::Range)
             }
             Request::Txn(txn) => {
-                // It reads only, so that the copy it is done on stays equal.
+                // The transaction is read-only, so running it on a clone of the store is
+                // equivalent.
                 let done = self.state.store.clone().apply(txn);
                 done.map(|(result, _)| Reply::Txn(result)).map_err(Error::Txn)
             }
@@ -109,7 +110,7 @@ impl<V: StoredValue> Member<V> {
         self.respond(client, result, out);
     }
 
-    /// Refuses reads that have waited too long.
+    /// Fails reads that have timed out.
     pub(super) fn time_out_reads(&mut self, out: &mut Out<V>) {
         let (now, limit) = (out.now(), self.settings.request_timeout());
         let is_late = |read: &Read<V>| now.since(read.since) > limit;
@@ -125,7 +126,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Reads that asked a leader who leads no longer are refused; clients ask again.
+    /// Fails reads still waiting for ReadIndex after a leader change; clients retry.
     pub(super) fn fail_reads(&mut self, out: &mut Out<V>) {
         let (failed, kept): (VecMap<_, _>, _) =
             std::mem::take(&mut self.reads).into_iter().partition(|(_, read)| read.index.is_none());
@@ -136,7 +137,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// No read waits for the leader's answer any longer, unless one still does.
+    /// Clears the in-flight ReadIndex request if no read is waiting for it.
     fn forget_question(&mut self) {
         if !self.reads.values().any(|read| read.index.is_none()) {
             self.asked = None;

@@ -1,8 +1,8 @@
-//! Who is a member: founding, joining, and changes of the configuration.
+//! Runtime reconfiguration: bootstrapping, joining and membership changes.
 //!
 //! Models etcd's server/etcdserver/server.go AddMember, RemoveMember, PromoteMember, UpdateMember
 //! and applyConfChange. Invariant: with strict checks, no change is proposed that could leave the
-//! cluster without a quorum of members that are well.
+//! cluster without a quorum of healthy members.
 
 use std::sync::Arc;
 
@@ -14,17 +14,16 @@ use crate::rpc::{Error, Request};
 use orrery_raft::{ConfChangeSingle, ConfChangeType, Entry, RawNode};
 use orrery_sim::{Address, Duration, Time};
 
-/// How long members must have been well before any is added or removed. Models HealthInterval.
+/// The time members must have been healthy before one is added or removed. Models HealthInterval.
 const HEALTH_INTERVAL: Duration = Duration::from_secs(5);
-/// How long a member that was removed goes on, for the others to learn what it knows.
+/// The time a removed member keeps running, so that its peers can catch up from it.
 const FAREWELL: Duration = Duration::from_secs(1);
-/// The number of an answer to no question.
+/// The request number of an unsolicited response.
 pub const NO_QUESTION: u32 = 0;
-/// How much of the leader's log a learner must have to become a voter, in percent. Models
-/// readyPercentThreshold.
+/// The percentage of the leader's log a learner needs for promotion. Models readyPercentThreshold.
 const READY_PERCENT: u64 = 90;
 
-/// Founds a cluster: each founder starts with a log in which all of them are added.
+/// Bootstraps a cluster: each initial member starts with a log that adds all of them.
 pub fn found<V: StoredValue>(
     node: &mut RawNode<Proposal<V>>,
     state: &mut State<V>,
@@ -32,27 +31,27 @@ pub fn found<V: StoredValue>(
 ) {
     let founder = |member: &Arc<MemberInfo>| {
         let change = Command::Member(MemberChange::Add(member.clone()));
-        // Number 0 is no client's: these were decided before there was a cluster to ask.
+        // Proposal number 0 marks bootstrap entries, which have no client.
         (member.id, Some(Proposal::new(member.id, 0, change)))
     };
-    node.bootstrap(founders.iter().map(founder).collect()).expect("an empty node can be founded");
+    node.bootstrap(founders.iter().map(founder).collect()).expect("node is empty");
     state.membership = Arc::new(Membership::of(founders));
 }
 
-/// Puts the changes of the configuration in force again that were applied up to `applied`. The
-/// snapshot knows those before it; what came after it would not be applied a second time.
+/// Replays the conf changes between the snapshot and `applied`. The snapshot covers earlier ones,
+/// and Raft does not deliver applied entries again.
 pub fn restore_configuration<V: StoredValue>(node: &mut RawNode<Proposal<V>>, applied: u64) {
     let snapshot = node.storage().snapshot().map_or(0, |snapshot| snapshot.last.index);
     let entries = node.storage().range(snapshot + 1..applied + 1);
     let changes: Vec<_> = entries.filter_map(|entry| entry.payload.conf_change()).collect();
     for change in changes {
-        // What could not be made then cannot be made now either.
+        // A change that failed originally fails again in the same way.
         let _ = node.apply_conf_change(&change);
     }
 }
 
 impl<V: StoredValue> Member<V> {
-    /// Where another member is reached.
+    /// Returns the peer address of member `id`.
     pub(super) fn address_of(&self, id: u64) -> Option<Address> {
         let known = || self.known.iter().find(|member| member.id == id);
         match self.state.membership.get(id).or_else(known) {
@@ -61,18 +60,18 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// The member that is reached at `address`, if it is one.
+    /// Returns the ID of the member at `address`, if any.
     pub(super) fn member_at(&self, address: Address) -> Option<u64> {
         let all = self.state.membership.iter().chain(self.known.iter());
         all.into_iter().find(|member| member.address == Some(address)).map(|member| member.id)
     }
 
-    /// Whether this member only learns.
     pub(super) fn is_learner(&self) -> bool {
         self.state.membership.get(self.node.id()).is_some_and(|member| member.is_learner)
     }
 
-    /// Says who it is, once it is known as a member and somebody leads.
+    /// Proposes this member's name and client URLs, once it is in the membership and there is a
+    /// leader.
     pub(super) fn publish(&mut self, out: &mut Out<V>) {
         let id = self.node.id();
         let waits = self.publishing.is_none_or(|number| self.pending.contains_key(&number));
@@ -84,7 +83,7 @@ impl<V: StoredValue> Member<V> {
         self.publishing = Some(number);
     }
 
-    /// What of the members a request changes; `None` when it changes nothing of them.
+    /// Returns the membership change that `request` makes, if any.
     pub(super) fn change_of(&self, request: &Request<V>) -> Option<MemberChange> {
         Some(match request {
             Request::MemberAdd { peer_urls, address, is_learner } => {
@@ -107,9 +106,9 @@ impl<V: StoredValue> Member<V> {
         })
     }
 
-    /// Whether a change of the members may be proposed. The leader judges, for it alone hears from
-    /// everyone; in etcd every member does, by the connections that all keep with all. That the
-    /// quorum is safe comes first; what the change itself lacks is found when it would be made.
+    /// Checks whether a membership change may be proposed: quorum safety first, then the change's
+    /// own validity. Only the leader checks, because only it has contact with every peer; in etcd
+    /// any member can, using its full mesh of connections.
     pub(super) fn check_change(&self, change: &MemberChange, now: Time) -> Result<(), Error> {
         if let MemberChange::Promote(id) = change {
             self.state.membership.get(*id).ok_or(Error::MemberNotFound)?;
@@ -121,8 +120,8 @@ impl<V: StoredValue> Member<V> {
         self.state.membership.check(change)
     }
 
-    /// Whether enough members are well for a change. Models mayAddMember, mayPromoteMember and
-    /// mayRemoveMember.
+    /// Checks that enough members are healthy for a change. Models mayAddMember, mayPromoteMember
+    /// and mayRemoveMember.
     fn check_quorum(&self, change: &MemberChange, now: Time) -> Result<(), Error> {
         let membership = &self.state.membership;
         let require = |holds: bool, error: Error| if holds { Ok(()) } else { Err(error) };
@@ -142,7 +141,7 @@ impl<V: StoredValue> Member<V> {
                     return Ok(());
                 }
                 require(membership.is_ready_to_remove(*id), Error::NotEnoughStarted)?;
-                // Nothing is lost with one that is down.
+                // Removing a member that is down cannot cost the quorum.
                 let is_down = !self.is_well(*id, Duration::ZERO, now);
                 let left = well().count().saturating_sub(1);
                 require(is_down || left > (voters - 1) / 2, Error::Unhealthy)
@@ -151,7 +150,7 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    /// Whether a learner has nearly all that this leader has.
+    /// Returns whether a learner has replicated enough of the leader's log to be promoted.
     fn is_in_sync(&self, id: u64) -> bool {
         let matched = |of: u64| {
             let mut progress = self.node.progress();
@@ -160,15 +159,15 @@ impl<V: StoredValue> Member<V> {
         matched(id) * 100 >= matched(self.node.id()) * READY_PERCENT
     }
 
-    /// Tells a member that was removed while it was away. Models rafthttp, which answers it with
-    /// 410 Gone.
+    /// Notifies a member that it was removed while it was down. Models rafthttp's 410 Gone
+    /// response.
     pub(super) fn dismiss(&self, id: u64, out: &mut Out<V>) {
         if let Some(address) = self.state.membership.removed_from(id) {
             self.respond((address, NO_QUESTION), Err(Error::MemberRemoved(id)), out);
         }
     }
 
-    /// Applies a change of the configuration.
+    /// Applies a conf change entry.
     pub(super) fn apply_change(&mut self, entry: &Entry<Proposal<V>>, out: &mut Out<V>) {
         let Some(mut change) = entry.payload.conf_change() else { return };
         let Some(proposal) = change.context.clone() else { return };
@@ -180,7 +179,7 @@ impl<V: StoredValue> Member<V> {
             let nobody = ConfChangeSingle { kind: ConfChangeType::UpdateNode, node_id: 0 };
             change.changes = vec![nobody];
         }
-        // A change that cannot be made has just been made void.
+        // An invalid change was replaced with a no-op above.
         let _ = self.node.apply_conf_change(&change);
         if result.is_ok() && *wanted == MemberChange::Remove(self.node.id()) {
             out.timer(FAREWELL, Timer::Removed);

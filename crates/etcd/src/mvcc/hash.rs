@@ -1,7 +1,7 @@
-//! A hash by which members compare what they hold.
+//! HashKV: the hash that members use to compare their stores.
 //!
-//! Models etcd's server/storage/mvcc/hash.go. Invariant: members that hold the same revisions from
-//! the same compaction on have the same hash, however they came to hold them.
+//! Models etcd's server/storage/mvcc/hash.go. Invariant: members with the same revisions and
+//! compact revision have the same hash, however they obtained the data.
 
 use super::{KeyRange, RangeError, Store, StoredValue};
 use orrery_sim::Fingerprint;
@@ -9,17 +9,16 @@ use orrery_sim::Fingerprint;
 /// A hash of a store and its history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct KeyHash {
-    /// The hash.
     pub hash: u32,
-    /// Up to which revision it looks.
+    /// The last revision hashed.
     pub revision: u64,
-    /// From which compaction on.
+    /// The compact revision at which the hashed history starts.
     pub compacted: u64,
 }
 
 impl<V: StoredValue> Store<V> {
-    /// The hash of everything up to `revision` (0: the newest): the keys as they were then, and
-    /// what happened to them since the last compaction.
+    /// Hashes the keys as of `revision` (0: the latest) and their history since the last
+    /// compaction.
     pub fn hash_kv(&self, revision: u64) -> Result<KeyHash, RangeError> {
         let revision = if revision == 0 { self.revision() } else { revision };
         if revision > self.revision() {

@@ -1,10 +1,9 @@
-//! The key-value store: every key with its revisions, and what happened at each revision.
+//! etcd's MVCC store: keys, their revisions, and the events of each revision.
 //!
-//! Models etcd's server/storage/mvcc. A store is a pure function of the commands applied to it;
-//! cloning one costs nothing, which is what makes a member, a snapshot and a checkpoint alike.
+//! Models etcd's server/storage/mvcc. A store is a pure function of the commands applied to it.
+//! Cloning is cheap, so members, snapshots and checkpoints all use the same type.
 //!
-//! Invariant: revision `r` of a store holds the same keys and values on every member, for ever,
-//! until it is compacted.
+//! Invariant: revision `r` holds the same keys and values on every member until it is compacted.
 
 mod hash;
 mod store;
@@ -20,47 +19,42 @@ pub use orrery_sim::StoredValue;
 pub use store::{RangeError, Ranged, Store};
 pub use txn::{Compare, CompareOp, CompareTarget, Op, OpResult, Txn, TxnError, TxnResult};
 
-/// A key. Keys of Kubernetes are text; so are all keys here.
+/// A key. All keys are strings, as Kubernetes' keys are.
 pub type Key = smol_str::SmolStr;
 
-/// A key with its value, and its place in history.
+/// A key with its value and revision metadata.
 #[derive(Clone, PartialEq, Debug)]
 pub struct KeyValue<V> {
-    /// The key.
     pub key: Key,
-    /// The value.
     pub value: V,
     /// The revision that created the key.
     pub create_revision: u64,
     /// The revision that last wrote it.
     pub mod_revision: u64,
-    /// How often it has been written since it was created, counted from 1.
+    /// The number of writes since creation, starting at 1.
     pub version: u64,
-    /// The lease it hangs on; 0 for none.
+    /// The attached lease ID; 0 for none.
     pub lease: i64,
 }
 
-/// What happened to one key at one revision.
+/// A change to one key at one revision.
 #[derive(Debug)]
 pub struct Event<V: StoredValue> {
-    /// The revision.
     pub revision: u64,
-    /// The key afterwards; `None` when it was deleted.
+    /// The new key-value; `None` for a deletion.
     pub now: Option<Arc<KeyValue<V>>>,
-    /// The key before; `None` when it was created.
+    /// The previous key-value; `None` for a creation.
     pub before: Option<Arc<KeyValue<V>>>,
-    /// What readers of the event have derived from it. One event is shared by all members and all
-    /// who watch them; what one works out, the others need not.
+    /// A cache of data derived from the event, shared by all members and watchers so that it is
+    /// computed once.
     pub derived: Memo<V::Derived>,
 }
 
-/// Events in the order in which they happened, shared by all who are told of them. Mostly a
-/// revision has one, which then needs no list.
+/// An ordered, shared list of events. The common single-event case needs no list allocation.
 #[derive(Clone, Debug)]
 pub enum EventList<V: StoredValue> {
-    /// One event.
     One(Arc<Event<V>>),
-    /// Another number of them.
+    /// Zero or several events.
     Many(Arc<[Arc<Event<V>>]>),
 }
 
@@ -91,44 +85,42 @@ impl<V: StoredValue> Deref for EventList<V> {
 }
 
 impl<V: StoredValue> Event<V> {
-    /// The key it is about.
     pub fn key(&self) -> &Key {
         let kv = self.now.as_ref().or(self.before.as_ref());
         &kv.expect("an event has a key before or after it").key
     }
 }
 
-/// Some of all keys.
+/// A range of keys.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct KeyRange {
     /// The first key.
     pub start: Key,
-    /// Where it ends.
     pub end: RangeEnd,
 }
 
-/// Where a range of keys ends.
+/// The upper bound of a key range.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum RangeEnd {
-    /// After the first key.
+    /// Only the start key.
     One,
-    /// Before this key.
+    /// Up to but excluding this key.
     Before(Key),
-    /// Nowhere.
+    /// Unbounded.
     Last,
 }
 
 impl KeyRange {
-    /// One key.
+    /// Returns the range of a single key.
     pub fn one(key: impl Into<Key>) -> Self {
         Self { start: key.into(), end: RangeEnd::One }
     }
 
-    /// All keys that begin with `prefix`.
+    /// Returns the range of all keys that start with `prefix`.
     pub fn prefix(prefix: &str) -> Self {
         let mut end: Vec<char> = prefix.chars().collect();
         let next = |c: char| (c as u32 + 1..).find_map(char::from_u32);
-        // The least key after all of them: the last character that has a successor becomes it.
+        // The range ends at the prefix with its last incrementable character incremented.
         while let Some(last) = end.pop() {
             if let Some(next) = (last != char::MAX).then(|| next(last)).flatten() {
                 end.push(next);
@@ -139,7 +131,6 @@ impl KeyRange {
         Self { start: prefix.into(), end: RangeEnd::Last }
     }
 
-    /// Whether `key` lies in it.
     pub fn contains(&self, key: &str) -> bool {
         match &self.end {
             RangeEnd::One => key == self.start,
@@ -169,7 +160,7 @@ impl<V: StoredValue> KeyValue<V> {
     }
 
     fn bytes(&self) -> u64 {
-        // The revision, its record and the bookkeeping of a key come to about this much in bbolt.
+        // bbolt needs about this many bytes per key for the revision, record and bookkeeping.
         const OVERHEAD: usize = 64;
         (OVERHEAD + 2 * self.key.len() + self.value.encoded_len()) as u64
     }

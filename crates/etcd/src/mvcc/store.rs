@@ -1,38 +1,38 @@
-//! The store itself.
+//! The MVCC store: range reads, writes, history and compaction.
 
 use std::sync::Arc;
 
 use super::{Event, EventList, Key, KeyRange, KeyValue, StoredValue};
 use orrery_sim::{Log, Map, Memo};
 
-/// All keys as they are, and what happened since the last compaction.
+/// The current keys and their history since the last compaction.
 #[derive(Clone, Debug)]
 pub struct Store<V: StoredValue> {
     keys: Map<Key, Arc<KeyValue<V>>>,
-    /// What happened at each revision, by revision. It begins after the compacted one.
+    /// The events of each revision after the compacted one.
     history: Log<EventList<V>>,
     /// A sum over all keys of a hash of (key, revision, value).
     hash: u64,
     bytes: u64,
 }
 
-/// What a range read found.
+/// The result of a range read.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Ranged<V> {
-    /// The keys found, in order, as far as the limit went.
+    /// The matching keys in order, up to the limit.
     pub kvs: Vec<Arc<KeyValue<V>>>,
-    /// How many there are without the limit.
+    /// The number of matching keys, ignoring the limit.
     pub count: usize,
-    /// Whether there are more than the limit let through.
+    /// True if the limit truncated `kvs`.
     pub more: bool,
 }
 
-/// Why a revision cannot be read.
+/// An error reading a revision.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RangeError {
-    /// It has been compacted.
+    /// The revision has been compacted.
     Compacted,
-    /// It has not happened yet.
+    /// The revision does not exist yet.
     Future,
 }
 
@@ -46,17 +46,17 @@ impl std::fmt::Display for RangeError {
 }
 
 impl<V: StoredValue> Store<V> {
-    /// An empty store, which is at revision 1.
+    /// Creates an empty store at revision 1.
     pub fn new() -> Self {
         Self { keys: Map::new(), history: Log::starting_at(2), hash: 0, bytes: 0 }
     }
 
-    /// The revision of the last write.
+    /// Returns the revision of the last write.
     pub fn revision(&self) -> u64 {
         self.history.end() - 1
     }
 
-    /// The last revision that was compacted; 0 when none was.
+    /// Returns the last compacted revision, or 0 if there is none.
     pub fn compacted(&self) -> u64 {
         match self.history.start() {
             2 => 0,
@@ -64,37 +64,36 @@ impl<V: StoredValue> Store<V> {
         }
     }
 
-    /// How many keys there are.
+    /// Returns the number of keys.
     pub fn len(&self) -> usize {
         self.keys.len()
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
 
-    /// A hash of all keys and values.
+    /// Returns a hash of all current keys and values.
     pub fn hash(&self) -> u64 {
         self.hash
     }
 
-    /// About how many bytes the database takes, history included.
+    /// Returns the approximate database size in bytes, including history.
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// All keys as they are now.
+    /// Returns all current keys.
     pub fn keys(&self) -> &Map<Key, Arc<KeyValue<V>>> {
         &self.keys
     }
 
-    /// The key as it is now.
+    /// Returns the current key-value for `key`.
     pub fn get(&self, key: &str) -> Option<&Arc<KeyValue<V>>> {
         self.keys.get(key)
     }
 
-    /// The keys of `range` as they were at `revision` (0: as they are), at most `limit` (0: all).
+    /// Returns at most `limit` (0: unlimited) keys of `range` as of `revision` (0: the latest).
     pub fn range(
         &self,
         range: &KeyRange,
@@ -114,7 +113,7 @@ impl<V: StoredValue> Store<V> {
         Ok(cut(past.values(), limit))
     }
 
-    /// What happened after `revision`, oldest first, one list a revision.
+    /// Returns the events after `revision`, oldest first, one list per revision.
     pub fn since(&self, revision: u64) -> Result<impl Iterator<Item = &EventList<V>>, RangeError> {
         if revision < self.compacted() {
             return Err(RangeError::Compacted);
@@ -122,8 +121,8 @@ impl<V: StoredValue> Store<V> {
         Ok(self.history.range(revision + 1..self.history.end()))
     }
 
-    /// What compaction has left of the compacted revision itself, as if it happened anew: a watch
-    /// may begin there. What that revision deleted is forgotten.
+    /// Rebuilds the put events of the compacted revision, at which a watch may start. That
+    /// revision's deletions are lost.
     pub fn survivors(&self, range: &KeyRange) -> Vec<Arc<Event<V>>> {
         let revision = self.compacted();
         let kept = self.rolled_back(range, revision);
@@ -135,8 +134,8 @@ impl<V: StoredValue> Store<V> {
         written_then.map(event).collect()
     }
 
-    /// Alters the value of a key, as a failing disk would: without a revision of its own. Says
-    /// whether there was one to alter.
+    /// Corrupts one key's value without creating a revision, as a failing disk would. Returns
+    /// `false` if the store is empty.
     pub fn corrupt(&mut self) -> bool {
         let Some(kv) = self.keys.values().next().cloned() else { return false };
         let value = V::from_text("corrupt");
@@ -146,7 +145,7 @@ impl<V: StoredValue> Store<V> {
         true
     }
 
-    /// Forgets what happened up to and including `revision`. The keys as they are stay.
+    /// Discards history up to and including `revision`. Current keys are kept.
     pub fn compact(&mut self, revision: u64) -> Result<(), RangeError> {
         if revision > self.revision() {
             return Err(RangeError::Future);
@@ -162,18 +161,18 @@ impl<V: StoredValue> Store<V> {
         Ok(())
     }
 
-    /// Deletes `keys`, as many as there are, at one revision.
+    /// Deletes those of `keys` that exist, in one revision.
     pub fn delete_keys(&mut self, keys: &[Key]) -> EventList<V> {
         let revision = self.revision() + 1;
         let events = keys.iter().filter_map(|key| self.delete(revision, key)).collect();
         self.close(events)
     }
 
-    /// Writes one key as part of revision `revision`, which is being made.
+    /// Writes one key as part of the open revision `revision`.
     pub(super) fn put(&mut self, revision: u64, key: &Key, value: V, lease: i64) -> Event<V> {
         let before = self.keys.get(key.as_str()).cloned();
         let kv = Arc::new(KeyValue {
-            // Whatever is written often has a long key: one text for all its revisions.
+            // Frequently written keys are long, so all revisions share one string.
             key: before.as_ref().map_or(key, |kv| &kv.key).clone(),
             value,
             create_revision: before.as_ref().map_or(revision, |kv| kv.create_revision),
@@ -186,14 +185,14 @@ impl<V: StoredValue> Store<V> {
         Event { revision, now: Some(kv), before, derived: Memo::new() }
     }
 
-    /// Deletes one key as part of revision `revision`, which is being made.
+    /// Deletes one key as part of the open revision `revision`.
     pub(super) fn delete(&mut self, revision: u64, key: &str) -> Option<Event<V>> {
         let before = self.keys.remove(key)?;
         self.account(Some(&before), None);
         Some(Event { revision, now: None, before: Some(before), derived: Memo::new() })
     }
 
-    /// Closes a revision: all it did, in order. One that did nothing does not count.
+    /// Commits the open revision with its `events`. Without events, no revision is created.
     pub(super) fn close(&mut self, events: Vec<Event<V>>) -> EventList<V> {
         let events = EventList::from(events.into_iter().map(Arc::new).collect::<Vec<_>>());
         if !events.is_empty() {
@@ -208,7 +207,7 @@ impl<V: StoredValue> Store<V> {
         self.bytes += now.map_or(0, |kv| kv.bytes());
     }
 
-    /// The keys of `range` as they were at `revision`, by undoing what happened since.
+    /// Returns the keys of `range` as of `revision` by undoing later events.
     fn rolled_back(&self, range: &KeyRange, revision: u64) -> Map<Key, Arc<KeyValue<V>>> {
         let current = self.keys.range::<_, str>(range.bounds());
         let mut keys: Map<_, _> = current.map(|(key, kv)| (key.clone(), kv.clone())).collect();

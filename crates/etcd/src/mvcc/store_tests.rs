@@ -1,4 +1,4 @@
-//! The store as clients see it: generations, tombstones, compaction, hashes.
+//! Store tests: generations, tombstones, compaction and hashes.
 
 use super::*;
 use crate::mvcc::{Op, Txn, TxnError};
@@ -11,16 +11,16 @@ fn delete(key: &str) -> Op<String> {
     Op::Delete { range: KeyRange::one(key) }
 }
 
-/// A store after one transaction for each of `ops`.
+/// Builds a store by running each of `ops` in its own transaction.
 fn store(ops: Vec<Op<String>>) -> Store<String> {
     let mut store = Store::new();
     for op in ops {
-        store.apply(&Txn::of(vec![op])).expect("each can be done");
+        store.apply(&Txn::of(vec![op])).expect("each op is valid");
     }
     store
 }
 
-/// The key with its create revision, mod revision and version, as it was at a revision.
+/// Returns the key's (create revision, mod revision, version) as of `revision`.
 fn at(store: &Store<String>, key: &str, revision: u64) -> Result<Vec<(u64, u64, u64)>, RangeError> {
     let found = store.range(&KeyRange::one(key), revision, 0)?;
     let numbers = |kv: &Arc<KeyValue<String>>| (kv.create_revision, kv.mod_revision, kv.version);
@@ -30,7 +30,7 @@ fn at(store: &Store<String>, key: &str, revision: u64) -> Result<Vec<(u64, u64, 
 #[test]
 fn a_key_that_comes_again_begins_a_new_generation() {
     let store = store(vec![put("a", "1"), put("a", "2"), delete("a"), put("a", "3"), delete("b")]);
-    assert_eq!(store.revision(), 5, "a deletion of nothing is no revision");
+    assert_eq!(store.revision(), 5, "a no-op delete creates no revision");
     let expected = [(1, vec![]), (2, vec![(2, 2, 1)]), (3, vec![(2, 3, 2)]), (4, vec![])];
     for (revision, numbers) in expected {
         assert_eq!(at(&store, "a", revision), Ok(numbers), "at {revision}");

@@ -1,4 +1,4 @@
-//! Transactions: if all of this holds, do that, else something else; all of it at one revision.
+//! etcd transactions: compare, then run the success or failure operations in one revision.
 //!
 //! Models etcd's server/etcdserver/txn.
 
@@ -6,127 +6,108 @@ use std::sync::Arc;
 
 use super::{Event, EventList, Key, KeyRange, KeyValue, RangeError, Ranged, Store, StoredValue};
 
-/// A transaction.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Txn<V> {
-    /// What must hold, all of it.
+    /// The conditions, which must all hold.
     pub compare: Vec<Compare<V>>,
-    /// What is done if it does.
+    /// The operations run if every condition holds.
     pub success: Vec<Op<V>>,
-    /// What is done if it does not.
+    /// The operations run otherwise.
     pub failure: Vec<Op<V>>,
 }
 
-/// A comparison of something about one key.
+/// A condition on one key.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Compare<V> {
-    /// The key.
     pub key: Key,
-    /// How it is compared.
     pub op: CompareOp,
-    /// What of it, and with what. A key that is not there has revisions and version 0.
+    /// The compared attribute and its operand. A missing key has revisions and version 0.
     pub target: CompareTarget<V>,
 }
 
-/// How two things are compared.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CompareOp {
-    /// Equal.
     Equal,
-    /// Not equal.
     NotEqual,
-    /// Greater.
     Greater,
-    /// Less.
     Less,
 }
 
-/// What of a key is compared, and with what.
+/// The key attribute to compare, with the operand.
 #[derive(Clone, PartialEq, Debug)]
 pub enum CompareTarget<V> {
-    /// The revision that last wrote it.
     ModRevision(u64),
-    /// The revision that created it.
     CreateRevision(u64),
-    /// How often it was written.
     Version(u64),
-    /// Its value.
     Value(V),
-    /// Its lease.
     Lease(i64),
 }
 
-/// One operation.
+/// An operation in a transaction.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Op<V> {
     /// Reads keys.
     Range {
-        /// Which.
         range: KeyRange,
-        /// At which revision; 0 for the newest.
+        /// The revision to read at; 0 for the latest.
         revision: u64,
-        /// At most how many; 0 for all.
+        /// Maximum number of keys; 0 for no limit.
         limit: usize,
     },
     /// Writes a key.
     Put {
-        /// Which.
         key: Key,
-        /// With what.
         value: V,
-        /// The lease it is to hang on; 0 for none.
+        /// The lease to attach; 0 for none.
         lease: i64,
     },
-    /// Writes a key that must be there, and keeps its value or its lease.
+    /// Writes an existing key, keeping its value or its lease (`ignore_value`, `ignore_lease`).
     Rewrite {
-        /// Which.
         key: Key,
-        /// Its new value; none to keep it.
+        /// The new value; `None` keeps the current one.
         value: Option<V>,
-        /// Its new lease; none to keep it.
+        /// The new lease; `None` keeps the current one.
         lease: Option<i64>,
     },
     /// Deletes keys.
     Delete {
-        /// Which.
         range: KeyRange,
     },
 }
 
-/// What an operation gave.
+/// The result of one operation.
 #[derive(Clone, PartialEq, Debug)]
 pub enum OpResult<V> {
-    /// What was read.
+    /// The keys read.
     Ranged(Ranged<V>),
-    /// The key as it was before it was written.
+    /// The previous key-value, if any.
     Put(Option<Arc<KeyValue<V>>>),
-    /// The keys as they were before they were deleted.
+    /// The deleted key-values.
     Deleted(Vec<Arc<KeyValue<V>>>),
 }
 
-/// What a transaction gave.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TxnResult<V> {
-    /// Whether the comparisons held.
+    /// True if every condition held.
     pub succeeded: bool,
-    /// The results of the operations that were done, in order.
+    /// The results of the executed operations, in order.
     pub results: Vec<OpResult<V>>,
 }
 
-/// Why a transaction is refused.
+/// The reason a transaction is rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TxnError {
-    /// It writes a key twice.
+    /// A key is written twice.
     DuplicateKey,
-    /// It has too many operations.
+    /// The transaction exceeds --max-txn-ops.
     TooManyOps,
-    /// It keeps what a key has, and there is no such key.
+    /// An [`Op::Rewrite`] names a key that does not exist.
     KeyNotFound,
-    /// It reads a revision that cannot be read.
+    /// A read names a compacted or future revision.
     Range(RangeError),
 }
 
-/// Operations and comparisons a transaction may have. Models etcd's --max-txn-ops.
+/// Maximum number of comparisons, and of operations per branch. Models etcd's --max-txn-ops.
 const OPS_MAX: usize = 128;
 
 impl std::fmt::Display for TxnError {
@@ -141,7 +122,7 @@ impl std::fmt::Display for TxnError {
 }
 
 impl<V> Op<V> {
-    /// The key it writes, if it writes one.
+    /// Returns the key that the operation puts, if any.
     pub const fn written(&self) -> Option<&Key> {
         match self {
             Self::Put { key, .. } | Self::Rewrite { key, .. } => Some(key),
@@ -149,7 +130,7 @@ impl<V> Op<V> {
         }
     }
 
-    /// The lease it hangs a key on; 0 for none.
+    /// Returns the lease that the operation attaches, or 0 for none.
     pub fn lease(&self) -> i64 {
         match self {
             Self::Put { lease, .. } => *lease,
@@ -158,29 +139,29 @@ impl<V> Op<V> {
         }
     }
 
-    /// Whether it has a key that is empty, which none may be.
+    /// Returns whether the operation puts the empty key, which is invalid.
     pub fn is_keyless(&self) -> bool {
         self.written().is_some_and(|key| key.is_empty())
     }
 }
 
 impl<V> Txn<V> {
-    /// Operations without a condition.
+    /// Creates an unconditional transaction.
     pub fn of(success: Vec<Op<V>>) -> Self {
         Self { compare: Vec::new(), success, failure: Vec::new() }
     }
 
-    /// Whether it may write.
+    /// Returns whether either branch writes.
     pub fn is_write(&self) -> bool {
         self.success.iter().chain(&self.failure).any(|op| !matches!(op, Op::Range { .. }))
     }
 
-    /// Whether it may make the store larger.
+    /// Returns whether either branch may grow the store.
     pub fn adds(&self) -> bool {
         self.success.iter().chain(&self.failure).any(|op| op.written().is_some())
     }
 
-    /// Refuses what no store could do.
+    /// Rejects too many operations and duplicate keys.
     pub fn check(&self) -> Result<(), TxnError> {
         let counts = [self.compare.len(), self.success.len(), self.failure.len()];
         if counts.iter().any(|&count| count > OPS_MAX) {
@@ -203,7 +184,7 @@ impl<V> Txn<V> {
 }
 
 impl<V: StoredValue> Txn<V> {
-    /// About how many bytes it takes.
+    /// Returns the approximate encoded size in bytes.
     pub fn encoded_len(&self) -> usize {
         let op = |op: &Op<V>| match op {
             Op::Put { key, value, .. } => key.len() + value.encoded_len() + 8,
@@ -217,17 +198,17 @@ impl<V: StoredValue> Txn<V> {
     }
 }
 
-/// What a transaction gave, and what it did: one list of events, empty if it wrote nothing.
+/// A transaction's result and its events, which are empty if it wrote nothing.
 pub type TxnOutcome<V> = (TxnResult<V>, EventList<V>);
 
 impl<V: StoredValue> Store<V> {
-    /// Does a transaction. Everything it writes has one revision.
+    /// Executes a transaction. All its writes share one revision.
     pub fn apply(&mut self, txn: &Txn<V>) -> Result<TxnOutcome<V>, TxnError> {
         txn.check()?;
         let succeeded = txn.compare.iter().all(|compare| self.holds(compare));
         let ops = if succeeded { &txn.success } else { &txn.failure };
         let (revision, mut results, mut events) = (self.revision() + 1, Vec::new(), Vec::new());
-        // Checked before anything is written: a transaction is done whole or not at all.
+        // Validation precedes all writes so that the transaction is atomic.
         for op in ops {
             match op {
                 Op::Range { range, revision: at, .. } => {
@@ -262,7 +243,7 @@ impl<V: StoredValue> Store<V> {
                 OpResult::Put(before)
             }
             Op::Rewrite { key, value, lease } => {
-                let before = self.get(key).cloned().expect("it was checked to be there");
+                let before = self.get(key).cloned().expect("existence was checked");
                 let value = value.as_ref().unwrap_or(&before.value).clone();
                 events.push(self.put(revision, key, value, lease.unwrap_or(before.lease)));
                 OpResult::Put(Some(before))
@@ -285,7 +266,7 @@ impl<V: StoredValue> Store<V> {
             }
             CompareTarget::Version(to) => compare.op.of(number(|kv| kv.version), *to),
             CompareTarget::Lease(to) => compare.op.of(kv.map_or(0, |kv| kv.lease), *to),
-            // A key that is not there has no value, and no comparison of values holds.
+            // Every value comparison fails for a missing key.
             CompareTarget::Value(to) => kv.is_some_and(|kv| match compare.op {
                 CompareOp::Equal => kv.value == *to,
                 CompareOp::NotEqual => kv.value != *to,

@@ -1,4 +1,4 @@
-//! Why a member refuses, in etcd's words.
+//! etcd's RPC errors and their messages.
 //!
 //! Models etcd's api/v3rpc/rpctypes/error.go.
 
@@ -6,70 +6,67 @@ use std::fmt;
 
 use crate::mvcc::{RangeError, TxnError};
 
-/// Why a member refuses.
+/// An error returned by a member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Error {
-    /// It took too long.
+    /// The request timed out.
     Timeout,
-    /// It took too long, and the leader was lost in the meantime.
+    /// The request timed out, and the leader failed in the meantime.
     TimeoutLeaderLost,
-    /// It took too long, and the connection to the leader was lost in the meantime.
+    /// The request timed out, and the connection to the leader was lost in the meantime.
     TimeoutConnectionLost,
-    /// It took too long to hand leadership over.
+    /// The leadership transfer timed out.
     TimeoutTransfer,
-    /// Nobody leads.
+    /// The member has no leader.
     NoLeader,
-    /// Only the leader can do this, and this member does not lead.
+    /// A leader-only request reached a member that is not the leader.
     NotLeader,
-    /// Somebody else leads by now.
+    /// The leader changed during the request.
     LeaderChanged,
-    /// Leadership cannot go to that member.
+    /// The transferee is not a voting member.
     BadTransferee,
-    /// The member is being stopped.
+    /// The member is shutting down.
     Stopped,
-    /// Too much waits to be applied.
+    /// Too many committed entries are waiting to be applied.
     TooManyRequests,
-    /// The request is larger than any may be.
+    /// The request exceeds --max-request-bytes.
     RequestTooLarge,
     /// A key is empty.
     EmptyKey,
-    /// There is no such lease.
     LeaseNotFound,
-    /// A lease cannot live so long.
+    /// The TTL exceeds the maximum.
     LeaseTtlTooLarge,
-    /// The quota of the database is used up.
+    /// The database quota is exhausted.
     NoSpace,
-    /// Members hold different data.
+    /// A CORRUPT alarm is active.
     Corrupt,
-    /// There is such a member already.
+    /// The member ID is or was in use.
     MemberExists,
-    /// Another member is reached there.
+    /// Another member has that peer URL.
     PeerUrlExists,
-    /// Too few members would be left that have ever started.
+    /// The change would leave too few started members.
     NotEnoughStarted,
-    /// Too few members are well.
+    /// Too few members are healthy.
     Unhealthy,
-    /// There is no such member.
     MemberNotFound,
-    /// This member has been removed: said to itself.
+    /// The member with this ID was removed. Sent to that member.
     MemberRemoved(u64),
-    /// The member is a voter already.
+    /// The member to promote is already a voter.
     NotLearner,
     /// The learner is too far behind.
     LearnerNotReady,
-    /// There are as many learners as there may be.
+    /// The learner limit is reached.
     TooManyLearners,
-    /// A learner does not do this.
+    /// Learners do not serve this request.
     LearnerUnsupported,
-    /// The transaction cannot be done.
+    /// The transaction was rejected.
     Txn(TxnError),
     /// The revision cannot be read.
     Range(RangeError),
 }
 
 impl Error {
-    /// Whether the same request may succeed a little later. Models the errors whose code is
-    /// Unavailable.
+    /// Returns whether a retry may succeed. Models the errors with gRPC code Unavailable.
     pub fn is_passing(self) -> bool {
         matches!(
             self,
@@ -85,12 +82,11 @@ impl Error {
     }
 }
 
-/// Why a watch ended.
+/// The reason a watch was canceled.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Cancelled {
-    /// The reason.
     pub error: Error,
-    /// The revision up to which history is forgotten: a watch from there on can be had.
+    /// The compact revision, which is the earliest at which a new watch can start.
     pub compacted: u64,
 }
 

@@ -1,4 +1,4 @@
-//! What clients and members say to each other.
+//! etcd's gRPC API: the requests and responses between clients and members.
 //!
 //! Models etcd's api/etcdserverpb/rpc.proto.
 
@@ -14,125 +14,109 @@ use super::mvcc::{EventList, KeyHash, KeyRange, Ranged, StoredValue, Txn, TxnRes
 use super::snapshot::Backup;
 use orrery_sim::Address;
 
-/// From a client to a member.
+/// A client request to a member.
 #[derive(Clone, Debug)]
 pub enum Request<V> {
-    /// Asks whether anybody is there, before anything else is asked of a member.
+    /// Opens the connection; sent before any other request.
     Connect,
     /// Reads keys.
     Range {
-        /// Which.
         range: KeyRange,
-        /// At which revision; 0 for the newest.
+        /// The revision to read at; 0 for the latest.
         revision: u64,
-        /// At most how many; 0 for all.
+        /// Maximum number of keys; 0 for no limit.
         limit: usize,
-        /// Whether what this member has is good enough.
+        /// Serves the read from the member's local, possibly stale, state.
         serializable: bool,
     },
-    /// A transaction. One that only reads is answered like a range.
+    /// A transaction. A read-only one is served like a linearizable range.
     Txn(Txn<V>),
-    /// Forgets history.
+    /// Discards history.
     Compact {
         /// Up to and including this revision.
         revision: u64,
     },
-    /// Makes a lease.
     LeaseGrant {
-        /// How long it lives without being kept alive, in seconds.
         ttl_secs: u64,
     },
-    /// Ends a lease, and everything that hangs on it.
+    /// Revokes a lease and deletes its attached keys.
     LeaseRevoke {
-        /// Which.
         id: i64,
     },
-    /// Begins the life of a lease anew. Only the leader can: others pass it on.
+    /// Renews a lease. Followers forward this to the leader.
     LeaseKeepAlive {
-        /// Which.
         id: i64,
     },
-    /// Asks how long a lease still lives. Only the leader knows: others pass it on.
+    /// Gets a lease's remaining TTL. Followers forward this to the leader.
     LeaseTimeToLive {
-        /// Which.
         id: i64,
-        /// Whether the keys that hang on it are wanted.
+        /// Includes the attached keys in the reply.
         keys: bool,
     },
-    /// Asks which leases there are.
+    /// Lists the leases.
     Leases,
-    /// Asks to be told of changes.
+    /// Starts a watch.
     Watch {
-        /// Of which keys.
         range: KeyRange,
-        /// From this revision on; 0 for from now on.
+        /// The start revision; 0 for the next one.
         from: u64,
-        /// Of what, and how.
         options: WatchOptions,
     },
-    /// Asks how far a watch has been told, to be answered among its events.
+    /// Requests a progress notification on a watch's event stream.
     WatchProgress {
-        /// The number of the request that made it.
+        /// The number of the request that created the watch.
         watch: u32,
     },
-    /// Asks how the member is.
+    /// Gets the member's status.
     Status,
-    /// Asks for a hash of all keys and their history.
+    /// Gets a hash of all keys and their history.
     HashKv {
-        /// Up to this revision; 0 for the newest.
+        /// The last revision to hash; 0 for the latest.
         revision: u64,
     },
-    /// Asks which alarms are raised.
+    /// Lists the active alarms.
     Alarms,
-    /// Takes alarms back.
+    /// Deactivates alarms.
     Disarm(Vec<Alarm>),
-    /// Gives space back to the disk that compaction has left in the database.
+    /// Returns the space freed by compaction to the file system.
     Defragment,
-    /// Asks for a copy of the database.
+    /// Gets a snapshot of the database.
     Snapshot,
-    /// Asks who is a member.
+    /// Lists the members.
     Members {
-        /// Whether what this member knows is not good enough.
+        /// Uses a linearizable read instead of the member's local state.
         linearizable: bool,
     },
-    /// Adds a member.
     MemberAdd {
-        /// Where it will be reached by the others.
         peer_urls: Vec<Text>,
-        /// What that is in the network, when it is a place at all.
+        /// The network address of the first peer URL; `None` if it does not resolve.
         address: Option<Address>,
-        /// Whether it is to learn first.
         is_learner: bool,
     },
-    /// Makes a learner a voter.
+    /// Promotes a learner to a voter.
     MemberPromote {
-        /// Which.
         id: u64,
     },
-    /// Removes a member.
     MemberRemove {
-        /// Which.
         id: u64,
     },
-    /// Says that a member is reached elsewhere from now on.
+    /// Changes a member's peer URLs.
     MemberUpdate {
-        /// Which.
         id: u64,
-        /// Where.
         peer_urls: Vec<Text>,
-        /// What that is in the network.
+        /// The network address of the first peer URL.
         address: Option<Address>,
     },
-    /// Hands leadership over.
+    /// Transfers leadership.
     MoveLeader {
-        /// To whom.
+        /// The transferee's member ID.
         to: u64,
     },
 }
 
 impl<V> Request<V> {
-    /// Whether it may be sent again when nobody knows what came of it. Models the retry policies of
-    /// client/v3/retry.go.
+    /// Returns whether the request is safe to retry when its outcome is unknown. Models the retry
+    /// policies of client/v3/retry.go.
     pub fn is_repeatable(&self) -> bool {
         match self {
             Self::Txn(txn) => !txn.is_write(),
@@ -147,131 +131,119 @@ impl<V> Request<V> {
     }
 }
 
-/// A short text: a name, a URL.
+/// A short string, such as a name or a URL.
 pub type Text = smol_str::SmolStr;
 
-/// What a watcher wants to hear. What was there before a change is in every event; whoever has not
-/// asked for it does not look.
+/// Options of a watch. There is no `prev_kv` option: every event carries the previous key-value,
+/// and clients may ignore it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct WatchOptions {
-    /// Nothing of puts.
+    /// Filters out put events.
     pub no_put: bool,
-    /// Nothing of deletions.
+    /// Filters out delete events.
     pub no_delete: bool,
-    /// From time to time how far it has been told, although nothing happens.
+    /// Sends periodic progress notifications while there are no events.
     pub progress_notify: bool,
-    /// That its member loses its leader: then the watch ends, and can be asked of another.
+    /// Cancels the watch when the member loses its leader, so that the client can try another.
     pub requires_leader: bool,
 }
 
-/// What comes back.
+/// The body of a successful response.
 #[derive(Clone, Debug)]
 pub enum Reply<V: StoredValue> {
-    /// The member is there.
     Connected,
-    /// Keys.
     Ranged(Ranged<V>),
-    /// What a transaction gave.
     Txn(TxnResult<V>),
-    /// Done.
     Compacted,
-    /// A lease was made.
+    /// A lease was granted.
     Granted {
-        /// Its number.
         id: i64,
-        /// How long it lives, in seconds.
+        /// The effective TTL.
         ttl_secs: u64,
     },
-    /// Done.
+    /// The lease was revoked.
     Revoked,
-    /// The watch is there; events follow.
+    /// The watch was created; events follow.
     Watching,
-    /// The life of a lease began anew, and is so long; `None` when there is no such lease.
+    /// The renewed TTL in seconds; `None` if the lease does not exist.
     KeptAlive(Option<u64>),
-    /// How long a lease still lives; `None` when there is no such lease.
+    /// The lease's status; `None` if the lease does not exist.
     TimeToLive(Option<LeaseStatus>),
-    /// The leases there are.
+    /// The lease IDs.
     Leases(Vec<i64>),
-    /// How the member is.
     Status(Box<Status>),
-    /// The hash.
     HashKv(KeyHash),
-    /// Alarms: those raised, or those taken back.
+    /// The active alarms, or the ones just disarmed.
     Alarms(Vec<Alarm>),
-    /// Done.
     Defragmented,
-    /// The copy.
     Snapshot(Box<Backup<V>>),
-    /// The members, after whatever was asked for, and the one it was about.
+    /// The member list, after any requested change.
     Members {
-        /// All of them.
         members: Vec<Arc<MemberInfo>>,
-        /// The one that was added.
+        /// The ID of the added member, for `MemberAdd`.
         added: Option<u64>,
     },
-    /// Done: from whom leadership went to whom.
+    /// Leadership was transferred.
     Moved {
-        /// Who led.
+        /// The old leader's ID.
         from: u64,
-        /// Who leads.
+        /// The new leader's ID.
         to: u64,
     },
 }
 
-/// What is left of a lease.
+/// A lease's TTL and attached keys.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LeaseStatus {
-    /// How long it lives from one sign of life to the next, in seconds.
+    /// The granted TTL, which each keep-alive restores.
     pub granted_secs: u64,
-    /// How much of that is left.
+    /// The remaining TTL.
     pub left_secs: u64,
-    /// The keys that hang on it, if they were asked for.
+    /// The attached keys, if requested.
     pub keys: Vec<super::mvcc::Key>,
 }
 
-/// How a member is.
+/// A member's status, as shown by `etcdctl endpoint status`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Status {
-    /// How large its database is on the disk, in bytes.
+    /// The database size on disk.
     pub db_bytes: u64,
-    /// How much of that is in use.
+    /// The part of `db_bytes` that is in use.
     pub db_bytes_in_use: u64,
-    /// How large it may become, in bytes.
+    /// The maximum database size.
     pub quota_bytes: u64,
-    /// Who leads; 0 when that is not known.
+    /// The leader ID; 0 if unknown.
     pub leader: u64,
-    /// Whether it only learns.
     pub is_learner: bool,
-    /// Its term.
+    /// The Raft term.
     pub term: u64,
-    /// Up to where its log is committed.
+    /// The Raft commit index.
     pub index: u64,
-    /// Up to where it has applied its log.
+    /// The applied index.
     pub applied: u64,
-    /// What is wrong with it: alarms, and that it has no leader.
+    /// Active alarms, and a "no leader" error if there is no leader.
     pub errors: Vec<String>,
 }
 
-/// An answer, with who gives it and where its store is.
+/// A response: etcd's response header plus the result.
 #[derive(Clone, Debug)]
 pub struct Response<V: StoredValue> {
-    /// The cluster.
+    /// The cluster ID.
     pub cluster: u64,
-    /// The member.
+    /// The responding member's ID.
     pub member: u64,
-    /// Its term.
+    /// The Raft term.
     pub term: u64,
     /// The revision of the member's store.
     pub revision: u64,
-    /// What was asked for, or why not.
     pub result: Result<Reply<V>, Error>,
 }
 
-/// Changes of the keys that are watched.
+/// A batch of watch events.
 #[derive(Clone, Debug)]
 pub struct Events<V: StoredValue> {
-    /// The changes in the order in which they happened. All changes of one revision come together.
+    /// The events in order. A revision is never split across batches.
     pub events: EventList<V>,
-    /// The revision up to which everything has been told.
+    /// The revision up to which all events have been delivered.
     pub revision: u64,
 }

@@ -1,4 +1,4 @@
-//! `etcdctl endpoint hashkv`: whether members hold the same. Models
+//! `etcdctl endpoint hashkv`: prints each member's KV hash. Models
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::meant;
@@ -9,7 +9,6 @@ use crate::script::{Ctx, Flow, Next, Stop, exit, unexpected};
 use crate::{fields, format};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "endpoint hashkv", flags: &[&[CLUSTER, REV]], step };
 

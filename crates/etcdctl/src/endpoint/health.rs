@@ -1,4 +1,4 @@
-//! `etcdctl endpoint health`: whether members can agree with the others. Models
+//! `etcdctl endpoint health`: checks that each member can reach a quorum. Models
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::meant;
@@ -11,20 +11,19 @@ use crate::options::CLUSTER;
 use crate::script::{Answer, Ctx, Endpoint, Flow, Next, Stop, exit};
 use crate::{fields, format};
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "endpoint health", flags: &[&[CLUSTER]], step };
 
-/// How an endpoint is.
+/// The health of one endpoint.
 struct Health {
     endpoint: String,
     took: String,
-    /// What is wrong; empty when it is well.
+    /// The error message; empty if healthy.
     error: String,
 }
 
-/// A member is well when it can read a key that agrees with all others, whatever key that is, and
-/// no alarm is raised. All are asked at once, and told of in the order in which they answer.
+/// Checks all endpoints concurrently and reports them in response order. An endpoint is healthy if
+/// a linearizable read of an arbitrary key succeeds and no alarm is active.
 fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     let endpoints = meant(ctx)?;
     let since = ctx.now();
@@ -49,7 +48,7 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     }
 }
 
-/// What is wrong with a member that can be read, going by the alarms it tells of.
+/// Returns the health error for an alarm list response, or `None` if there are no alarms.
 fn alarm_in(answer: &Answer) -> Option<String> {
     match answer {
         Ok((_, Reply::Alarms(alarms))) if alarms.is_empty() => None,

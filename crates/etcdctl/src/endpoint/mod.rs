@@ -1,4 +1,4 @@
-//! `etcdctl endpoint`: how members are, one by one. Models etcdctl/ctlv3/command/ep_command.go.
+//! `etcdctl endpoint`: queries members individually. Models etcdctl/ctlv3/command/ep_command.go.
 
 pub mod hashkv;
 pub mod health;
@@ -7,7 +7,7 @@ pub mod status;
 use super::script::{Ctx, Endpoint, Flow, Stop, exit, unexpected};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The endpoints that are meant: those given, or those of all members.
+/// Returns the configured endpoints, or those of all members with `--cluster`.
 pub fn meant(ctx: &mut Ctx<'_>) -> Flow<Vec<Endpoint>> {
     if !ctx.env.flags.is_on("cluster") {
         return Ok(ctx.env.endpoints.clone());

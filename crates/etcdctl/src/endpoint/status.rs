@@ -1,4 +1,4 @@
-//! `etcdctl endpoint status`: how members are. Models
+//! `etcdctl endpoint status`: prints each member's status. Models
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::meant;
@@ -10,7 +10,6 @@ use crate::version::{API_VERSION, VERSION};
 use crate::{fields, format};
 use orrery_etcd::rpc::{Reply, Request, Status};
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "endpoint status", flags: &[&[CLUSTER]], step };
 
@@ -77,13 +76,13 @@ fn row(name: &str, header: &Header, status: &Status) -> Vec<String> {
         status.index.to_string(),
         status.applied.to_string(),
         status.errors.join(", "),
-        // Nobody lowers the version of this cluster.
+        // Downgrades are not simulated.
         String::new(),
         false.to_string(),
     ]
 }
 
-/// How much of the database's file is free, for a defragmentation to return.
+/// Returns the percentage of the database file that defragmentation would reclaim.
 fn unused_percent(status: &Status) -> u64 {
     100_u64.saturating_sub(status.db_bytes_in_use * 100 / status.db_bytes.max(1))
 }

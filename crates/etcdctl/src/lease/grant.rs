@@ -1,5 +1,4 @@
-//! `etcdctl lease grant`: makes a lease. Models
-//! etcdctl/ctlv3/command/lease_command.go.
+//! `etcdctl lease grant`: creates a lease. Models etcdctl/ctlv3/command/lease_command.go.
 
 use super::lived;
 use crate::command::{Command, Format, exactly};
@@ -8,7 +7,6 @@ use crate::{json, print};
 use orrery_api::quote;
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "lease grant", flags: &[], step };
 
 fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {

@@ -1,4 +1,4 @@
-//! `etcdctl lease keep-alive`: renews a lease again and again. Models
+//! `etcdctl lease keep-alive`: renews a lease periodically. Models
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::{id_of, lived};
@@ -9,7 +9,6 @@ use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::{Error, Reply, Request};
 use orrery_sim::Duration;
 
-/// The command.
 pub const COMMAND: Command = Command {
     program: "etcdctl",
     path: "lease keep-alive",
@@ -17,7 +16,7 @@ pub const COMMAND: Command = Command {
     step,
 };
 
-/// Each step renews the lease once, and lets a third of its life pass, as clientv3 does.
+/// Renews the lease once, then sleeps for a third of its TTL, as clientv3 does.
 fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     let args = exactly(ctx, 1, "lease keep-alive command needs lease ID as argument")?;
     let id = id_of(&args[0])?;

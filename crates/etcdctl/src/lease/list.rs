@@ -1,5 +1,4 @@
-//! `etcdctl lease list`: says which leases there are. Models
-//! etcdctl/ctlv3/command/lease_command.go.
+//! `etcdctl lease list`: lists the active leases. Models etcdctl/ctlv3/command/lease_command.go.
 
 use super::failed;
 use crate::command::{Command, Format};
@@ -8,7 +7,6 @@ use crate::script::{Ctx, Flow, Next, unexpected};
 use crate::{fields, print};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "lease list", flags: &[], step };
 
 fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {

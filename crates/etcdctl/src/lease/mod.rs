@@ -1,4 +1,4 @@
-//! `etcdctl lease`: keys that vanish when nobody cares any longer. Models
+//! `etcdctl lease`: helpers shared by the lease commands. Models
 //! etcdctl/ctlv3/command/lease_command.go.
 
 pub mod grant;
@@ -11,24 +11,24 @@ use super::fields;
 use super::script::{Ctx, Flow, Header, Stop, bad_args, exit};
 use orrery_api::quote;
 
-/// A lease and how long it lives, field by field.
+/// Formats a header, lease ID and TTL in the `fields` format.
 pub fn lived(ctx: &Ctx<'_>, header: &Header, id: i64, ttl: impl std::fmt::Display) -> String {
     let id = fields::lease(ctx, "ID", id);
     fields::header(ctx, header) + &id + &fields::field("TTL", ttl)
 }
 
-/// What is said of a number of a lease that is none; `what` is what it is called.
+/// Returns the error message for an invalid lease ID; `label` names the argument.
 pub fn bad_id(what: &str, text: &str) -> String {
     let why = format!("strconv.ParseInt: parsing {}: invalid syntax", quote(text));
     format!("bad {what} ({why}), expecting ID in Hex")
 }
 
-/// Reading leases has come to nothing.
+/// Returns the failure for an unsuccessful lease query.
 pub fn failed(text: String) -> Stop {
     Stop::Failed(text, exit::BAD_CONNECTION)
 }
 
-/// The lease that an argument names.
+/// Parses a hexadecimal lease ID.
 pub fn id_of(text: &str) -> Flow<i64> {
     match i64::from_str_radix(text, 16) {
         Ok(id) => Ok(id),

@@ -1,5 +1,4 @@
-//! `etcdctl lease revoke`: ends a lease. Models
-//! etcdctl/ctlv3/command/lease_command.go.
+//! `etcdctl lease revoke`: revokes a lease. Models etcdctl/ctlv3/command/lease_command.go.
 
 use super::id_of;
 use crate::command::{Command, Format, exactly};
@@ -7,7 +6,6 @@ use crate::script::{Ctx, Flow, Next, Stop, exit};
 use crate::{fields, json, print};
 use orrery_etcd::rpc::Request;
 
-/// The command.
 pub const COMMAND: Command = Command { program: "etcdctl", path: "lease revoke", flags: &[], step };
 
 fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {

@@ -1,4 +1,4 @@
-//! `etcdctl lease timetolive`: says what is left of a lease. Models
+//! `etcdctl lease timetolive`: prints a lease's remaining TTL. Models
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::{failed, id_of, lived};
@@ -9,7 +9,6 @@ use orrery_api::base64;
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command = Command {
     program: "etcdctl",
     path: "lease timetolive",

@@ -7,7 +7,6 @@ use crate::script::{Ctx, Flow, Next, bad_args, unexpected};
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command = Command {
     program: "etcdctl",
     path: "member add",

@@ -1,5 +1,4 @@
-//! `etcdctl member list`: says who is a member. Models
-//! etcdctl/ctlv3/command/member_command.go.
+//! `etcdctl member list`: lists the members. Models etcdctl/ctlv3/command/member_command.go.
 
 use crate::command::{Command, Format};
 use crate::script::{Ctx, Flow, Next, unexpected};
@@ -8,7 +7,6 @@ use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::MemberInfo;
 use orrery_etcd::rpc::{Reply, Request, Text};
 
-/// The command.
 pub const COMMAND: Command = Command {
     program: "etcdctl",
     path: "member list",

@@ -1,4 +1,5 @@
-//! `etcdctl member`: who is a member. Models etcdctl/ctlv3/command/member_command.go.
+//! `etcdctl member`: helpers shared by the membership commands. Models
+//! etcdctl/ctlv3/command/member_command.go.
 
 pub mod add;
 pub mod list;
@@ -17,10 +18,9 @@ use orrery_etcd::MemberInfo;
 use orrery_etcd::rpc::Text;
 use orrery_sim::Address;
 
-/// Where a member is reached.
 pub const PEER_URLS: Flag = Flag::text("peer-urls", "Comma separated peer URLs for the member.");
 
-/// The member that an argument names.
+/// Parses a hexadecimal member ID.
 pub fn id_of(text: &str) -> Flow<u64> {
     match u64::from_str_radix(text, 16) {
         Ok(id) => Ok(id),
@@ -31,7 +31,7 @@ pub fn id_of(text: &str) -> Flow<u64> {
     }
 }
 
-/// The peer URLs that were given, and where the first of them leads.
+/// Parses `--peer-urls` and resolves the first URL.
 pub fn peer_urls(ctx: &Ctx<'_>) -> Flow<(Vec<Text>, Option<Address>)> {
     let given = ctx.env.flags.text("peer-urls");
     if given.is_empty() {
@@ -45,7 +45,7 @@ pub fn peer_urls(ctx: &Ctx<'_>) -> Flow<(Vec<Text>, Option<Address>)> {
     Ok((urls, address))
 }
 
-/// What is wrong with a URL, as clients find before they ask. Models client/pkg/types NewURLs.
+/// Returns the client-side validation error for a URL, if any. Models client/pkg/types NewURLs.
 fn why_bad(url: &str) -> Option<String> {
     let (scheme, rest) = url.split_once("://").unwrap_or_default();
     if matches!(scheme, "unix" | "unixs") {
@@ -61,7 +61,7 @@ fn why_bad(url: &str) -> Option<String> {
     (host != rest).then(|| format!("URL must not contain a path: {url}"))
 }
 
-/// Says what was done to a member.
+/// Prints the result of a membership change.
 pub fn done(
     ctx: &mut Ctx<'_>,
     header: &Header,

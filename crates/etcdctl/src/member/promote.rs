@@ -6,7 +6,6 @@ use crate::command::{Command, exactly};
 use crate::script::{Ctx, Flow, Next, unexpected};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "member promote", flags: &[], step };
 

@@ -1,4 +1,4 @@
-//! `etcdctl member remove`: removes a member for ever. Models
+//! `etcdctl member remove`: removes a member permanently. Models
 //! etcdctl/ctlv3/command/member_command.go.
 
 use super::{done, id_of};
@@ -6,7 +6,6 @@ use crate::command::{Command, exactly};
 use crate::script::{Ctx, Flow, Next, unexpected};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "member remove", flags: &[], step };
 

@@ -1,4 +1,4 @@
-//! `etcdctl member update`: says where a member is reached from now on. Models
+//! `etcdctl member update`: changes a member's peer URLs. Models
 //! etcdctl/ctlv3/command/member_command.go.
 
 use super::{PEER_URLS, done, id_of, peer_urls};
@@ -6,7 +6,6 @@ use crate::command::{Command, exactly};
 use crate::script::{Ctx, Flow, Next, unexpected};
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "member update", flags: &[&[PEER_URLS]], step };
 

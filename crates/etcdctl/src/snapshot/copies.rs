@@ -1,7 +1,7 @@
-//! The copies of etcd's database that files stand for.
+//! Snapshot files: maps placeholder text to etcd snapshots.
 //!
-//! Files of the terminal are text. The text of a file that stands for a copy is found again
-//! wherever the file is moved or copied to.
+//! Terminal files hold only text, so a snapshot file holds a placeholder. The snapshot is looked up
+//! by that text and so survives moves and copies of the file.
 
 use std::sync::Arc;
 
@@ -9,36 +9,36 @@ use orrery_api::{Stored, Str};
 use orrery_etcd::Backup;
 use orrery_sim::Map;
 
-/// Where a data directory has its database.
+/// The database path within a data directory.
 pub const DATABASE: &str = "member/snap/db";
-/// What else a restored one has.
+/// The other files of a restored data directory.
 pub const BESIDE: [&str; 2] = [
     "member/snap/0000000000000001-0000000000000001.snap",
     "member/wal/0000000000000000-0000000000000000.wal",
 ];
 
-/// Copies, by the text of the files that stand for them.
+/// Snapshots, keyed by their placeholder text.
 #[derive(Clone, Debug, Default)]
 pub struct Copies(Map<Str, Arc<Backup<Stored>>>);
 
-/// What is in a file.
+/// The interpretation of a file as a snapshot.
 #[derive(Clone, Debug)]
 pub enum Content {
-    /// A copy.
+    /// An intact snapshot.
     Whole(Arc<Backup<Stored>>),
-    /// A copy of which parts were altered.
+    /// A snapshot with modified bytes.
     Altered(Arc<Backup<Stored>>),
-    /// Nothing that ends as a copy ends: the rest of one, or something else.
+    /// A truncated snapshot or an unrelated file.
     Other,
 }
 
 impl Copies {
-    /// Keeps a copy.
+    /// Registers a snapshot.
     pub fn keep(&mut self, copy: Arc<Backup<Stored>>) {
         self.0.insert(text_of(&copy), copy);
     }
 
-    /// Forgets the copies that none of these files stands for.
+    /// Drops the snapshots whose placeholder has a length that none of `files` has.
     pub fn forget<'a>(&mut self, files: impl Iterator<Item = &'a Str>) {
         let kept: Vec<usize> = files.map(|file| file.len()).collect();
         let is_gone = |text: &&Str| !kept.contains(&text.len());
@@ -46,8 +46,8 @@ impl Copies {
         gone.iter().for_each(|text| _ = self.0.remove(text));
     }
 
-    /// What is in a file with this text. The hash of a copy stands at its end, so that only what
-    /// has its length can be told to have been altered.
+    /// Interprets a file's text. A snapshot ends with its hash, so only text of the same length is
+    /// recognized as a corrupted one.
     pub fn read(&self, text: &str) -> Content {
         if let Some(copy) = self.0.get(text) {
             return Content::Whole(copy.clone());
@@ -61,7 +61,7 @@ impl Copies {
     }
 }
 
-/// What a file shows that stands for a copy.
+/// Returns the placeholder text for a snapshot.
 pub fn text_of(backup: &Backup<Stored>) -> Str {
     let status = backup.status();
     format!(

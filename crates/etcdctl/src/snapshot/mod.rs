@@ -1,4 +1,4 @@
-//! `etcdctl snapshot`, `etcdutl snapshot`: copies of a database. Models etcdctl/ctlv3/command and
+//! `etcdctl snapshot` and `etcdutl snapshot`: backup and restore. Models etcdctl/ctlv3/command and
 //! etcdutl/etcdutl/snapshot_command.go.
 
 pub mod copies;
@@ -10,7 +10,7 @@ use copies::Content;
 
 use super::script::{Ctx, Flow, failed};
 
-/// What is in a file. `call` is what the system is asked for first.
+/// Reads a snapshot file. `syscall` names the failing call in the error for a missing file.
 pub fn open(ctx: &Ctx<'_>, name: &str, call: &str) -> Flow<Content> {
     match ctx.env.files.get(name) {
         Some(text) => Ok(ctx.env.copies.read(text)),

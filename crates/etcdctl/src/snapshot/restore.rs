@@ -1,4 +1,4 @@
-//! `etcdutl snapshot restore`: makes a data directory of a copy. Models
+//! `etcdutl snapshot restore`: creates a data directory from a snapshot. Models
 //! etcdutl/snapshot/v3_snapshot.go.
 
 use super::copies::{Content, DATABASE};
@@ -13,10 +13,9 @@ const FLAGS: &[&[Flag]] = &[&[
     Flag::text("initial-cluster", "The members of the restored cluster."),
     Flag::text("initial-cluster-token", "A name that no other cluster has."),
     Flag::text("initial-advertise-peer-urls", "Where the others reach the member."),
-    Flag::switch("skip-hash-check", "Take the copy as it is, whatever its hash."),
+    Flag::switch("skip-hash-check", "Ignore the snapshot's integrity hash."),
 ]];
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdutl", path: "snapshot restore", flags: FLAGS, step };
 
@@ -34,7 +33,7 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
         )));
     }
     let skips = ctx.env.flags.is_on("skip-hash-check");
-    // etcdutl looks for the hash at the end of the file, and tells a file without by its size.
+    // etcdutl expects the hash at the end of the file and detects a missing one by the file size.
     let backup = match content {
         Content::Whole(backup) => backup,
         Content::Altered(backup) => {

@@ -6,7 +6,6 @@ use crate::script::{Ctx, Flow, Next, bad_args, unexpected};
 use crate::version;
 use orrery_etcd::rpc::{Reply, Request};
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "snapshot save", flags: &[], step };
 

@@ -1,4 +1,5 @@
-//! `etcdutl snapshot status`: what is in a copy. Models etcdutl/etcdutl/snapshot_command.go.
+//! `etcdutl snapshot status`: summarizes a snapshot file. Models
+//! etcdutl/etcdutl/snapshot_command.go.
 
 use super::copies::Content;
 use super::open;
@@ -7,7 +8,6 @@ use crate::json::Json;
 use crate::script::{Ctx, Flow, Next, failed};
 use crate::{format, version};
 
-/// The command.
 pub const COMMAND: Command =
     Command { program: "etcdutl", path: "snapshot status", flags: &[], step };
 

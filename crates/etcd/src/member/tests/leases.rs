@@ -1,4 +1,4 @@
-//! Leases: how long they live, what hangs on them, and who lets them end.
+//! Lease tests: TTLs, attached keys and expiry by the leader.
 
 use super::*;
 
@@ -9,7 +9,7 @@ fn grant(world: &mut World, at: usize, ttl_secs: u64) -> i64 {
     }
 }
 
-/// Seconds left, and the keys that hang on it; `None` when there is no such lease.
+/// Returns the remaining seconds and the number of attached keys; `None` if the lease is gone.
 fn left(world: &mut World, at: usize, id: i64) -> Option<(u64, usize)> {
     match world.get(at, Request::LeaseTimeToLive { id, keys: true }) {
         Reply::TimeToLive(lease) => lease.map(|lease| (lease.left_secs, lease.keys.len())),
@@ -71,7 +71,7 @@ fn a_new_leader_lets_leases_live_longer() {
     world.run(Duration::from_secs(8));
     world.stop(old);
     world.run(Duration::from_secs(4));
-    assert!(is_there(&world, "k"), "its life began anew with the new leader");
+    assert!(is_there(&world, "k"), "the new leader restarted the TTL");
     let new = world.leader().unwrap();
     assert!(left(&mut world, new, id).unwrap().0 > 6);
     world.run(Duration::from_secs(12));
@@ -111,7 +111,7 @@ fn leases_are_listed_and_bounded() {
     assert_eq!(long.map(drop), Err(Error::LeaseTtlTooLarge));
 }
 
-/// Nobody can revoke it without a quorum, and yet its time is over.
+/// The lease expires even though it cannot be revoked without a quorum.
 #[test]
 fn a_lease_whose_time_is_over_cannot_be_kept_alive() {
     let mut world = World::new(3);

@@ -1,4 +1,4 @@
-//! Quota, alarms, defragmentation, hashes, copies.
+//! Maintenance tests: quota, alarms, defragmentation, hashes and snapshots.
 
 use super::*;
 use crate::alarm::{Alarm, AlarmKind};
@@ -75,8 +75,8 @@ fn hashes_tell_altered_data() {
     world.get(0, put("other", "v", 0));
     let altered: Vec<u32> = (0..3).map(|at| hash(&mut world, at, 7)).collect();
     assert_eq!(altered[0], altered[2]);
-    assert_ne!(altered[0], altered[1], "and nobody else has taken it over");
-    assert_eq!(hash(&mut world, 0, 6), hashes[0], "the past has the hash it had");
+    assert_ne!(altered[0], altered[1], "the corruption does not spread");
+    assert_eq!(hash(&mut world, 0, 6), hashes[0], "an old revision keeps its hash");
 }
 
 #[test]

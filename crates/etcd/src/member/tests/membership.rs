@@ -1,9 +1,9 @@
-//! Members that come, learn, are promoted, move and go.
+//! Membership tests: adding, promoting, updating and removing members.
 
 use super::*;
 
 impl World {
-    /// A host on which nothing runs yet.
+    /// Adds an idle host and returns its index.
     fn add_host(&mut self) -> usize {
         self.members.push(Err(Box::default()));
         self.incarnations.push(0);
@@ -65,12 +65,12 @@ fn a_learner_catches_up_and_is_promoted() {
     assert!(hashes.iter().all(|hash| *hash == hashes[0]));
     assert_eq!(world.answer(host, put("k", "v", 0)).map(drop), Err(Error::LearnerUnsupported));
     assert!(world.answer(host, range("k0", 0, true)).is_ok());
-    assert!(world.answer(host, Request::Snapshot).is_ok(), "copies can be had of a learner");
+    assert!(world.answer(host, Request::Snapshot).is_ok(), "a learner serves snapshots");
     assert_eq!(world.answer(host, Request::Leases).map(drop), Err(Error::LearnerUnsupported));
     world.get(0, promote.clone());
     assert_eq!(world.answer(0, promote).map(drop), Err(Error::NotLearner));
     world.get(host, put("k", "v", 0));
-    assert_eq!(world.names(0).last(), Some(&(4, "m3".to_owned())), "it has said who it is");
+    assert_eq!(world.names(0).last(), Some(&(4, "m3".to_owned())), "its name is published");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn a_lost_member_is_replaced() {
     let again = world.answer(asked, Request::MemberRemove { id: lost as u64 + 1 });
     assert_eq!(again.map(drop), Err(Error::MemberNotFound));
     let id = world.add_member(lost, false).unwrap();
-    assert_eq!(id, 4, "ids are not given twice");
+    assert_eq!(id, 4, "IDs are not reused");
     world.join(lost, id);
     world.run(Duration::from_secs(3));
     world.get(lost, put("k", "v", 0));
@@ -122,7 +122,7 @@ fn no_change_may_cost_the_quorum() {
     world.run(Duration::from_secs(7));
     world.add_member(7, false).unwrap();
     let late = world.add_member(8, false);
-    assert_eq!(late, Err(Error::Unhealthy), "one that has not started is not well");
+    assert_eq!(late, Err(Error::Unhealthy), "an unstarted member is unhealthy");
     let message = Error::NotEnoughStarted.to_string();
     assert!(message.ends_with("re-configuration failed due to not enough started members"));
 }

@@ -1,4 +1,4 @@
-//! Members on a small perfect network, with a client that asks the first of them.
+//! Test harness: a few members and one client on a lossless network.
 
 mod leases;
 mod maintenance;
@@ -83,7 +83,7 @@ impl World {
     }
 
     fn start(&mut self, at: usize) {
-        let Err(disk) = &self.members[at] else { panic!("it runs already") };
+        let Err(disk) = &self.members[at] else { panic!("member is running") };
         let id = if disk.id() == 0 { at as u64 + 1 } else { disk.id() };
         let rng = Rng::new(id + u64::from(self.incarnations[at]) * 100);
         let disk = (**disk).clone();
@@ -95,13 +95,13 @@ impl World {
     }
 
     fn stop(&mut self, at: usize) {
-        let Ok(member) = &self.members[at] else { panic!("it does not run") };
+        let Ok(member) = &self.members[at] else { panic!("member is stopped") };
         self.members[at] = Err(Box::new(member.clone().stop(true)));
         self.incarnations[at] += 1;
     }
 
     fn push(&mut self, after: Duration, at: usize, input: Input<String>) {
-        // Nothing is where a member was added and never started.
+        // A member that was added but never started has no host.
         let Some(incarnation) = self.incarnations.get(at).copied() else { return };
         self.queue.push(self.now + after, (at, incarnation, input));
     }
@@ -180,22 +180,22 @@ impl World {
         running.map(|m| (m.state().store.revision(), m.state().store.hash())).collect()
     }
 
-    /// Asks, lets time pass, and gives the answer.
+    /// Sends a request, runs for 200 ms and returns the result.
     fn answer(&mut self, at: usize, request: Request<String>) -> Result<Reply<String>, Error> {
         self.asked += 1;
         let number = 1000 + self.asked;
         self.ask(at, number, request);
         self.run(Duration::from_millis(200));
-        self.result(number).expect("it is answered").clone()
+        self.result(number).expect("a response arrives").clone()
     }
 
-    /// Asks, and refuses to be refused.
+    /// Like `call`, but panics on an error.
     fn get(&mut self, at: usize, request: Request<String>) -> Reply<String> {
-        self.answer(at, request).expect("it can be done")
+        self.answer(at, request).expect("the request succeeds")
     }
 
     fn member(&self, at: usize) -> &Member<String> {
-        self.members[at].as_ref().expect("it runs")
+        self.members[at].as_ref().expect("member is running")
     }
 
     fn result(&self, number: u32) -> Option<&Result<Reply<String>, Error>> {

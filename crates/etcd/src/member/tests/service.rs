@@ -1,4 +1,4 @@
-//! What clients are promised: writes reach everyone, watchers hear everything, reads are fresh.
+//! Tests of client guarantees: replicated writes, complete watches and fresh reads.
 
 use super::*;
 
@@ -142,7 +142,7 @@ fn revisions_that_were_compacted_are_neither_read_nor_watched() {
     assert_eq!(error.to_string(), "etcdserver: mvcc: required revision has been compacted");
     world.get(0, watch("k", compacted));
     let told = world.events.iter().flat_map(|events| events.events.iter());
-    assert!(told.map(|event| event.revision).eq(4..=6), "it resumes where it may");
+    assert!(told.map(|event| event.revision).eq(4..=6), "replays from revision 4");
 }
 
 #[test]
@@ -206,8 +206,8 @@ fn aligned_timers_split_the_vote() {
     }
     world.run(Duration::from_millis(420));
     let now = world.members.iter().flatten().map(|member| member.node().term()).max();
-    assert!(now > term, "both stood at once");
+    assert!(now > term, "both campaigned at once");
     assert!(world.members.iter().flatten().all(|member| member.node().role() != Role::Leader));
     world.run(Duration::from_secs(8));
-    assert!(world.leader().is_some(), "in the end one is first");
+    assert!(world.leader().is_some(), "one candidate eventually wins");
 }
