@@ -201,7 +201,7 @@ test("the engine is downloaded once from a host that sends no cache headers", ()
 });
 
 test("a lesson edited in the examples file appears in the library", () => {
-  const [title, edited] = ["A Deployment’s pods spread", "A lesson with an edited title"];
+  const [title, edited] = ["Spreading a Deployment’s pods", "A lesson with an edited title"];
   let wasFound = false;
   const prepare = (page) =>
     page.route(files.examples, async (route) => {
