@@ -10,7 +10,7 @@ const running = new Set();
 cluster.on("pod", ({ name, status }) => {
   if (status === "Running") running.add(name);
   else running.delete(name);
-  said.textContent = `${[...running].filter((pod) => pod.startsWith("web-")).length} pods of web run.`;
+  said.textContent = `${[...running].filter((pod) => pod.startsWith("web-")).length} web pods are running.`;
 });
 document.getElementById("scale").onclick = async () => {
   await cluster.play({ speed: 5 });

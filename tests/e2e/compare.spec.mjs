@@ -8,7 +8,7 @@ import { idle, ready } from "./lib/wait.mjs";
 const playground = usePlayground();
 
 const words = {
-  en: { compare: "Compare with", end: "End the comparison", same: /both are the same/ },
+  en: { compare: "Compare with", end: "End comparison", same: /No differences/ },
   ko: { compare: "비교 대상", end: "비교 종료", same: /두 브랜치가 같습니다/ },
 };
 

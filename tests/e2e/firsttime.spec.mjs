@@ -120,7 +120,7 @@ test("a pod that waits says how much is lacking", () =>
     await play(page).click();
     await page.locator(".lane .pod__face").click();
     const answer = page.locator(".answer");
-    await answer.filter({ hasText: /needs 3 cpu, node-\d has \d(\.\d)? free/ }).waitFor();
+    await answer.filter({ hasText: /requests 3 CPU, but node-\d has only \d(\.\d)? free/ }).waitFor();
     await assertAccessible(page);
   }));
 

@@ -208,9 +208,9 @@ test("a link that is opened does not replace one's own cluster", () =>
     await page.locator(".terminal__line", { hasText: "mine created" }).waitFor();
     const before = await stands(page);
     await page.evaluate(() => (location.hash = "#yaml=kind%3A%20Pod%0A"));
-    await toast(page, "The cluster of the link").waitFor();
+    await toast(page, "the cluster from the link").waitFor();
     assert.match((await look(page)).text, /^kind: Pod/);
-    await button(page, "Back to mine").click();
+    await button(page, "Back to my cluster").click();
     await looks(page, before, "taken back");
   }));
 
@@ -302,7 +302,7 @@ test("without storage the address does, and what it cannot hold is offered as a 
     await page.reload();
     await looks(page, before, "without storage");
     await write(page, long(1));
-    const warning = toast(page, "no longer fits into the address");
+    const warning = toast(page, "too large for the URL");
     await warning.waitFor();
     const download = page.waitForEvent("download");
     await warning.getByRole("button", { name: "Save as file" }).click();
@@ -349,7 +349,7 @@ test("files and folders can be dropped", () =>
       "picture.png": Buffer.from([0x89, 0x50, 0x4e, 0x47, 0, 1, 2, 255]),
       "large.yaml": Buffer.alloc(50_000_000, "a"),
     });
-    await toast(page, /Left out: large\.yaml, picture\.png|Left out: picture\.png, large\.yaml/).waitFor();
+    await toast(page, /Skipped: large\.yaml, picture\.png|Skipped: picture\.png, large\.yaml/).waitFor();
     const files = (await look(page)).files;
     for (const name of ["app/kustomization.yaml", "app/web.yaml", "note.txt"]) {
       assert.ok(files.includes(name), `${name} is among ${files}`);

@@ -10,13 +10,13 @@ const playground = usePlayground();
 
 const words = {
   en: {
-    begin: "Break a machine",
+    begin: "Inject a hidden machine fault",
     broken: "One machine is broken",
     reveal: "Show the answer",
     undo: "Undo the fault",
-    mended: "Mended",
-    cloud: "New cluster in a cloud",
-    rent: "Rent a machine",
+    mended: "Fixed:",
+    cloud: "New cloud cluster",
+    rent: "Add instance",
     parts: ["Tables", "Usage", "Logs"],
   },
   ko: {
@@ -26,7 +26,7 @@ const words = {
     undo: "원래대로 복구",
     mended: "복구 완료",
     cloud: "클라우드에 새 클러스터 만들기",
-    rent: "머신 추가",
+    rent: "인스턴스 추가",
     parts: ["목록", "사용량", "로그"],
   },
 };

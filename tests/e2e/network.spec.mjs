@@ -17,9 +17,9 @@ const words = {
     pause: "Pause",
     run: "Run an example",
     send: "Send 20 requests",
-    deserted: "It selects app=wbe, and no pod has that label.",
+    deserted: "No pod matches the selector app=wbe.",
     why: "Service web selects app=wbe, and no pod has that label",
-    answered: "20 requests, all answered",
+    answered: "20 requests, all succeeded",
     next: "Next",
     back: "Back",
   },
@@ -30,9 +30,9 @@ const words = {
     pause: "일시 중지",
     run: "예제 실행",
     send: "요청 20개 보내기",
-    deserted: "레이블이 app=wbe인 파드를 찾지만, 그런 파드가 없습니다.",
-    why: "서비스 web은 레이블이 app=wbe인 파드를 찾지만, 그런 파드가 없습니다",
-    answered: "요청 20개, 모두 응답",
+    deserted: "셀렉터(app=wbe)와 일치하는 파드가 없습니다.",
+    why: "서비스 web의 셀렉터(app=wbe)와 일치하는 파드가 없습니다",
+    answered: "요청 20개, 모두 성공",
     next: "다음",
     back: "이전",
   },
@@ -108,7 +108,7 @@ test("an empty network brings a Service and a caller, and a request is walked ho
     await page.getByRole("button", { name: word.send }).click();
     await requests(page).first().click();
     await idle(page);
-    assert.match(await stepNow(page).innerText(), /answers with 200/);
+    assert.match(await stepNow(page).innerText(), /responds with 200 OK/);
     const told = [];
     for (let step = 0; step < 3; step += 1) {
       const before = await stepNow(page).innerText();
@@ -120,7 +120,7 @@ test("an empty network brings a Service and a caller, and a request is walked ho
       await idle(page);
       told.unshift(await stepNow(page).innerText());
     }
-    assert.match(told[0], /^CoreDNS finds web\.default/);
+    assert.match(told[0], /^CoreDNS resolves web\.default/);
     assert.match(told[1], /^The rules on node-\d send the packet to 10\./);
     assert.match(told[2], /^The packet reaches web-/);
     // The rule that was hit is marked where the rules are told.

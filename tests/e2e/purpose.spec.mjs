@@ -26,7 +26,7 @@ const words = {
     events: "Events",
     breakMenu: "Break something",
     stop: (node) => `Stop ${node}`,
-    placed: /^On node-\d\b.* could take it\.$/,
+    placed: /^Scheduled on node-\d: of \d feasible nodes, it .*\.$/,
     applied: "You applied deployment.yaml",
     off: "off because you stopped it",
     error: /unknown field "metadata.namepsace"/,
@@ -43,9 +43,9 @@ const words = {
     events: "이벤트",
     breakMenu: "장애 주입",
     stop: (node) => `${node} 중지`,
-    placed: /노드.*node-\d에 배치했다\.$/,
-    applied: "deployment.yaml을 적용했다",
-    off: "사용자가 중지해 꺼진 상태다",
+    placed: /노드.*node-\d에 배치했습니다\.$/,
+    applied: "deployment.yaml을 적용했습니다",
+    off: "사용자가 중지해 꺼진 상태입니다",
     error: /unknown field "metadata.namepsace"/,
   },
 };
@@ -112,7 +112,7 @@ for (const variant of variants) {
       for (let step = 0; step < 60 && heartbeats < 3; step += 1) {
         await button(page, word.forward).click();
         await idle(page);
-        if (/heartbeat/.test(await told.innerText())) heartbeats += 1;
+        if (/heartbeat|하트비트/.test(await told.innerText())) heartbeats += 1;
       }
       assert.equal(heartbeats, 3, "heartbeats were seen arriving");
       const position = page.locator(".position");

@@ -381,7 +381,7 @@ test("hands on a message, on a member, on the cables", () =>
     }
     await message.click();
     await page.locator(".message__name", { hasText: "term" }).first().waitFor();
-    const hands = page.getByRole("group", { name: "What to do with it" });
+    const hands = page.getByRole("group", { name: "Actions", exact: true });
     await hands.getByRole("button", { name: "Hold" }).click();
     await page.locator(".pill--held").waitFor();
 
@@ -393,8 +393,8 @@ test("hands on a message, on a member, on the cables", () =>
     const loss = page.getByRole("slider", { name: "Loss" });
     await loss.focus();
     for (let stop = 0; stop < 6; stop += 1) await page.keyboard.press("ArrowRight");
-    await page.locator(".dials__warning", { hasText: "may not last" }).waitFor();
-    await page.getByRole("button", { name: "Repair everything" }).click();
+    await page.locator(".dials__warning", { hasText: "may be unstable" }).waitFor();
+    await page.getByRole("button", { name: "Clear all faults" }).click();
     await until("the cables are well", async () => !(await text(page.locator(".dials__warning"))));
   }));
 

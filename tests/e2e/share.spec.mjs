@@ -83,7 +83,7 @@ test("a refused clipboard leaves the link selected", () =>
     });
     const dialog = await share(page);
     await dialog.getByRole("button", { name: "Copy link" }).click();
-    await dialog.getByText("press Ctrl C").waitFor();
+    await dialog.getByText("press Ctrl+C").waitFor();
     const selected = await page.evaluate(() => document.activeElement.value);
     assert.match(selected, /#s1\./);
   }));
@@ -129,7 +129,7 @@ test("pictures are files that stand alone", () =>
 test("the code can be shown to a whole room", () =>
   playground.visit({}, async (page) => {
     const dialog = await share(page);
-    await dialog.getByRole("button", { name: "Show it large" }).click();
+    await dialog.getByRole("button", { name: "Enlarge" }).click();
     const large = page.locator(".share__large");
     assert.ok((await large.boundingBox()).width >= sizes.desk.width);
     await page.keyboard.press("Escape");
@@ -235,7 +235,7 @@ test("the sample page: a picture first, YAML that becomes live, a page that talk
     await ready(live);
     await live.locator(".worker").nth(2).waitFor();
     await page.getByRole("button", { name: "Scale to 5" }).click();
-    await page.getByText("5 pods of web run.").waitFor();
+    await page.getByText("5 web pods are running.").waitFor();
   }));
 
 test("whatever is sent to an embed, it goes on", () =>

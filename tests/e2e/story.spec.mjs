@@ -9,8 +9,8 @@ import { idle, ready } from "./lib/wait.mjs";
 const playground = usePlayground();
 
 const words = {
-  en: ["kubectl asks the apiserver", "Next", "Back"],
-  ko: ["kubectl이 apiserver에 요청했다", "다음", "이전"],
+  en: ["kubectl sends a request to the API server", "Next", "Back"],
+  ko: ["kubectl이 API 서버에 요청했습니다", "다음", "이전"],
 };
 
 /** Waits for the cluster, types a line, and follows it. */
@@ -91,10 +91,10 @@ test("in a story every step is equally wide over time, and the true scale is a c
     await page.keyboard.press("End");
     await stand(page, 5);
     await assertAccessible(page);
-    await page.getByRole("button", { name: "True time" }).click();
+    await page.getByRole("button", { name: "Scale by time" }).click();
     await lane(page).first().waitFor({ state: "detached" });
     await page.locator(".lanes__band").first().waitFor();
-    await page.getByRole("button", { name: "Every beat equally wide" }).click();
+    await page.getByRole("button", { name: "Space steps evenly" }).click();
     await lane(page).first().waitFor();
   }));
 

@@ -15,10 +15,10 @@ const words = {
     output: "Terminal output",
     apply: /^Apply/,
     manifest: "Manifest",
-    portable: "Take it to a real cluster",
-    bring: "Bring a real cluster here",
+    portable: "Export or import a cluster",
+    bring: "Import a real cluster",
     import: "Import",
-    read: /2 objects and 1 nodes\. Left out: 1 that controllers will make again/,
+    read: /2 objects and 1 nodes\. Skipped: 1 that controllers will recreate/,
   },
   ko: {
     input: "명령",

@@ -305,7 +305,7 @@ fn cell(entry: &Entry<Proposal<Stored>>, revision: Option<u64>) -> LogCell {
         EntryPayload::Empty => ("no-op".into(), "the first entry of a term".into()),
         EntryPayload::Data(proposal) => told(proposal.command()),
         EntryPayload::ConfChange(_) | EntryPayload::ConfChangeV2(_) => {
-            ("member".into(), "a change of the members".into())
+            ("member".into(), "membership change".into())
         }
     };
     let tells = match revision {
@@ -332,11 +332,11 @@ fn told(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
         }
         etcd::Command::LeaseRevoke { .. } => ("revoke".into(), "revoke a lease".into()),
         etcd::Command::Alarm(_) => ("alarm".into(), "raise an alarm".into()),
-        etcd::Command::Disarm(_) => ("disarm".into(), "take alarms back".into()),
+        etcd::Command::Disarm(_) => ("disarm".into(), "disarm alarms".into()),
         etcd::Command::Publish { name, .. } => {
-            ("name".into(), format_smolstr!("member {name} says who it is"))
+            ("name".into(), format_smolstr!("member {name} publishes its attributes"))
         }
-        etcd::Command::Member(_) => ("member".into(), "a change of the members".into()),
+        etcd::Command::Member(_) => ("member".into(), "membership change".into()),
     }
 }
 

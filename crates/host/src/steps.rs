@@ -1,17 +1,18 @@
 //! What the last step did: a sentence, who took part, and what it changed.
 
-use orrery_cluster::{Cluster, Record};
+use orrery_cluster::{Cluster, Record, Said};
 use orrery_etcd as etcd;
+use orrery_etcd::raft::MessageType;
 use orrery_sim::RecordId;
 use orrery_timeline as timeline;
 use orrery_view::clock::Grain;
 use orrery_view::flight::StepView;
-use orrery_view::story::Deed;
+use orrery_view::story::{Deed, Errand};
 use orrery_view::stream::RecordKind;
 use orrery_view::subject::{Place, Subject};
 
 use super::deeds::{Records, kind, tell};
-use super::names::stored_at;
+use super::names::{place_at, stored_at};
 
 /// Records looked at for something worth telling while time runs.
 const LATEST_MAX: usize = 200;
@@ -49,10 +50,27 @@ pub fn step(from: RecordId, grain: Grain, records: &Records, cluster: &Cluster) 
         if step.parts.len() == 2 && step.parts.iter().any(outside) {
             step.parts.push(Place::Balancer);
         }
-        step.deed = Some(told.deed);
+        step.deed = match told.deed {
+            // A command that resumes is not worth a caption.
+            Deed::Woke(_, Errand::GoOn) => None,
+            Deed::Woke(place, Errand::Tick) if sends_heartbeats(&place, cluster) => {
+                Some(Deed::Woke(place, Errand::SendHeartbeats))
+            }
+            deed => Some(deed),
+        };
     }
     step.changed = event().filter_map(|record| changed(record, records, cluster)).collect();
     step
+}
+
+/// Returns whether the etcd member at `place` has just sent a heartbeat.
+fn sends_heartbeats(place: &Place, cluster: &Cluster) -> bool {
+    cluster.in_flight().any(|(_, _, packet)| {
+        let said = Said::of(&packet.payload);
+        packet.sent >= cluster.now()
+            && matches!(said, Said::Raft { kind: MessageType::MsgHeartbeat, .. })
+            && place_at(packet.from, cluster.places()) == *place
+    })
 }
 
 /// Whether a record tells of an entry of etcd's log that was committed.

@@ -344,7 +344,7 @@ fn the_record_is_read_to_its_end() {
     assert_eq!(page.stream.rows.len(), 20);
     assert_eq!(page.stream.current, page.stream.total.checked_sub(1));
     let mut query = StreamQuery { count: 20, ..StreamQuery::default() };
-    query.filter.text = "leads from term".into();
+    query.filter.text = "became leader in term".into();
     page.send(Intent::Stream(query));
     page.work();
     assert!((1..10).contains(&page.stream.total), "{}", page.stream.total);

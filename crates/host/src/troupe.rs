@@ -122,7 +122,7 @@ fn config(make: &Make, seed: u64) -> Result<Config, SmolStr> {
     };
     let network = if *has_network { "" } else { " cni=no" };
     if !(1..=Make::WORKERS_MAX).contains(workers) {
-        return Err(format_smolstr!("there are 1 to {} workers", Make::WORKERS_MAX));
+        return Err(format_smolstr!("it must have 1 to {} workers", Make::WORKERS_MAX));
     }
     let zones = if *zones > 1 { format!(" zones={zones}") } else { String::new() };
     let script = format!(

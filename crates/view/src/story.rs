@@ -121,6 +121,7 @@ pub enum Errand {
     SeeToNodes,
     Check,
     GoOn,
+    SendHeartbeats,
 }
 
 /// What a person can break or mend with their hands.

@@ -64,7 +64,7 @@ fn ends(cluster: &Cluster, summary: &Summary) -> Vec<Field> {
     vec![
         field("From", end(summary.from)),
         field("To", end(summary.to)),
-        field("Says", text(summary.said.to_string())),
+        field("Content", text(summary.said.to_string())),
     ]
 }
 

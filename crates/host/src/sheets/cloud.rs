@@ -113,9 +113,9 @@ fn programs(cluster: &Cluster, lang: Lang) -> Block {
 fn calls(cloud: &Cloud, lang: Lang) -> Block {
     let rows = Calls::ALL.map(|(word, calls)| {
         let error = match calls {
-            Calls::Instances => "this type is sold out; try again later",
+            Calls::Instances => "insufficient capacity; try again later",
             Calls::Deletes => "internal error; try again later",
-            _ => "quota exceeded; ask for a higher one",
+            _ => "quota exceeded; request an increase",
         };
         let (state, button) = match cloud.failure(calls) {
             Some(error) => (

@@ -91,7 +91,7 @@ fn use_is_shown_beside_requests_and_limits() {
     check(
         &session,
         &Topic::Work(ObjectId::node("worker-1").into()),
-        &["containerd", "peak use 1500m"],
+        &["containerd", "peak usage 1500m"],
     );
     check(
         &session,
@@ -109,7 +109,7 @@ fn the_cloud_shows_what_is_paid_for() {
     check(
         &session,
         &Topic::Cloud,
-        &["$0.1000 an hour", "203.0.113.10", "1/2", "cloud start node-2"],
+        &["$0.1000 per hour", "203.0.113.10", "1/2", "cloud start node-2"],
     );
 }
 
@@ -133,5 +133,5 @@ wait 20s",
     check(&session, &of("Service", "web"), &["quota exceeded", "or use a NodePort"]);
     session.execute(Command::Type { line: "cloud ok".into() });
     session.play(session.cluster().now() + orrery_sim::Duration::from_secs(60), u64::MAX);
-    check(&session, &of("Service", "web"), &["!What to do"]);
+    check(&session, &of("Service", "web"), &["!How to fix it"]);
 }

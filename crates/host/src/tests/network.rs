@@ -44,7 +44,7 @@ fn twenty_requests_spread_over_the_pods_of_a_service() {
     assert!(got.iter().all(|got| *got > 0), "{got:?}");
     let [request] = &page.network.requests[..] else { panic!("{:#?}", page.network.requests) };
     assert_eq!(Lang::En.asks(&request.from, &request.to), "shop → web");
-    assert_eq!(Lang::En.outcome(request), "20 requests, all answered");
+    assert_eq!(Lang::En.outcome(request), "20 requests, all succeeded");
 }
 
 #[test]
@@ -55,8 +55,8 @@ fn a_request_is_walked_hop_by_hop_and_its_rule_is_marked() {
     page.send(Intent::Select(Some(Subject::Request(request))));
     let steps = told(&page);
     assert_eq!(steps.len(), 4, "{steps:#?}");
-    assert!(steps[0].starts_with("CoreDNS finds web.default"), "{steps:#?}");
-    assert!(steps[3].ends_with("answers with 200"), "{steps:#?}");
+    assert!(steps[0].starts_with("CoreDNS resolves web.default"), "{steps:#?}");
+    assert!(steps[3].ends_with("responds with 200 OK"), "{steps:#?}");
     // Three of them are seen from one position, and yet they are four.
     let mut stands = Vec::new();
     for back in [true, true, true, false, false, false] {
@@ -94,7 +94,7 @@ fn whoever_asks_a_service_without_pods_learns_why_and_what_mends_it() {
     assert_eq!(en, "Service web selects app=wbe, and no pod has that label");
     assert!(ko.contains("app=wbe"), "{ko}");
     page.send(Intent::Select(Some(Subject::Request(request.id))));
-    assert_eq!(told(&page).last().unwrap(), &format!("No answer: {en}"));
+    assert_eq!(told(&page).last().unwrap(), &format!("Request failed: {en}"));
     assert_eq!(page.network.way.as_ref().unwrap().stopped, Some(Station::Rules));
     page.apply("caller");
     page.play(3);
@@ -124,6 +124,8 @@ spec:
     assert!(!refused.is_empty() && refused.iter().all(|who| who == "shop"), "{refused:?}");
     page.send(Intent::Select(Some(Subject::Request(page.network.requests[0].id))));
     assert_eq!(page.network.way.as_ref().unwrap().stopped, Some(Station::Goal));
+    let blocked = "NetworkPolicy web-from-cart blocked the connection: no ingress rule for web-";
+    assert!(told(&page).iter().any(|step| step.contains(blocked)), "{:#?}", told(&page));
 }
 
 #[test]

@@ -8,7 +8,7 @@ words! {
     app_name = "Orrery", "Orrery";
     skip_to_map = "Skip to the cluster", "클러스터로 바로 가기";
     views = "Views", "보기";
-    view_placement = "Placement", "배치";
+    view_placement = "Placement", "파드 배치";
     view_objects = "Objects", "오브젝트";
     break_something = "Break something", "장애 주입";
     switch_language = "한국어로 보기", "View in English";
@@ -22,7 +22,7 @@ words! {
     panel_stage = "Cluster", "클러스터";
     panel_editor = "YAML", "YAML";
     panel_terminal = "Terminal", "터미널";
-    panel_record = "Record", "기록";
+    panel_record = "Activity", "동작 로그";
     panel_inspector = "Details", "상세 정보";
     close = "Close", "닫기";
     cancel = "Cancel", "취소";
@@ -30,62 +30,63 @@ words! {
     copy = "Copy", "복사";
     copied = "Copied", "복사됨";
     download = "Download", "다운로드";
-    portable = "Take it to a real cluster", "클러스터 내보내기와 가져오기";
-    portable_title = "To a real cluster, and from one", "실제 클러스터로 내보내기, 가져오기";
-    portable_out = "Take this cluster with you", "이 클러스터 내보내기";
+    portable = "Export or import a cluster", "클러스터 내보내기와 가져오기";
+    portable_title = "Export and import", "내보내기와 가져오기";
+    portable_out = "Export this cluster", "이 클러스터 내보내기";
     portable_out_note =
-        "A script for your own machine: it makes the same nodes with kind and applies \
-         your objects. The commands you typed are listed at its end.",
+        "A script for your own machine. It creates the same nodes with kind and applies your \
+         objects. Your commands are listed at the end.",
         "내 컴퓨터에서 실행할 스크립트입니다. kind로 같은 노드를 만들고 오브젝트를 적용합니다. \
          입력한 명령은 끝에 주석으로 들어 있습니다.";
-    portable_in = "Bring a real cluster here", "실제 클러스터 가져오기";
+    portable_in = "Import a real cluster", "실제 클러스터 가져오기";
     portable_in_note =
-        "Paste what kubectl prints. If there are nodes in it, a new cluster of those nodes \
-         replaces this one. Pods that controllers will make again are left out.",
-        "kubectl의 출력을 붙여 넣으세요. 노드가 들어 있으면 그 노드로 구성한 새 클러스터로 바뀝니다. \
-         컨트롤러가 다시 만들 파드는 제외합니다.";
+        "Paste the output of kubectl. If it includes nodes, a new cluster with those nodes \
+         replaces this one. Pods that controllers will recreate are skipped.",
+        "kubectl의 출력을 붙여 넣으세요. 노드가 들어 있으면 그 노드로 구성한 새 클러스터로 \
+         바뀝니다. 컨트롤러가 다시 만들 파드는 제외합니다.";
     portable_import = "Import", "가져오기";
     completions = "Completions", "자동 완성 후보";
     resize_left = "Width of the editor panel", "편집기 패널 너비";
     resize_right = "Width of the details panel", "상세 정보 패널 너비";
     resize_console = "Height of the terminal", "터미널 높이";
-    notices = "Notices", "알림";
+    notices = "Notifications", "알림";
     dismiss = "Dismiss", "닫기";
     nothing_selected = "Nothing selected", "선택한 항목 없음";
     nothing_selected_hint = "Click a pod, a node or a component to see why it is in this state.",
         "파드, 노드, 컴포넌트를 누르면 지금 상태가 된 이유를 볼 수 있습니다.";
     empty_cluster = "No pods yet", "아직 파드 없음";
-    empty_cluster_hint = "Apply a manifest and watch where its pods go.",
+    empty_cluster_hint = "Apply a manifest to see where its pods are scheduled.",
         "매니페스트를 적용하면 파드가 어느 노드에 배치되는지 볼 수 있습니다.";
     empty_cluster_action = "Run an example", "예제 실행";
     applied_paused = "Applied, but time is paused", "적용했지만 시간이 멈춰 있습니다";
     applied_paused_hint = "Press Play to watch the pods start, or step through every message.",
         "재생을 누르면 파드가 노드에 배치됩니다. 메시지를 한 단계씩 따라갈 수도 있습니다.";
-    nothing_ahead = "Nothing like that is due, so time did not move", "예정된 항목이 없어 시간이 그대로입니다";
+    nothing_ahead = "No such event is pending, so time did not advance",
+        "예정된 이벤트가 없어 시간이 진행되지 않았습니다";
     keys_title = "Keyboard", "키보드 단축키";
     keys_switch = "Single-key shortcuts", "한 글자 단축키 사용";
-    keys_scope = "They work while the cluster or the timeline has the focus.",
+    keys_scope = "They work while the cluster or the timeline has focus.",
         "클러스터나 타임라인에 포커스가 있을 때 동작합니다.";
     key_play = "Play or pause", "재생, 일시 중지";
     key_step = "Step back or forward", "한 단계 뒤로, 앞으로";
     key_seek = "On the timeline: 1 s back or forward (Shift: 10 s)",
         "타임라인에서 1초 뒤로, 앞으로(Shift: 10초)";
-    key_map = "On the cluster: move", "클러스터에서 이동";
+    key_map = "On the cluster: move focus", "클러스터에서 이동";
     key_slower = "Slower or faster", "느리게, 빠르게";
-    key_ends = "Start, now", "처음, 현재";
-    key_tenths = "That tenth of the history", "전체 이력의 n/10 지점";
+    key_ends = "Jump to start or now", "처음, 현재";
+    key_tenths = "Jump to 0–90%", "0~90% 지점으로 이동";
     key_marker = "Previous or next marker", "이전 마커, 다음 마커";
     key_zoom = "Zoom or pan the timeline", "타임라인 확대, 이동";
     key_details = "Select", "선택";
     key_menu = "Actions", "작업 메뉴";
-    key_help = "This sheet", "이 도움말";
+    key_help = "This help", "이 도움말";
     key_leave = "Leave the editor or the terminal", "편집기나 터미널에서 나가기";
     large_text = "Larger text, for projectors", "큰 글씨(프로젝터용)";
     about =
-        "A clockwork Kubernetes: this page simulates a whole cluster, and the same steps always \
-         give the same result. Nothing leaves your browser.",
-        "시계처럼 정확하게 돌아가는 쿠버네티스입니다. 이 페이지가 클러스터 전체를 시뮬레이션하며, 같은 \
-         순서로 조작하면 항상 같은 결과가 나옵니다. 데이터는 브라우저 밖으로 나가지 않습니다.";
+        "This page simulates a whole Kubernetes cluster. It is deterministic: the same steps \
+         always give the same result. Nothing leaves your browser.",
+        "이 페이지는 쿠버네티스 클러스터 전체를 시뮬레이션합니다. 같은 순서로 조작하면 항상 같은 \
+         결과가 나옵니다. 데이터는 브라우저 밖으로 나가지 않습니다.";
 }
 
 phrases! {
@@ -100,12 +101,12 @@ phrases! {
     /// What was read of a real cluster, and what was left out of it.
     imported(it: Imported) =
         format!(
-            "Imported {} objects and {} nodes. Left out: {} that controllers will make again, {} \
-             that every cluster has.",
+            "Imported {} objects and {} nodes. Skipped: {} that controllers will recreate, {} \
+             built-in.",
             it.objects, it.nodes, it.owned, it.other
         ),
         format!(
-            "오브젝트 {}개와 노드 {}개를 가져왔습니다. 컨트롤러가 다시 만들 {}개와 모든 클러스터에 있는 \
+            "오브젝트 {}개와 노드 {}개를 가져왔습니다. 컨트롤러가 다시 만들 {}개와 기본 오브젝트 \
              {}개는 제외했습니다.",
             it.objects, it.nodes, it.owned, it.other
         );

@@ -9,12 +9,12 @@ use super::{Lang, phrases, words};
 
 words! {
     compare_with = "Compare with", "비교 대상";
-    compare_title = "Two branches side by side", "두 브랜치 비교";
-    compare_end = "End the comparison", "비교 종료";
-    compare_waits = "The other branch is being played up to this moment.",
+    compare_title = "Branch comparison", "두 브랜치 비교";
+    compare_end = "End comparison", "비교 종료";
+    compare_waits = "Replaying the other branch up to this time.",
         "다른 브랜치를 이 시점까지 재생하는 중입니다.";
-    compare_what = "What differs", "다른 항목";
-    not_there = "not there", "없음";
+    compare_what = "Differences", "차이점";
+    not_there = "absent", "없음";
     runs = "running", "실행 중";
 }
 
@@ -22,21 +22,21 @@ phrases! {
     /// How much differs between two branches, and when.
     compared(differing: usize, at: &str) =
         match differing {
-            0 => format!("At {at} both are the same."),
-            1 => format!("At {at} one thing differs."),
-            _ => format!("At {at} {differing} things differ."),
+            0 => format!("No differences at {at}."),
+            1 => format!("1 difference at {at}."),
+            _ => format!("{differing} differences at {at}."),
         },
         match differing {
             0 => format!("{at}에는 두 브랜치가 같습니다."),
-            _ => format!("{at}에 서로 다른 항목이 {differing}개 있습니다."),
+            _ => format!("{at}에 차이가 {differing}개 있습니다."),
         };
     /// Where two branches part.
-    parted_at(at: &str) = format!("They part at {at}"), format!("{at}에 갈라짐");
+    parted_at(at: &str) = format!("Diverged at {at}"), format!("{at}에 분기");
     /// How much is the same on both.
     compared_same(same: usize) =
         match same {
-            1 => "One other thing is the same on both.".to_string(),
-            _ => format!("{same} other things are the same on both."),
+            1 => "1 other item is identical.".to_string(),
+            _ => format!("{same} other items are identical."),
         },
         format!("나머지 {same}개는 두 브랜치에서 같습니다.");
 }
@@ -46,7 +46,7 @@ impl Lang {
     pub const fn sign(self, sign: Sign) -> &'static str {
         match (self, sign) {
             (Self::En, Sign::Only) => "only on this branch",
-            (Self::En, Sign::Differs) => "different on the other one",
+            (Self::En, Sign::Differs) => "differs on the other branch",
             (Self::Ko, Sign::Only) => "이 브랜치에만 있음",
             (Self::Ko, Sign::Differs) => "다른 브랜치와 상태가 다름",
         }

@@ -10,22 +10,21 @@ phrases! {
 
 fn in_english(trouble: &Trouble) -> String {
     match trouble {
-        Trouble::Mistakes(mistakes) => told("The script has mistakes", mistakes),
-        Trouble::Cut(lines) => format!(
-            "The end of this link is missing. {lines} lines could be read; your cluster is as it was."
-        ),
-        Trouble::Damaged => "This link is damaged. Your cluster is as it was.".to_owned(),
-        Trouble::Newer(form) => {
-            format!("This link was written by a newer version (form {form}), which can open it.")
+        Trouble::Mistakes(mistakes) => told("The script has errors", mistakes),
+        Trouble::Cut(lines) => {
+            format!("This link is truncated after {lines} lines. Your cluster is unchanged.")
         }
-        Trouble::NoExample(name) => format!("There is no example {name}."),
-        Trouble::TooLong => "There is more in it than can be opened here.".to_owned(),
+        Trouble::Damaged => "This link is corrupt. Your cluster is unchanged.".to_owned(),
+        Trouble::Newer(form) => {
+            format!("This link needs a newer version of Orrery (format {form}).")
+        }
+        Trouble::NoExample(name) => format!("Example {name} was not found."),
+        Trouble::TooLong => "This is too large to open.".to_owned(),
         Trouble::OtherRecord(version) => format!(
-            "This was kept with version {version}. This version plays it too, but some things went \
-             differently."
+            "This was saved with version {version}. It replays here, but some results differ."
         ),
-        Trouble::NoSuchCluster(why) => format!("There is no such cluster: {why}."),
-        Trouble::Stopped => "Stopped. Your cluster is as it was.".to_owned(),
+        Trouble::NoSuchCluster(why) => format!("Cannot create the cluster: {why}."),
+        Trouble::Stopped => "Canceled. Your cluster is unchanged.".to_owned(),
     }
 }
 
@@ -44,7 +43,7 @@ fn in_korean(trouble: &Trouble) -> String {
         Trouble::OtherRecord(version) => format!(
             "{version} 버전에서 저장한 내용입니다. 이 버전에서도 재생되지만 일부 결과가 다릅니다."
         ),
-        Trouble::NoSuchCluster(why) => format!("만들 수 없는 클러스터입니다. {why}"),
+        Trouble::NoSuchCluster(why) => format!("클러스터를 만들 수 없습니다. {why}"),
         Trouble::Stopped => "중단했습니다. 기존 클러스터는 그대로입니다.".to_owned(),
     }
 }

@@ -6,29 +6,29 @@ use crate::network::{Column, Deserted, Freshness, Outcome, RequestRow, SENT, Whe
 
 words! {
     view_network = "Network", "네트워크";
-    network_callers = "Callers", "요청하는 파드";
-    network_rules = "Rules on the node", "노드의 규칙";
-    network_rules_hint = "what kube-proxy wrote", "kube-proxy가 작성";
+    network_callers = "Clients", "클라이언트";
+    network_rules = "Node rules", "노드의 규칙";
+    network_rules_hint = "written by kube-proxy", "kube-proxy가 작성";
     network_services = "Services", "서비스";
     network_requests = "Requests", "요청";
     network_empty = "No Services yet", "아직 서비스 없음";
     network_empty_hint =
-        "A Service gives pods one name and one address. This example brings one, and a pod that \
-         calls it.",
-        "서비스를 만들면 여러 파드를 이름 하나, 주소 하나로 부를 수 있습니다. 이 예제는 서비스와 그 서비스를 \
-         호출할 파드를 만듭니다.";
-    network_no_requests = "Nobody has asked anybody yet.", "아직 보낸 요청이 없습니다.";
+        "A Service gives a set of pods one DNS name and IP. This example creates a Service and a \
+         client pod.",
+        "서비스는 여러 파드에 DNS 이름과 IP 하나를 제공합니다. 이 예제는 서비스와 클라이언트 \
+         파드를 만듭니다.";
+    network_no_requests = "No requests yet.", "아직 보낸 요청이 없습니다.";
     network_filter = "Find a Service", "서비스 찾기";
-    anyone_may_call = "anyone may call", "누구나 호출 가능";
-    everyone_else = "everyone else", "그 외 모두";
-    nobody_may_call = "nobody may call", "아무도 호출할 수 없음";
-    gets_no_requests = "gets no requests", "요청을 받지 않음";
-    rule_hit = "hit", "적용됨";
-    rules_printed = "Rules that were hit", "적용된 규칙 원문";
+    anyone_may_call = "all allowed", "모두 허용";
+    everyone_else = "all others", "그 외 모두";
+    nobody_may_call = "all denied", "모두 차단";
+    gets_no_requests = "gets no traffic", "트래픽을 받지 않음";
+    rule_hit = "matched", "일치";
+    rules_printed = "Matched rules", "일치한 규칙 원문";
     rules_none = "no rules", "규칙 없음";
     rules_same = "up to date", "최신 상태";
-    request_way = "The way of the request", "요청 경로";
-    no_rule_leads_on = "no rule leads on", "보낼 곳이 없음";
+    request_way = "Request path", "요청 경로";
+    no_rule_leads_on = "no destination", "대상 없음";
 }
 
 phrases! {
@@ -39,11 +39,11 @@ phrases! {
         if count == 1 { "1 request".to_string() } else { format!("{count} requests") },
         format!("요청 {count}개");
     /// Whom a policy turned away.
-    turned_away(who: &str) = format!("{who} turned away"), format!("{who} 거부됨");
+    turned_away(who: &str) = format!("{who} blocked"), format!("{who} 차단됨");
     /// What the rules chose.
     rules_pick(ip: &str) = format!("picks {ip}"), format!("{ip} 선택");
     /// The rules of a node, as a heading.
-    rules_of_node(node: &str) = format!("Rules of {node}"), format!("{node}의 규칙");
+    rules_of_node(node: &str) = format!("Rules on {node}"), format!("{node}의 규칙");
     /// Pods for which there is no room.
     more_pods(count: usize) =
         if count == 1 { "1 more pod".to_string() } else { format!("{count} more pods") },
@@ -87,14 +87,14 @@ impl Lang {
     pub fn deserted(self, why: &Deserted) -> String {
         match (self, why) {
             (Self::En, Deserted::NoPods(labels)) => {
-                format!("It selects {labels}, and no pod has that label.")
+                format!("No pod matches the selector {labels}.")
             }
             (Self::Ko, Deserted::NoPods(labels)) => {
-                format!("레이블이 {labels}인 파드를 찾지만, 그런 파드가 없습니다.")
+                format!("셀렉터({labels})와 일치하는 파드가 없습니다.")
             }
-            (Self::En, Deserted::Waits) => "Its pods do not run yet.".to_string(),
+            (Self::En, Deserted::Waits) => "Its pods are not running yet.".to_string(),
             (Self::Ko, Deserted::Waits) => "파드가 아직 실행되지 않았습니다.".to_string(),
-            (Self::En, Deserted::SelectsNothing) => "It selects no pods.".to_string(),
+            (Self::En, Deserted::SelectsNothing) => "It has no selector.".to_string(),
             (Self::Ko, Deserted::SelectsNothing) => "셀렉터가 없습니다.".to_string(),
         }
     }
@@ -102,18 +102,18 @@ impl Lang {
     /// What became of some requests.
     pub fn outcome(self, row: &RequestRow) -> String {
         let one = match (self, &row.outcome) {
-            (Self::En, Outcome::UnderWay) => "under way".to_string(),
+            (Self::En, Outcome::UnderWay) => "in flight".to_string(),
             (Self::Ko, Outcome::UnderWay) => "진행 중".to_string(),
-            (Self::En, Outcome::Answered(took)) => format!("answered in {}", span(*took)),
+            (Self::En, Outcome::Answered(took)) => format!("succeeded in {}", span(*took)),
             (Self::Ko, Outcome::Answered(took)) => format!("{} 만에 응답", span(*took)),
-            (Self::En, Outcome::Refused(code)) => format!("answered with {code}"),
-            (Self::Ko, Outcome::Refused(code)) => format!("코드 {code}번으로 응답"),
+            (Self::En, Outcome::Refused(code)) => format!("HTTP {code}"),
+            (Self::Ko, Outcome::Refused(code)) => format!("HTTP {code}"),
             (_, Outcome::Failed(why)) => why[self as usize].to_string(),
         };
         match (self, row.count, row.failed) {
             (_, 1, _) => one,
-            (Self::En, count, 0) if row.is_answered() => format!("{count} requests, all answered"),
-            (Self::Ko, count, 0) if row.is_answered() => format!("요청 {count}개, 모두 응답"),
+            (Self::En, count, 0) if row.is_answered() => format!("{count} requests, all succeeded"),
+            (Self::Ko, count, 0) if row.is_answered() => format!("요청 {count}개, 모두 성공"),
             (Self::En, count, 0) => format!("{count} requests, {one}"),
             (Self::Ko, count, 0) => format!("요청 {count}개, {one}"),
             (Self::En, count, failed) if failed == count => format!("{count} requests: {one}"),
@@ -127,7 +127,7 @@ impl Lang {
     pub fn rule_when(self, when: &When) -> String {
         match (self, when) {
             (Self::En, When::To(ip, port)) => format!("to {ip}, port {port}"),
-            (Self::Ko, When::To(ip, port)) => format!("{ip}의 {port}번 포트로 가면"),
+            (Self::Ko, When::To(ip, port)) => format!("목적지 {ip}, 포트 {port}"),
             (Self::En, When::OneIn(of)) => format!("1 in {of}"),
             (Self::Ko, When::OneIn(of)) => format!("{of}분의 1"),
             (Self::En, When::OneInOfRest(of)) => format!("1 in {of} of the rest"),
@@ -167,8 +167,8 @@ mod tests {
             assert_eq!((Lang::En.outcome(&row), Lang::Ko.outcome(&row)), (en.into(), ko.into()));
         };
         let answered = || Outcome::Answered(Duration::from_millis(2));
-        check(row(1, 0, answered()), "answered in 2 ms", "2 ms 만에 응답");
-        check(row(20, 0, answered()), "20 requests, all answered", "요청 20개, 모두 응답");
+        check(row(1, 0, answered()), "succeeded in 2 ms", "2 ms 만에 응답");
+        check(row(20, 0, answered()), "20 requests, all succeeded", "요청 20개, 모두 성공");
         let failed = || {
             Outcome::Failed(
                 ["node-2 does not answer", "node-2가 응답하지 않습니다"].map(Into::into),

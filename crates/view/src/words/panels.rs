@@ -10,8 +10,8 @@ words! {
     editor_label = "Manifest", "매니페스트";
     apply = "Apply", "적용";
     not_checked_yet = "Not checked yet", "검사 대기 중";
-    no_problems = "No problems", "문제 없음";
-    problems = "Problems", "문제";
+    no_problems = "No errors", "오류 없음";
+    problems = "Errors and warnings", "오류와 경고";
     severity_error = "error", "오류";
     severity_warning = "warning", "경고";
     severity_note = "note", "참고";
@@ -20,13 +20,13 @@ words! {
     terminal_output = "Terminal output", "터미널 출력";
     terminal_input = "Command", "명령";
     terminal_hint = "Try kubectl get pods -o wide", "예: kubectl get pods -o wide";
-    terminal_logged_in = "exit logs out", "로그아웃하려면 exit";
-    terminal_in_container = "a shell in the container; exit leaves it", "컨테이너 셸, 종료하려면 exit";
+    terminal_logged_in = "type exit to log out", "로그아웃하려면 exit";
+    terminal_in_container = "container shell; type exit to leave", "컨테이너 셸, 종료하려면 exit";
     terminal_reads = "Ctrl+D ends the input", "입력을 끝내려면 Ctrl+D";
     terminal_busy = "running; Ctrl+C stops it", "실행 중, 중단하려면 Ctrl+C";
-    record = "Record", "기록";
-    record_search = "Search the record", "기록 검색";
-    record_empty = "Nothing matches", "일치하는 기록 없음";
+    record = "Activity", "동작 로그";
+    record_search = "Search activity", "동작 로그 검색";
+    record_empty = "No matches", "일치하는 항목 없음";
     record_empty_hint = "Try fewer filters.", "필터를 줄여 보세요.";
     record_clear = "Clear filters", "필터 초기화";
     record_all_hosts = "all hosts", "모든 호스트";
@@ -42,34 +42,34 @@ words! {
     tab_events = "Events", "이벤트";
     tab_logs = "Logs", "로그";
     no_logs = "Only pods that have started have logs.", "로그는 시작된 파드에만 있습니다.";
-    follow_command = "Follow this command", "이 명령 따라가기";
+    follow_command = "Trace this command", "이 명령 추적";
     step_before = "Back", "이전";
     step_next = "Next", "다음";
-    made_so_far = "Made so far", "지금까지 생성된 오브젝트";
+    made_so_far = "Created so far", "지금까지 생성된 오브젝트";
     queues = "Queues", "큐";
-    queues_empty = "Nothing waits", "대기 중인 항목 없음";
-    did_last = "What it did last", "최근 작업";
+    queues_empty = "All queues are empty", "대기 중인 항목 없음";
+    did_last = "Recent activity", "최근 작업";
     led_to_this = "What led to this", "이렇게 된 과정";
-    how_it_came_in = "From the request to the store", "요청이 저장되기까지";
+    how_it_came_in = "From request to storage", "요청이 저장되기까지";
     passed_unchanged = "passed", "통과";
     stage_authentication = "Authentication", "인증";
     stage_audit = "Audit", "감사";
     stage_fairness = "Priority and fairness", "API 우선순위 및 공정성";
     stage_authorization = "Authorization", "인가";
-    stage_mutating = "Mutating admission", "변형 어드미션";
+    stage_mutating = "Mutating admission", "Mutating 어드미션";
     stage_validation = "Validation", "유효성 검사";
-    stage_validating = "Validating admission", "검증 어드미션";
+    stage_validating = "Validating admission", "Validating 어드미션";
     stage_storage = "Storage", "저장";
-    scores = "Scores of the nodes", "노드별 점수";
+    scores = "Node scores", "노드별 점수";
     score_node = "node", "노드";
     score_total = "total", "합계";
-    score_chosen = "chosen", "선택됨";
+    score_chosen = "selected", "선택됨";
     no_events = "No events", "이벤트 없음";
-    no_events_hint = "Components report here what they did with this object.",
-        "컴포넌트가 이 오브젝트에 한 일이 여기에 표시됩니다.";
-    no_causes = "It has been there from the start.", "클러스터가 시작될 때부터 있었습니다.";
+    no_events_hint = "Events that components report about this object appear here.",
+        "컴포넌트가 이 오브젝트에 대해 보고한 이벤트가 표시됩니다.";
+    no_causes = "It has existed since the cluster started.", "클러스터가 시작될 때부터 있었습니다.";
     no_yaml = "Only API objects have YAML.", "YAML은 API 오브젝트에만 있습니다.";
-    is_gone = "It does not exist at this moment.", "이 시점에는 존재하지 않습니다.";
+    is_gone = "It does not exist at this point in time.", "이 시점에는 존재하지 않습니다.";
     objects_tree = "Objects by owner", "소유 관계별 오브젝트";
     cluster_scope = "Cluster", "클러스터";
     objects_empty = "No objects yet", "아직 오브젝트 없음";
@@ -82,7 +82,7 @@ phrases! {
         format!("메시지 {count}개");
     /// How much there is in a queue.
     queue_load(waiting: usize, working: usize) =
-        format!("{waiting} waiting, {working} in work"),
+        format!("{waiting} waiting, {working} in progress"),
         format!("대기 {waiting}개, 처리 중 {working}개");
     and_more(count: usize) = format!("and {count} more"), format!("외 {count}개");
     /// A place in the text.

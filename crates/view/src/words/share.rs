@@ -7,39 +7,39 @@ words! {
     share_title = "Share this cluster", "클러스터 공유";
     share_link = "Link", "링크";
     share_copy = "Copy link", "링크 복사";
-    share_refused = "The browser did not allow it. The link is selected, press Ctrl C.",
-        "브라우저가 복사를 막았습니다. 링크를 선택해 두었으니 Ctrl C를 누르세요.";
-    share_secrets = "There are Secrets in it, and whoever has the link can read them.",
+    share_refused = "The browser blocked copying. The link is selected: press Ctrl+C.",
+        "브라우저가 복사를 막았습니다. 링크를 선택해 두었으니 Ctrl+C를 누르세요.";
+    share_secrets = "This cluster contains Secrets. Anyone with the link can read them.",
         "시크릿이 들어 있습니다. 링크를 받은 사람은 누구나 읽을 수 있습니다.";
     share_opens_at = "Opens at", "시작 시점";
-    share_start = "The start", "처음";
+    share_start = "Start", "처음";
     share_language = "Language", "언어";
     share_theme = "Theme", "테마";
-    share_readers = "Reader’s", "읽는 사람대로";
-    share_light = "Light", "밝게";
-    share_dark = "Dark", "어둡게";
-    share_large = "Show it large", "크게 보기";
+    share_readers = "Auto", "자동";
+    share_light = "Light", "라이트";
+    share_dark = "Dark", "다크";
+    share_large = "Enlarge", "크게 보기";
     share_code = "QR code of the link", "링크의 QR 코드";
     share_no_code = "The link is too long for a QR code.", "링크가 길어 QR 코드로 만들 수 없습니다.";
-    share_embed = "Put it into a page", "페이지에 넣기";
+    share_embed = "Embed", "임베드";
     share_embed_title = "Kubernetes cluster", "쿠버네티스 클러스터";
-    share_shows = "Shows", "보이는 것";
+    share_shows = "Panels", "표시할 패널";
     share_time = "Time", "시간";
     share_slides = "Slides", "슬라이드";
-    share_picture = "Take a picture", "그림으로 저장";
+    share_picture = "Save as image", "이미지로 저장";
     share_film = "Animation", "애니메이션";
     share_from = "from (s)", "시작(초)";
     share_to = "to (s)", "끝(초)";
-    share_filming = "Filming…", "만드는 중…";
+    share_filming = "Rendering…", "만드는 중…";
 }
 
 phrases! {
     /// The moment at which whoever opens the link will stand.
-    share_moment(moment: &str) = format!("This moment, {moment}"), format!("지금, {moment}");
+    share_moment(moment: &str) = format!("Now, {moment}"), format!("지금, {moment}");
     /// How long the link is, and what is in it.
     share_holds(letters: usize, commands: usize, files: usize) =
         format!(
-            "{letters} characters. They hold all you did here: {}, {}.",
+            "{letters} characters. The link holds your whole session: {}, {}.",
             count(commands, "command"),
             count(files, "file")
         ),
@@ -50,7 +50,7 @@ phrases! {
         );
     /// The link is too long for some.
     share_long(letters: usize) =
-        format!("{letters} characters: chat programs may cut it off."),
+        format!("{letters} characters: chat apps may truncate it."),
         format!("{letters}자입니다. 메신저에서 잘릴 수 있습니다.");
 }
 

@@ -15,7 +15,7 @@ words! {
     role_leader = "leader", "리더";
     role_follower = "follower", "팔로워";
     role_candidate = "candidate", "후보";
-    role_pre_candidate = "pre-candidate", "예비 후보";
+    role_pre_candidate = "pre-candidate", "사전 후보";
     duty_active = "active", "활성";
     duty_standby = "standby", "대기";
     part_down = "down", "중지됨";
@@ -25,8 +25,8 @@ words! {
     cordoned = "cordoned", "스케줄 불가";
     balancer = "load balancer", "로드 밸런서";
     you = "kubectl", "kubectl";
-    unscheduled = "Waiting for a node", "배치 대기";
-    unscheduled_none = "No pods are waiting", "배치 대기 중인 파드 없음";
+    unscheduled = "Unscheduled", "스케줄링 대기";
+    unscheduled_none = "No unscheduled pods", "스케줄링 대기 중인 파드 없음";
     cut = "cut", "끊김";
     term = "term", "임기";
     commit = "commit", "커밋";
@@ -40,8 +40,9 @@ words! {
     hand_scale = "Scale…", "스케일 조정…";
     hand_delete_pod = "Delete pod", "파드 삭제";
     hand_delete = "Delete", "삭제";
-    hand_heal_all = "Repair everything", "모두 복구";
-    hand_heal_all_hint = "start what is off, reconnect what is cut", "꺼진 것은 시작, 끊긴 링크는 연결";
+    hand_heal_all = "Clear all faults", "모두 복구";
+    hand_heal_all_hint = "start stopped hosts, reconnect links",
+        "중지된 호스트 시작, 끊긴 링크 연결";
     menu_nodes = "Workers", "워커";
     menu_masters = "Masters", "마스터";
     menu_links = "Links", "링크";
@@ -54,7 +55,7 @@ words! {
 phrases! {
     /// The name of a pod for assistive technology.
     pod_name(name: &str, status: &str, owner: &str) =
-        format!("Pod {name}, {status}, of {owner}"),
+        format!("Pod {name}, {status}, owned by {owner}"),
         format!("파드 {name}, {status}, 소유자 {owner}");
     /// The name of a worker for assistive technology.
     worker_name(name: &str, status: &str, pods: usize) =
@@ -88,7 +89,7 @@ phrases! {
     hand_restart(host: &str) = format!("Restart {host}"), format!("{host} 재시작");
     /// Cuts a host off.
     hand_isolate(host: &str) =
-        format!("Disconnect {host} from everyone"),
+        format!("Isolate {host} from the network"),
         format!("{host} 네트워크 격리");
     /// Cuts a link.
     hand_cut(a: &str, b: &str) =
@@ -102,8 +103,8 @@ phrases! {
     pods_live(counts: &str) = format!("Pods: {counts}"), format!("파드 {counts}");
     /// What the live region says of a pod that waits for a node.
     waiting_live(name: &str, message: &str) =
-        format!("{name} has no node: {message}"),
-        format!("{} 배치 대기 중입니다. {message}", Josa::Topic.join(name));
+        format!("{name} is unscheduled: {message}"),
+        format!("{} 스케줄링 대기 중입니다. {message}", Josa::Topic.join(name));
 }
 
 impl Lang {

@@ -7,33 +7,33 @@ words! {
     time_bar = "Time", "시간";
     play = "Play", "재생";
     pause = "Pause", "일시 중지";
-    to_start = "To the start", "처음으로";
-    to_now = "To now", "현재로";
+    to_start = "Jump to start", "처음으로";
+    to_now = "Jump to now", "현재로";
     back_to_now = "Back to now", "현재로 돌아가기";
     step_back = "Step back", "한 단계 뒤로";
     step_forward = "Step forward", "한 단계 앞으로";
     step_by = "Step by", "이동 단위";
     grain_message = "message", "메시지";
     grain_write = "write", "쓰기";
-    grain_action = "action", "동작";
+    grain_action = "action", "컨트롤러 동작";
     grain_tick = "tick", "틱";
-    grain_tick_hint = "One tick of the clock of an etcd member", "etcd 멤버의 시계 1틱";
-    grain_phase = "phase", "단계";
+    grain_tick_hint = "One Raft tick of an etcd member", "etcd 멤버의 Raft 틱 1회";
+    grain_phase = "phase", "페이즈";
     grain_phase_hint = "One phase of a member (persist, send, apply), without heartbeats",
-        "멤버의 처리 단계 1개(저장, 전송, 적용), 하트비트 제외";
+        "멤버의 처리 페이즈 1개(저장, 전송, 적용), 하트비트 제외";
     grain_term = "term", "임기";
     grain_term_hint = "The next change of a member's role or term", "멤버의 역할이나 임기가 바뀔 때까지";
     grain_message_hint = "One message delivered, or one timer", "메시지 전달 1회 또는 타이머 만료 1회";
     grain_write_hint = "One write to the API: a new revision", "API 쓰기 1회(새 리비전)";
     grain_action_hint = "One action of a controller, the scheduler or a kubelet",
         "컨트롤러, 스케줄러, kubelet의 동작 1회";
-    grain_beat = "beat", "과정";
-    grain_beat_hint = "One step of the command's story", "명령이 처리되는 과정 1단계";
+    grain_beat = "step", "장면";
+    grain_beat_hint = "One step of the lesson or command trace", "레슨이나 명령 추적의 장면 1개";
     speed = "Speed", "속도";
-    lane_steps = "Beats", "과정";
-    true_scale = "True time", "실제 시간 간격으로";
-    even_scale = "Every beat equally wide", "과정마다 같은 간격으로";
-    lane_term = "Raft term", "Raft 임기";
+    lane_steps = "Steps", "장면";
+    true_scale = "Scale by time", "실제 시간 간격으로";
+    even_scale = "Space steps evenly", "장면마다 같은 간격으로";
+    lane_term = "Raft term", "임기(term)";
     lane_writes = "Writes", "쓰기";
     lane_scheduler = "Scheduler", "스케줄러";
     lane_ready = "Pods ready", "준비된 파드";
@@ -45,22 +45,22 @@ words! {
     lane_events = "Events", "이벤트";
     timeline = "Timeline", "타임라인";
     electing = "electing", "리더 선출 중";
-    old_future = "the future you left", "이전 브랜치";
+    old_future = "previous branch", "이전 브랜치";
     branch = "Branch", "브랜치";
     branch_main = "Original history", "원래 이력";
     zoom_in = "Zoom in", "확대";
     zoom_out = "Zoom out", "축소";
-    zoom_fit = "Whole history", "전체 보기";
+    zoom_fit = "Zoom to fit", "전체 보기";
     marker_command = "command", "명령";
     marker_fault = "fault", "장애";
     marker_leader = "new leader", "새 리더";
-    marker_trouble = "trouble", "문제";
+    marker_trouble = "unschedulable", "스케줄링 실패";
     state_playing = "Playing", "재생 중";
     state_paused = "Paused", "일시 중지됨";
     state_booting = "The cluster is starting", "클러스터 시작 중";
     commands_queued = "Waiting for the cluster to start…", "클러스터가 시작되면 실행됩니다…";
     engine_missing = "The cluster could not be loaded", "클러스터를 불러오지 못했습니다";
-    rewound_hint = "A change made here starts a branch; the old future is kept.",
+    rewound_hint = "A change here starts a new branch; the existing history is kept.",
         "여기서 변경하면 새 브랜치가 시작되고, 기존 이력은 그대로 남습니다.";
 }
 
@@ -84,12 +84,12 @@ phrases! {
         format!("{events} {} before now", if events == 1 { "event" } else { "events" }),
         format!("현재보다 이벤트 {events}개 전");
     /// The speed that is really reached.
-    speed_reached(speed: &str) = format!("reached {speed}"), format!("실제 {speed}");
+    speed_reached(speed: &str) = format!("actual {speed}"), format!("실제 {speed}");
     /// The progress of a long seek.
     seeking(percent: u8) = format!("Seeking, {percent} %"), format!("이동 중, {percent} %");
     /// A term and who leads in it.
     term_of(term: u64, leader: &str) =
-        format!("term {term}, {leader} leads"),
+        format!("term {term}, leader {leader}"),
         format!("임기 {term}, 리더 {leader}");
     /// Ready pods of wanted ones.
     ready_of(ready: u32, wanted: u32) =
@@ -99,6 +99,6 @@ phrases! {
     branch_number(number: u32) = format!("Branch {number}"), format!("브랜치 {number}");
     /// A branch that has just begun.
     branch_started(name: &str) =
-        format!("You changed the past: {name} begins here, the old future is kept."),
+        format!("You changed the past, so {name} starts here. The old history is kept."),
         format!("과거를 변경해 {} 시작되었습니다. 기존 이력은 그대로 남습니다.", Josa::Subject.join(name));
 }

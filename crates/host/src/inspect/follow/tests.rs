@@ -39,14 +39,14 @@ const WEB: (&str, u64) = ("kubectl create deploy web --image=nginx --replicas=2"
 #[test]
 fn what_comes_of_a_deployment() {
     let story = story(&[WEB]);
-    let expected = "kubectl asks the apiserver
-The apiserver on master-1 checks the request
+    let expected = "kubectl sends a request to the API server
+The API server on master-1 checks the request
 The etcd members agree to create Deployment web
 The Deployment controller creates ReplicaSet web-7957885594
 The ReplicaSet controller creates 2 Pods
-The scheduler finds nodes for 2 Pods
+The scheduler assigns 2 Pods to nodes
 The kubelets start 2 Pods
-The kubelets report that 2 Pods run";
+The kubelets report 2 Pods as Running";
     assert_eq!(told(&story), expected);
     let made = story.made.iter().map(|made| (made.first.kind.as_str(), made.count, made.step));
     assert_eq!(
@@ -63,9 +63,9 @@ The kubelets report that 2 Pods run";
 #[test]
 fn what_is_refused_ends_there_in_the_words_of_the_server() {
     let story = story(&[("kubectl run a --image=nginx -n nowhere", 5)]);
-    let expected = "kubectl asks the apiserver
-The apiserver on master-1 checks the request
-The apiserver on master-1 refuses";
+    let expected = "kubectl sends a request to the API server
+The API server on master-1 checks the request
+The API server on master-1 rejects it";
     assert_eq!(told(&story), expected);
     let last = story.steps.last().unwrap();
     assert!(last.is_trouble() && !story.goes_on);
@@ -75,14 +75,14 @@ The apiserver on master-1 refuses";
 #[test]
 fn what_comes_of_a_new_image() {
     let story = story(&[WEB, ("kubectl set image deploy/web nginx=nginx:1.21", 60)]);
-    let expected = "kubectl asks the apiserver
-The apiserver on master-2 checks the request
-The etcd members agree to change Deployment web
-The Deployment controller creates ReplicaSet web-6d8d7c8794 and changes 2 ReplicaSets
+    let expected = "kubectl sends a request to the API server
+The API server on master-2 checks the request
+The etcd members agree to update Deployment web
+The Deployment controller creates ReplicaSet web-6d8d7c8794 and updates 2 ReplicaSets
 The ReplicaSet controller creates 2 Pods and deletes 2 Pods
-The scheduler finds nodes for 2 Pods
+The scheduler assigns 2 Pods to nodes
 The kubelets start 2 Pods
-The kubelets report that 2 Pods run
+The kubelets report 2 Pods as Running
 The kubelets stop 2 Pods";
     assert_eq!(told(&story), expected);
 }
@@ -91,14 +91,14 @@ The kubelets stop 2 Pods";
 fn what_comes_of_a_node_that_is_switched_off() {
     let story = story(&[WEB, ("power off node-2", 400)]);
     let expected = "You stopped node-2
-The node lifecycle controller changes Node node-2
+The node lifecycle controller updates Node node-2
 The taint eviction controller deletes Pod coredns-8565d64c57-8qbhd
 The ReplicaSet controller creates Pod coredns-8565d64c57-tvs2g
-The Endpoints controller changes Endpoints kube-dns
-The EndpointSlice controller changes EndpointSlice kube-dns-ssjjb
-The scheduler chooses a node for the Pod: node-1
+The Endpoints controller updates Endpoints kube-dns
+The EndpointSlice controller updates EndpointSlice kube-dns-ssjjb
+The scheduler assigns the Pod to node-1
 The kubelet starts the Pod
-The kubelet reports that the Pod runs";
+The kubelet reports the Pod as Running";
     assert_eq!(told(&story), expected);
 }
 
@@ -111,40 +111,44 @@ fn a_request_of_a_pod_is_followed_on_its_way() {
     ];
     let story = story(&[&before[..], &[("kubectl exec box -- wget -qO- web", 5)]].concat());
     let steps = told(&story);
-    let way = ["CoreDNS finds web.default.svc.cluster.local at 10.", "send the packet to 10.244."];
-    let way = way.iter().chain(&["The packet reaches web-", "answers with 200"]);
+    let way =
+        ["CoreDNS resolves web.default.svc.cluster.local to 10.", "send the packet to 10.244."];
+    let way = way.iter().chain(&["The packet reaches web-", "responds with 200 OK"]);
     let way: Vec<_> = way.map(|hop| steps.find(hop).unwrap_or_else(|| panic!("{steps}"))).collect();
     assert!(way.is_sorted(), "{steps}");
     let lost = [&before[..], &[("kubectl exec box -- wget -qO- wbe", 5)]].concat();
     let lost = self::story(&lost);
-    assert!(told(&lost).ends_with("No answer: there is no Service wbe in namespace default"));
+    assert!(told(&lost).ends_with("Request failed: there is no Service wbe in namespace default"));
     let last = lost.steps.last().expect("it has steps");
     assert_eq!(
         plain(&Lang::Ko.step(&last.told)),
-        "응답 없음: 네임스페이스 default에 서비스 wbe가 없습니다"
+        "요청 실패: 네임스페이스 default에 서비스 wbe가 없습니다"
     );
 }
 
 #[test]
 fn what_only_asks_has_a_short_story() {
     let asks = story(&[("kubectl get pods", 5)]);
-    assert_eq!(told(&asks), "kubectl asks the apiserver\nThe apiserver on master-1 answers");
-    assert_eq!(told(&story(&[("echo hello", 5)])), "echo needs nobody for this");
+    assert_eq!(
+        told(&asks),
+        "kubectl sends a request to the API server\nThe API server on master-1 responds"
+    );
+    assert_eq!(told(&story(&[("echo hello", 5)])), "echo runs locally");
 }
 
 #[test]
 fn whoever_asks_is_named() {
     let proxy = ("kubectl proxy &", 1);
     let curl = story(&[proxy, ("curl -s localhost:8001/api/v1/namespaces", 5)]);
-    assert!(told(&curl).starts_with("curl asks the apiserver\n"), "{}", told(&curl));
+    assert!(told(&curl).starts_with("curl sends a request to the API server\n"), "{}", told(&curl));
     let etcdctl = story(&[("etcdctl get course --endpoints=master-2:2379", 5)]);
-    assert_eq!(told(&etcdctl), "etcdctl asks the member of etcd on master-2");
+    assert_eq!(told(&etcdctl), "etcdctl sends a request to etcd on master-2");
 }
 
 #[test]
 fn a_node_whose_cable_is_cut_is_written_off() {
     let told = told(&story(&[WEB, ("cut node-2 load-balancer", 60)]));
-    assert!(told.contains("The node lifecycle controller changes Node node-2"), "{told}");
+    assert!(told.contains("The node lifecycle controller updates Node node-2"), "{told}");
 }
 
 #[test]
@@ -153,7 +157,7 @@ fn a_program_that_fails_again_and_again_is_told_once() {
     let told = told(&story);
     assert!(
         told.contains("The kubelet starts the Pod\n")
-            && told.ends_with("Containers end 4 times, with exit code 1"),
+            && told.ends_with("Containers exit 4 times with code 1"),
         "{told}"
     );
 }
@@ -162,9 +166,9 @@ fn a_program_that_fails_again_and_again_is_told_once() {
 fn a_later_command_has_a_story_of_its_own() {
     let delete = ("kubectl delete pod --all --wait=false", 30);
     let ([first, _], both) = ([WEB, delete], story(&[WEB, delete]));
-    assert!(
-        told(&both).starts_with("kubectl asks the apiserver\nThe apiserver on master-2 checks")
-    );
+    assert!(told(&both).starts_with(
+        "kubectl sends a request to the API server\nThe API server on master-2 checks"
+    ));
     assert!(told(&both).contains("agree to delete 2 Pods"));
     let mut session = Session::new(Config::teaching(7));
     session.play(session.cluster().now() + Duration::from_secs(20), u64::MAX);
@@ -175,5 +179,5 @@ fn a_later_command_has_a_story_of_its_own() {
     let mut deployment = Following::new(&session, 0).unwrap();
     deployment.follow(&session);
     let steps = told(&deployment.view());
-    assert!(steps.ends_with("The kubelets report that 2 Pods run"), "{steps}");
+    assert!(steps.ends_with("The kubelets report 2 Pods as Running"), "{steps}");
 }

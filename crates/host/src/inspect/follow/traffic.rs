@@ -10,6 +10,7 @@ use orrery_cluster::{Component, Hop, Session, Trouble};
 use orrery_cni::{Refusal, Way};
 use orrery_sim::{HostId, RecordId};
 use orrery_view::telling::Beat;
+use orrery_view::words::Lang;
 use orrery_view::words::josa::Josa;
 
 /// How far back it is looked whether a hop came of the command.
@@ -71,30 +72,29 @@ impl Following {
 
 /// What a program decides about a request, in Korean. The English words are the record's own.
 fn chosen(verdict: &Verdict) -> SmolStr {
-    let subject = |word: &str| Josa::Subject.join(word);
     match verdict {
         Verdict::Leads(rule, service, to) => {
-            format_smolstr!("{} 서비스 {service}로 보내며, {to}에 요청합니다", subject(rule))
+            format_smolstr!("{rule} → 서비스 {service} → {to}")
         }
-        Verdict::SendsOn(rule, to) => format_smolstr!("{} {to}로 다시 보냅니다", subject(rule)),
+        Verdict::SendsOn(rule, to) => format_smolstr!("{rule} → {to} (리다이렉트)"),
         Verdict::NoHost(kind, host) if host.is_empty() => {
-            format_smolstr!("호스트 이름이 없는 요청을 위한 {kind} 규칙이 없습니다")
+            format_smolstr!("호스트 이름이 없는 요청에 대한 {kind} 규칙이 없습니다")
         }
         Verdict::NoHost(kind, host) => {
-            format_smolstr!("호스트 {host}를 위한 {kind} 규칙이 없습니다")
+            format_smolstr!("호스트 {host}에 대한 {kind} 규칙이 없습니다")
         }
         Verdict::NoPath(kind, host, path) => {
             format_smolstr!("호스트 {host}의 {kind} 규칙 중 {path}에 맞는 것이 없습니다")
         }
         Verdict::NoService(rule, service) => {
-            format_smolstr!("{} 가리키는 서비스 {service}가 없습니다", subject(rule))
+            format_smolstr!("{rule}의 백엔드 서비스({service})가 없습니다")
         }
         Verdict::NobodyReady(rule, service) => {
-            format_smolstr!("{} 가리키는 서비스 {service}에 준비된 파드가 없습니다", subject(rule))
+            format_smolstr!("{rule}의 백엔드 서비스({service})에 준비된 파드가 없습니다")
         }
-        Verdict::Faulty(rule, why) => format_smolstr!("{rule} 규칙을 따를 수 없습니다: {why}"),
-        Verdict::Told => "아는 것을 알려 줍니다".into(),
-        Verdict::Starting => "방금 시작되어 아직 클러스터의 상태를 모릅니다".into(),
+        Verdict::Faulty(rule, why) => format_smolstr!("{rule} 규칙을 적용할 수 없습니다: {why}"),
+        Verdict::Told => "직접 응답했습니다".into(),
+        Verdict::Starting => "방금 시작되어 캐시가 아직 동기화되지 않았습니다".into(),
     }
 }
 
@@ -105,7 +105,7 @@ pub fn beat(host: &SmolStr, hop: &Hop) -> Beat {
         Hop::Rule(rule) => Beat::Routes(host.clone(), vec![rule.as_str().into()]),
         Hop::Reached(pod, port) => Beat::Reaches(pod.as_str().into(), *port),
         Hop::Answered(who, code) => Beat::Replies(who.as_str().into(), *code),
-        Hop::Failed(why) => Beat::Fails([why.to_smolstr(), korean(why)]),
+        Hop::Failed(why) => Beat::Fails([english(why), korean(why)]),
     }
 }
 
@@ -118,26 +118,23 @@ fn korean(why: &Trouble) -> SmolStr {
         Trouble::NoService(name, namespace) => {
             format_smolstr!("네임스페이스 {namespace}에 서비스 {} 없습니다", subject(name))
         }
-        Trouble::Elsewhere(name, there, here) => {
-            let name_is = topic(name);
-            format_smolstr!(
-                "서비스 {name_is} 네임스페이스 {here}가 아니라 {there}에 있습니다. {name}.{there}로 \
-                 부르세요"
-            )
-        }
+        Trouble::Elsewhere(name, there, here) => format_smolstr!(
+            "서비스 {name}의 네임스페이스는 {} 아니라 {there}입니다. 사용할 이름: {name}.{there}",
+            subject(here)
+        ),
         Trouble::Nameless(name) => {
-            format_smolstr!("서비스 {name}에 주소도, 준비된 파드도 없습니다")
+            format_smolstr!("서비스 {name}에 클러스터 IP도, 준비된 파드도 없습니다")
         }
-        Trouble::NoDns => "준비된 CoreDNS 파드가 없어 이름을 찾을 수 없습니다".into(),
+        Trouble::NoDns => "준비된 CoreDNS 파드가 없어 DNS 조회에 실패했습니다".into(),
         Trouble::NoDnsFor(refusal) => {
-            format_smolstr!("이름을 찾을 수 없습니다. {}", policy(refusal))
+            format_smolstr!("DNS 조회에 실패했습니다. {}", policy(refusal, Lang::Ko))
         }
         Trouble::NoSelector(name) => {
             format_smolstr!("서비스 {name}에 셀렉터가 없고, 엔드포인트도 지정되지 않았습니다")
         }
         Trouble::NoPods(name, labels) => {
-            let (name, labels) = (topic(name), labels.join(","));
-            format_smolstr!("서비스 {name} 레이블이 {labels}인 파드를 찾지만, 그런 파드가 없습니다")
+            let labels = labels.join(",");
+            format_smolstr!("서비스 {name}의 셀렉터({labels})와 일치하는 파드가 없습니다")
         }
         Trouble::NotReady(name, pod) => {
             format_smolstr!("서비스 {name}의 파드 {} 아직 준비되지 않았습니다", subject(pod))
@@ -156,23 +153,23 @@ fn korean(why: &Trouble) -> SmolStr {
         Trouble::NoPodAt(ip) => format_smolstr!("주소가 {ip}인 파드가 없습니다"),
         Trouble::NoMachineAt(ip) => format_smolstr!("주소가 {ip}인 머신이 없습니다"),
         Trouble::Unannounced(name, ip) => format_smolstr!(
-            "서비스 {name}의 주소 {ip}에 응답하는 노드가 없습니다. 로드밸런서의 speaker가 실행 중이고, \
-             주소 풀이 공지되어야 합니다"
+            "서비스 {name}의 주소 {ip}에 응답하는 노드가 없습니다. 로드 밸런서의 speaker가 \
+             실행되어 주소 풀을 광고해야 합니다"
         ),
         Trouble::Closed(port, pod) => {
-            format_smolstr!("{pod}에서 {port}번 포트를 여는 프로그램이 없습니다")
+            format_smolstr!("{pod}에서 {port}번 포트를 리슨하는 프로세스가 없습니다")
         }
         Trouble::ClosedAt(port, ip) => {
-            format_smolstr!("{ip}에서 {port}번 포트를 여는 프로그램이 없습니다")
+            format_smolstr!("{ip}에서 {port}번 포트를 리슨하는 프로세스가 없습니다")
         }
         Trouble::NoEcho(ip) => {
             let ip = topic(&ip.to_string());
-            format_smolstr!("{ip} 서비스의 주소라서 ping에 응답하지 않습니다")
+            format_smolstr!("{ip} 서비스 IP라서 ping에 응답하지 않습니다")
         }
-        Trouble::Policy(refusal) => policy(refusal),
+        Trouble::Policy(refusal) => policy(refusal, Lang::Ko),
         Trouble::Inside(ip) => {
             let ip = topic(&ip.to_string());
-            format_smolstr!("{ip} 클러스터 안에서만 닿을 수 있는 주소입니다")
+            format_smolstr!("{ip} 클러스터 안에서만 접근할 수 있는 주소입니다")
         }
         Trouble::NoRoute(node) => {
             format_smolstr!("클라우드에 {node}의 파드로 가는 라우트가 없습니다")
@@ -181,14 +178,32 @@ fn korean(why: &Trouble) -> SmolStr {
     }
 }
 
-fn policy(refusal: &Refusal) -> SmolStr {
+/// Why a call failed, in English.
+fn english(why: &Trouble) -> SmolStr {
+    match why {
+        Trouble::Policy(refusal) => policy(refusal, Lang::En),
+        Trouble::NoDnsFor(refusal) => {
+            format_smolstr!("DNS lookup failed: {}", policy(refusal, Lang::En))
+        }
+        other => other.to_smolstr(),
+    }
+}
+
+fn policy(refusal: &Refusal, lang: Lang) -> SmolStr {
     let names: Vec<&str> = refusal.policies.iter().map(|key| key.name()).collect();
-    let (names, pod) = (Josa::Subject.join(&names.join(", ")), refusal.pod.name());
-    let what = match (refusal.way, refusal.is_closed) {
-        (Way::Into, true) => "로 들어오는 연결을 모두 막습니다",
-        (Way::Into, false) => "에 다른 곳에서 오는 연결만 허용합니다",
-        (Way::OutOf, true) => "에서 나가는 연결을 모두 막습니다",
-        (Way::OutOf, false) => "에서 다른 곳으로 가는 연결만 허용합니다",
+    let (names, pod) = (names.join(", "), refusal.pod.name());
+    let way = if refusal.way == Way::Into { "ingress" } else { "egress" };
+    let why = match (lang, refusal.is_closed) {
+        (Lang::En, true) => format!("all {way} is denied for {pod}"),
+        (Lang::En, false) => format!("no {way} rule for {pod} allows it"),
+        (Lang::Ko, true) => format!("{pod}의 {way} 트래픽은 모두 차단됩니다"),
+        (Lang::Ko, false) => format!("{pod}의 {way} 허용 규칙과 일치하지 않습니다"),
     };
-    format_smolstr!("네트워크 폴리시 {names} {pod}{what}")
+    match lang {
+        Lang::En => format_smolstr!("NetworkPolicy {names} blocked the connection: {why}"),
+        Lang::Ko => {
+            let names = Josa::Subject.join(&names);
+            format_smolstr!("네트워크 폴리시 {names} 연결을 차단했습니다. {why}")
+        }
+    }
 }

@@ -4,10 +4,12 @@
 //! sentence and nothing else.
 
 use crate::story::{Actor, Answer, Deciding, Deed, Errand, Fault};
+use crate::subject::Place;
 use crate::words::Lang;
 
 use super::Line;
 
+// long: one match arm per event.
 pub(super) fn deed(deed: &Deed) -> Line {
     let line = Line::default();
     let by = |actor: &Actor, verb: &str| Line::default().text(&Lang::En.actor(actor)).text(verb);
@@ -37,20 +39,21 @@ pub(super) fn deed(deed: &Deed) -> Line {
             let compared = format!("The scheduler compared {compared} {nodes} and chose ");
             line.text(&compared).node(node)
         }
-        Deed::NotScheduled(message) => line.text("The scheduler found no node: ").text(message),
-        Deed::Pulling(node, image) => by(&Actor::Kubelet(node.clone()), " pulls ").mono(image),
+        Deed::NotScheduled(message) => {
+            line.text("The scheduler found no feasible node: ").text(message)
+        }
+        Deed::Pulling(node, image) => {
+            by(&Actor::Kubelet(node.clone()), " started pulling ").mono(image)
+        }
         Deed::Started(node, container) => {
             by(&Actor::Kubelet(node.clone()), " started container ").mono(container)
         }
         Deed::BecameReady(id) => line.link(id).text(" became ready"),
-        Deed::Sent(from, to, label) => {
-            line.place(from).text(" sends ").mono(label).text(" to ").place(to)
-        }
-        Deed::Arrived(from, to, label) => {
-            line.mono(label).text(" from ").place(from).text(" reaches ").place(to)
-        }
-        Deed::Lost(from, to, label) => {
-            line.mono(label).text(" from ").place(from).text(" to ").place(to).text(" is lost")
+        Deed::Sent(from, to, label) => line.message(Lang::En, from, to, label).text(", in flight"),
+        Deed::Arrived(from, to, label) => line.message(Lang::En, from, to, label),
+        Deed::Lost(from, to, label) => line.message(Lang::En, from, to, label).text(", lost"),
+        Deed::Woke(Place::Part(host, _), errand @ Errand::WriteRules) => {
+            line.text("kube-proxy on ").node(host).text(" ").text(Lang::En.errand(*errand))
         }
         // One process stands for all kubelets of a bare cluster.
         Deed::Woke(_, Errand::SeeToNodes) => {
@@ -58,12 +61,14 @@ pub(super) fn deed(deed: &Deed) -> Line {
         }
         Deed::Woke(place, errand) => line.place(place).text(" ").text(Lang::En.errand(*errand)),
         Deed::AskedFirst(host, term) => {
-            line.node(host).text(" asks whether it could win; its term stays ").count(*term)
+            line.node(host).text(" started a PreVote in term ").count(*term)
         }
         Deed::Campaigned(host, term) => {
-            line.node(host).text(" asks for votes in term ").count(*term)
+            line.node(host).text(" requested votes for term ").count(*term)
         }
-        Deed::BecameLeader(host, term) => line.node(host).text(" leads from term ").count(*term),
+        Deed::BecameLeader(host, term) => {
+            line.node(host).text(" became leader in term ").count(*term)
+        }
         Deed::Follows(host, Some(leader), term) => {
             line.node(host).text(" follows ").node(leader).text(" in term ").count(*term)
         }
@@ -73,8 +78,8 @@ pub(super) fn deed(deed: &Deed) -> Line {
         Deed::Broke(end, peer) => line.place(end).text(" lost its connection to ").place(peer),
         Deed::Began(place) => line.place(place).text(" started"),
         Deed::Ended(place) => line.place(place).text(" stopped"),
-        Deed::Powered(host, true) => line.node(host).text(" has power"),
-        Deed::Powered(host, false) => line.node(host).text(" lost power"),
+        Deed::Powered(host, true) => line.node(host).text(" powered on"),
+        Deed::Powered(host, false) => line.node(host).text(" powered off"),
         Deed::Said(actor, text) => by(actor, ": ").text(text),
     }
 }
@@ -85,38 +90,31 @@ pub(super) fn answer(answer: &Answer) -> Line {
     match answer {
         Answer::Placed(node, of, why) => {
             let reason = match why {
-                Deciding::Emptiest => " because it had the most free resources of the ",
-                Deciding::Spread => " because it had the fewest of these pods of the ",
-                Deciding::Balance => " because cpu and memory are used most evenly there, of the ",
-                Deciding::Image => " because it already had the image, of the ",
-                Deciding::OnlyOne => " because no other node could take it.",
-                Deciding::Drawn => ", chosen at random: it scored as high as any of the ",
+                Deciding::Emptiest => "had the most free resources",
+                Deciding::Spread => "ran the fewest pods of this workload",
+                Deciding::Balance => "had the most balanced CPU and memory requests",
+                Deciding::Image => "already had the image",
+                Deciding::OnlyOne => "was the only feasible node",
+                Deciding::Drawn => "tied for the top score and was picked at random",
             };
-            let line = line.text("On ").strong(node).text(reason);
+            let line = line.text("Scheduled on ").strong(node);
             match why {
-                Deciding::OnlyOne => line,
-                _ => line.text(&format!("{} that could take it.", nodes_en(*of))),
+                Deciding::OnlyOne => line.text(&format!(": it {reason}.")),
+                _ => line.text(&format!(": of {of} feasible nodes, it {reason}.")),
             }
         }
-        Answer::Unplaced(nodes) => line.strong("Nowhere yet").text(&format!(
-            ": none of {} could take it.",
-            if *nodes == 1 { "1 node".to_string() } else { format!("the {nodes} nodes") }
-        )),
-        Answer::Lacking(resource, needs, node, free) => line
-            .strong("Nowhere yet")
-            .text(&format!(": it needs {needs} {resource}, "))
-            .node(node)
-            .text(&format!(" has {free} free.")),
-        Answer::Named(node) => {
-            line.text("On ").strong(node).text(" because its creator named that node.")
+        Answer::Unplaced(nodes) => {
+            line.strong("Unschedulable").text(&format!(": 0/{nodes} nodes are available."))
         }
+        Answer::Lacking(resource, needs, node, free) => line
+            .strong("Unschedulable")
+            .text(&format!(": it requests {needs} {}, but ", super::resource_name(resource)))
+            .node(node)
+            .text(&format!(" has only {free} free.")),
+        Answer::Named(node) => line.text("On ").strong(node).text(" because nodeName was set."),
         Answer::Because(deed) => Line(
-            [
-                Line::default().text("It exists because of this: ").0,
-                self::deed(deed).0,
-                Line::default().text(".").0,
-            ]
-            .concat(),
+            [Line::default().text("Cause: ").0, self::deed(deed).0, Line::default().text(".").0]
+                .concat(),
         ),
         Answer::Progress(_, 0) => line.strong("It needs no pods."),
         Answer::Progress(1.., 1) => line.strong("Its pod is ready."),
@@ -127,9 +125,9 @@ pub(super) fn answer(answer: &Answer) -> Line {
             .strong(&format!("{ready} of {wanted}"))
             .text(" pods are ready; controllers are working on the rest."),
         Answer::Leads(term, votes, members) => line
-            .text("It ")
-            .strong("leads")
-            .text(&format!(" since term {term}: {votes} of {members} members voted for it.")),
+            .text("It is the ")
+            .strong("leader")
+            .text(&format!(" of term {term}: {votes} of {members} members voted for it.")),
         Answer::Follows(leader, term) => line
             .text("It ")
             .strong("follows")
@@ -142,22 +140,16 @@ pub(super) fn answer(answer: &Answer) -> Line {
             .text(" because it holds the lease ")
             .mono(lease)
             .text("."),
-        Answer::WaitsForLease(holder) => {
-            line.text("It ").strong("waits").text(": ").mono(holder).text(" holds the lease.")
-        }
+        Answer::WaitsForLease(holder) => line
+            .text("It is on ")
+            .strong("standby")
+            .text(": ")
+            .mono(holder)
+            .text(" holds the lease."),
         Answer::Serving(pods) => {
             line.text("It runs ").strong(&Lang::En.pods_count(*pods as usize)).text(".")
         }
         Answer::StoppedByYou => line.text("It is ").strong("off").text(" because you stopped it."),
-    }
-}
-
-fn nodes_en(nodes: u32) -> String {
-    const SMALL: [&str; 10] =
-        ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
-    match SMALL.get(nodes as usize) {
-        Some(word) => format!("{word} nodes"),
-        None => format!("{nodes} nodes"),
     }
 }
 
@@ -169,10 +161,10 @@ fn fault_line(fault: &Fault) -> Line {
         Fault::RestartHost(host) => line.text("You restarted ").node(host),
         Fault::StopPart(place) => line.text("You stopped ").place(place),
         Fault::StartPart(place) => line.text("You started ").place(place),
-        Fault::Isolate(host) => line.text("You cut ").node(host).text(" off from everyone"),
+        Fault::Isolate(host) => line.text("You isolated ").node(host),
         Fault::CutLink(a, b) => link_en(line.text("You cut "), a, b),
         Fault::HealLink(a, b) => link_en(line.text("You reconnected "), a, b),
-        Fault::HealAll => line.text("You repaired everything"),
+        Fault::HealAll => line.text("You cleared all faults"),
     }
 }
 

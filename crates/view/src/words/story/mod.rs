@@ -6,7 +6,7 @@ mod ko;
 mod steps;
 
 use crate::story::{Actor, Answer, Bit, Deed, Sentence};
-use crate::subject::{ObjectId, Place};
+use crate::subject::{ObjectId, Part, Place};
 
 use super::Lang;
 use super::josa::Josa;
@@ -57,6 +57,36 @@ impl Line {
     fn count(self, amount: u64) -> Self {
         self.text(&amount.to_string())
     }
+
+    /// Appends `from → to: message`, spelling out the short labels of Raft messages.
+    fn message(self, lang: Lang, from: &Place, to: &Place, label: &str) -> Self {
+        let line = self.place(from).text(" → ").place(to).text(": ");
+        let is_etcd = |place: &Place| matches!(place, Place::Part(_, Part::Etcd));
+        if !is_etcd(from) || !is_etcd(to) {
+            return line.mono(label);
+        }
+        let (name, number) = label.split_once(' ').unwrap_or((label, ""));
+        let texts = match (name, number) {
+            ("heartbeat", "") => ["heartbeat", "하트비트"],
+            ("heartbeat", _) => ["heartbeat response", "하트비트 응답"],
+            ("pre-vote?", _) => ["PreVote request (term $)", "PreVote 요청 (임기 $)"],
+            ("vote?", _) => ["vote request (term $)", "투표 요청 (임기 $)"],
+            ("yes", _) => ["vote granted (term $)", "찬성 (임기 $)"],
+            ("no", _) => ["vote rejected (term $)", "반대 (임기 $)"],
+            ("append", _) => ["append (index $)", "복제 요청 (인덱스 $)"],
+            ("ok", _) => ["append accepted (index $)", "복제 성공 (인덱스 $)"],
+            ("reject", _) => ["append rejected (index $)", "복제 거절 (인덱스 $)"],
+            ("read", "index?") => ["ReadIndex request", "ReadIndex 요청"],
+            ("read", _) => ["ReadIndex response (index $)", "ReadIndex 응답 (인덱스 $)"],
+            _ => return line.mono(label),
+        };
+        line.text(&texts[lang as usize].replace('$', number))
+    }
+}
+
+/// Returns the name of a resource as it is written in prose.
+fn resource_name(name: &str) -> &str {
+    if name == "cpu" { "CPU" } else { name }
 }
 
 impl Lang {
@@ -86,8 +116,8 @@ impl Lang {
             Actor::Person => "사용자".to_string(),
             Actor::Etcd(host) if en => format!("etcd on {host}"),
             Actor::Etcd(host) => format!("{host}의 etcd"),
-            Actor::Apiserver(host) if en => format!("The apiserver on {host}"),
-            Actor::Apiserver(host) => format!("{host}의 apiserver"),
+            Actor::Apiserver(host) if en => format!("The API server on {host}"),
+            Actor::Apiserver(host) => format!("{host}의 API 서버"),
             Actor::Scheduler if en => "The scheduler".to_string(),
             Actor::Scheduler => "스케줄러".to_string(),
             Actor::Controller(name) if en => format!("The {} controller", en::controller(name)),
@@ -105,7 +135,6 @@ impl Lang {
 mod tests {
     use super::*;
     use crate::story::{Deciding, Errand, Fault, plain};
-    use crate::subject::Part;
 
     fn check(deed: &Deed, en: &str, ko: &str) {
         assert_eq!(plain(&Lang::En.deed(deed)), en);
@@ -115,21 +144,21 @@ mod tests {
     #[test]
     fn deeds_read_well_in_both_languages() {
         let set = ObjectId::new("ReplicaSet", "default", "web-6d4b");
-        check(&Deed::Applied("web.yaml".into()), "You applied web.yaml", "web.yaml을 적용했다");
+        check(&Deed::Applied("web.yaml".into()), "You applied web.yaml", "web.yaml을 적용했습니다");
         check(
             &Deed::Created(Actor::Controller("deployment".into()), set.clone(), Some(6)),
             "The Deployment controller created ReplicaSet web-6d4b with 6 replicas",
-            "디플로이먼트 컨트롤러가 ReplicaSet web-6d4b를 생성했다(레플리카 6개)",
+            "디플로이먼트 컨트롤러가 레플리카셋 web-6d4b를 생성했습니다(레플리카 6개)",
         );
         check(
             &Deed::Scaled(Actor::Person, set, 3, 5),
             "You scaled web-6d4b from 3 to 5",
-            "사용자가 web-6d4b를 3개에서 5개로 조정했다",
+            "사용자가 web-6d4b를 3개에서 5개로 조정했습니다",
         );
         check(
             &Deed::Scheduled(3, "node-3".into()),
             "The scheduler compared 3 nodes and chose node-3",
-            "스케줄러가 노드 3개를 비교해 node-3을 선택했다",
+            "스케줄러가 노드 3개를 비교해 node-3을 선택했습니다",
         );
         check(
             &Deed::Sent(
@@ -137,25 +166,39 @@ mod tests {
                 Place::part("master-1", Part::Etcd),
                 "MsgHeartbeat".into(),
             ),
-            "master-2/etcd sends MsgHeartbeat to master-1/etcd",
-            "master-2/etcd가 master-1/etcd로 MsgHeartbeat를 보낸다",
+            "master-2/etcd → master-1/etcd: MsgHeartbeat, in flight",
+            "master-2/etcd → master-1/etcd: MsgHeartbeat, 전송 중",
         );
         let member = Place::part("master-1", Part::Etcd);
         check(
             &Deed::Woke(member, Errand::Persist),
-            "master-1/etcd finished writing to its disk",
-            "master-1/etcd가 디스크 쓰기를 마쳤다",
+            "master-1/etcd finished writing to disk",
+            "master-1/etcd가 디스크 쓰기를 마쳤습니다",
         );
         check(
             &Deed::AskedFirst("master-3".into(), 1),
-            "master-3 asks whether it could win; its term stays 1",
-            "master-3이 임기를 1로 유지한 채, 이길 수 있는지 먼저 확인한다",
+            "master-3 started a PreVote in term 1",
+            "master-3이 사전 투표(PreVote)를 시작했습니다(임기 1 유지)",
         );
         check(
             &Deed::Fault(Fault::StopHost("node-1".into())),
             "You stopped node-1",
-            "node-1을 중지했다",
+            "node-1을 중지했습니다",
         );
+    }
+
+    #[test]
+    fn only_raft_labels_are_spelled_out() {
+        let arrived = |part, label: &str| {
+            Deed::Arrived(Place::part("m1", part), Place::part("m3", Part::Etcd), label.into())
+        };
+        check(
+            &arrived(Part::Etcd, "pre-vote? 3"),
+            "m1/etcd → m3/etcd: PreVote request (term 3)",
+            "m1/etcd → m3/etcd: PreVote 요청 (임기 3)",
+        );
+        let read = "m1/apiserver → m3/etcd: read web";
+        check(&arrived(Part::Apiserver, "read web"), read, read);
     }
 
     #[test]
@@ -166,25 +209,25 @@ mod tests {
         };
         check(
             &Answer::Placed("node-3".into(), 3, Deciding::Emptiest),
-            "On node-3 because it had the most free resources of the three nodes that could take it.",
-            "배치 가능한 노드 3개 중 여유가 가장 많은 node-3에 배치했다.",
+            "Scheduled on node-3: of 3 feasible nodes, it had the most free resources.",
+            "배치 가능한 노드 3개 중 여유가 가장 많은 node-3에 배치했습니다.",
         );
         check(
             &Answer::Lacking("cpu".into(), "3".into(), "node-1".into(), "1.2".into()),
-            "Nowhere yet: it needs 3 cpu, node-1 has 1.2 free.",
-            "아직 배치되지 않았다. cpu 3이 필요하지만 node-1의 여유는 1.2뿐이다.",
+            "Unschedulable: it requests 3 CPU, but node-1 has only 1.2 free.",
+            "스케줄링할 수 없습니다. CPU 요청량은 3인데 node-1의 여유는 1.2뿐입니다.",
         );
         check(
             &Answer::Progress(5, 6),
             "5 of 6 pods are ready; controllers are working on the rest.",
-            "파드 6개 중 5개가 준비되었고, 컨트롤러가 나머지를 처리하고 있다.",
+            "파드 6개 중 5개가 준비되었고, 컨트롤러가 나머지를 처리하고 있습니다.",
         );
-        check(&Answer::Progress(1, 1), "Its pod is ready.", "파드 1개가 준비되었다.");
-        check(&Answer::Progress(0, 0), "It needs no pods.", "필요한 파드가 없다.");
+        check(&Answer::Progress(1, 1), "Its pod is ready.", "파드 1개가 준비되었습니다.");
+        check(&Answer::Progress(0, 0), "It needs no pods.", "필요한 파드가 없습니다.");
         check(
             &Answer::Follows("master-2".into(), 3),
             "It follows master-2, the leader of term 3.",
-            "임기 3의 리더 master-2를 따른다.",
+            "임기 3의 리더 master-2를 따릅니다.",
         );
     }
 }

@@ -55,26 +55,26 @@ fn marked(text: &str) -> Line {
 fn en(beat: &Beat) -> Line {
     let line = Line::default();
     match beat {
-        Beat::Asks(program) => line.mono(program).text(" asks the apiserver"),
+        Beat::Asks(program) => line.mono(program).text(" sends a request to the API server"),
         Beat::AsksStore(program, host) => {
-            line.mono(program).text(" asks the member of etcd on ").node(host)
+            line.mono(program).text(" sends a request to etcd on ").node(host)
         }
-        Beat::NeedsNobody(program) => line.mono(program).text(" needs nobody for this"),
+        Beat::NeedsNobody(program) => line.mono(program).text(" runs locally"),
         Beat::Checks(host, _) => {
-            line.text("The apiserver on ").node(host).text(" checks the request")
+            line.text("The API server on ").node(host).text(" checks the request")
         }
-        Beat::Refuses(host, _) => line.text("The apiserver on ").node(host).text(" refuses"),
-        Beat::Answers(host) => line.text("The apiserver on ").node(host).text(" answers"),
+        Beat::Refuses(host, _) => line.text("The API server on ").node(host).text(" rejects it"),
+        Beat::Answers(host) => line.text("The API server on ").node(host).text(" responds"),
         Beat::Agree(work) => works_en(line.text("The etcd members agree"), work, " to ", ""),
         Beat::Works(actor, work) => works_en(line.text(&Lang::En.actor(actor)), work, " ", "s"),
         Beat::Places(1, nodes) => {
-            let line = line.text("The scheduler chooses a node for the Pod: ");
+            let line = line.text("The scheduler assigns the Pod to ");
             nodes.iter().take(1).fold(line, |line, node| line.node(node))
         }
-        Beat::Places(pods, _) => line.text(&format!("The scheduler finds nodes for {pods} Pods")),
-        Beat::FindsNone(1, _) => line.text("The scheduler finds no node for the Pod"),
+        Beat::Places(pods, _) => line.text(&format!("The scheduler assigns {pods} Pods to nodes")),
+        Beat::FindsNone(1, _) => line.text("The scheduler finds no feasible node for the Pod"),
         Beat::FindsNone(pods, _) => {
-            line.text(&format!("The scheduler finds no nodes for {pods} Pods"))
+            line.text(&format!("The scheduler finds no feasible nodes for {pods} Pods"))
         }
         Beat::Start(0) => line.text("The kubelet prepares the Pod"),
         Beat::Start(1) => line.text("The kubelet starts the Pod"),
@@ -82,11 +82,11 @@ fn en(beat: &Beat) -> Line {
         Beat::HasNoImage(node, _) => line.node(node).text(" cannot pull the image"),
         Beat::Stop(1) => line.text("The kubelet stops the Pod"),
         Beat::Stop(pods) => line.text(&format!("The kubelets stop {pods} Pods")),
-        Beat::End(1, code) => line.text(&format!("A container ends with exit code {code}")),
+        Beat::End(1, code) => line.text(&format!("A container exits with code {code}")),
         Beat::End(times, code) => {
-            line.text(&format!("Containers end {times} times, with exit code {code}"))
+            line.text(&format!("Containers exit {times} times with code {code}"))
         }
-        Beat::Finds(name, ip) => line.text("CoreDNS finds ").mono(name).text(" at ").mono(ip),
+        Beat::Finds(name, ip) => line.text("CoreDNS resolves ").mono(name).text(" to ").mono(ip),
         Beat::Routes(host, rules) => {
             let line = line.text("The rules on ").node(host);
             match &destinations(rules)[..] {
@@ -96,14 +96,16 @@ fn en(beat: &Beat) -> Line {
             }
         }
         Beat::Reaches(pod, port) => {
-            line.text("The packet reaches ").mono(pod).text(&format!(" at port {port}"))
+            line.text("The packet reaches ").mono(pod).text(&format!(" on port {port}"))
         }
-        Beat::Chooses(how) => line.text("The rules for hosts and paths: ").text(&how[0]),
-        Beat::Replies(who, 0) => line.mono(who).text(" answers"),
-        Beat::Replies(who, code) => line.mono(who).text(&format!(" answers with {code}")),
-        Beat::Fails(why) => line.text("No answer: ").text(&why[0]),
-        Beat::Report(1) => line.text("The kubelet reports that the Pod runs"),
-        Beat::Report(pods) => line.text(&format!("The kubelets report that {pods} Pods run")),
+        Beat::Chooses(how) => line.text("HTTP routing: ").text(&how[0]),
+        Beat::Replies(who, 0) => line.mono(who).text(" responds"),
+        Beat::Replies(who, code) => {
+            line.mono(who).text(&format!(" responds with {}", status(*code)))
+        }
+        Beat::Fails(why) => line.text("Request failed: ").text(&why[0]),
+        Beat::Report(1) => line.text("The kubelet reports the Pod as Running"),
+        Beat::Report(pods) => line.text(&format!("The kubelets report {pods} Pods as Running")),
     }
 }
 
@@ -119,7 +121,7 @@ fn works_en(line: Line, work: &[Work], before: &str, ending: &str) -> Line {
         };
         let verb = match one.verb {
             Verb::Creates => "create",
-            Verb::Changes => "change",
+            Verb::Changes => "update",
             Verb::Deletes => "delete",
         };
         let line = match verb_before.replace(verb) == Some(verb) {
@@ -144,45 +146,50 @@ fn plural(kind: &str) -> String {
 // long: one arm for each beat.
 fn ko(beat: &Beat) -> Line {
     let line = Line::default();
-    let apiserver = |host: &str| Line::default().node(host).text("의 apiserver가 ");
+    let apiserver = |host: &str| Line::default().node(host).text("의 API 서버가 ");
     match beat {
-        Beat::Asks(program) => line.mono(program).josa(Josa::Subject).text(" apiserver에 요청했다"),
-        Beat::AsksStore(program, host) => {
-            line.mono(program).josa(Josa::Subject).text(" ").node(host).text("의 etcd에 요청했다")
+        Beat::Asks(program) => {
+            line.mono(program).josa(Josa::Subject).text(" API 서버에 요청했습니다")
         }
+        Beat::AsksStore(program, host) => line
+            .mono(program)
+            .josa(Josa::Subject)
+            .text(" ")
+            .node(host)
+            .text("의 etcd에 요청했습니다"),
         Beat::NeedsNobody(program) => {
-            line.mono(program).josa(Josa::Subject).text(" 클러스터에 묻지 않고 처리했다")
+            line.mono(program).josa(Josa::Subject).text(" 로컬에서 실행되었습니다")
         }
-        Beat::Checks(host, _) => apiserver(host).text("요청을 검사했다"),
-        Beat::Refuses(host, _) => apiserver(host).text("요청을 거부했다"),
-        Beat::Answers(host) => apiserver(host).text("응답했다"),
+        Beat::Checks(host, _) => apiserver(host).text("요청을 검사했습니다"),
+        Beat::Refuses(host, _) => apiserver(host).text("요청을 거부했습니다"),
+        Beat::Answers(host) => apiserver(host).text("응답했습니다"),
         Beat::Agree(work) => {
-            works_ko(line.text("etcd 멤버들이"), work, |line| line, "").text("에 합의했다")
+            works_ko(line.text("etcd 멤버들이"), work, |line| line, "").text("에 합의했습니다")
         }
         Beat::Works(actor, work) => {
             let line = line.text(&Josa::Subject.join(&Lang::Ko.actor(actor)));
-            works_ko(line, work, |line| line.josa(Josa::Object), "하고").text("했다")
+            works_ko(line, work, |line| line.josa(Josa::Object), "하고").text("했습니다")
         }
         Beat::Places(1, nodes) => {
             let line = line.text("스케줄러가 파드를 배치할 노드로 ");
             let line = nodes.iter().take(1).fold(line, |line, node| line.node(node));
-            line.josa(Josa::Object).text(" 골랐다")
+            line.josa(Josa::Object).text(" 선택했습니다")
         }
         Beat::Places(pods, _) => {
-            line.text(&format!("스케줄러가 파드 {pods}개를 배치할 노드를 골랐다"))
+            line.text(&format!("스케줄러가 파드 {pods}개를 배치할 노드를 선택했습니다"))
         }
         Beat::FindsNone(pods, _) => {
-            line.text(&format!("스케줄러가 파드 {pods}개를 배치할 노드를 찾지 못했다"))
+            line.text(&format!("스케줄러가 파드 {pods}개를 배치할 노드를 찾지 못했습니다"))
         }
-        Beat::Start(0) => line.text("kubelet이 파드를 준비했다"),
-        Beat::Start(pods) => line.text(&format!("kubelet이 파드 {pods}개를 시작했다")),
+        Beat::Start(0) => line.text("kubelet이 파드를 준비했습니다"),
+        Beat::Start(pods) => line.text(&format!("kubelet이 파드 {pods}개를 시작했습니다")),
         Beat::HasNoImage(node, _) => {
-            line.node(node).josa(Josa::Subject).text(" 이미지를 내려받지 못했다")
+            line.node(node).josa(Josa::Subject).text(" 이미지를 내려받지 못했습니다")
         }
-        Beat::Stop(pods) => line.text(&format!("kubelet이 파드 {pods}개를 중지했다")),
-        Beat::End(1, code) => line.text(&format!("컨테이너가 종료 코드 {code}번으로 종료되었다")),
+        Beat::Stop(pods) => line.text(&format!("kubelet이 파드 {pods}개를 중지했습니다")),
+        Beat::End(1, code) => line.text(&format!("컨테이너가 종료되었습니다(종료 코드 {code})")),
         Beat::End(times, code) => {
-            line.text(&format!("컨테이너가 종료 코드 {code}번으로 {times}회 종료되었다"))
+            line.text(&format!("컨테이너가 {times}회 종료되었습니다(종료 코드 {code})"))
         }
         Beat::Finds(name, ip) => line
             .text("CoreDNS가 ")
@@ -190,26 +197,27 @@ fn ko(beat: &Beat) -> Line {
             .text("의 주소 ")
             .mono(ip)
             .josa(Josa::Object)
-            .text(" 찾았다"),
+            .text(" 조회했습니다"),
         Beat::Routes(host, rules) => {
             let line = line.node(host).text("의 규칙이 패킷을 ");
             match &destinations(rules)[..] {
-                [] => line.text("통과시켰다"),
-                [one] => line.mono(one).josa(Josa::Toward).text(" 보냈다"),
-                all => line.text(&format!("엔드포인트 {}개 중 하나로 보냈다", all.len())),
+                [] => line.text("통과시켰습니다"),
+                [one] => line.mono(one).josa(Josa::Toward).text(" 보냈습니다"),
+                all => line.text(&format!("엔드포인트 {}개 중 하나로 보냈습니다", all.len())),
             }
         }
         Beat::Reaches(pod, port) => {
-            line.text("패킷이 ").mono(pod).text(&format!("의 {port}번 포트에 도착했다"))
+            line.text("패킷이 ").mono(pod).text(&format!("의 {port}번 포트에 도착했습니다"))
         }
-        Beat::Chooses(how) => line.text("호스트와 경로 규칙: ").text(&how[1]),
-        Beat::Replies(who, code) => {
-            let code = if *code == 0 { String::new() } else { format!(" 코드 {code}번으로") };
-            line.mono(who).josa(Josa::Subject).text(&code).text(" 응답했다")
-        }
-        Beat::Fails(why) => line.text("응답 없음: ").text(&why[1]),
+        Beat::Chooses(how) => line.text("HTTP 라우팅: ").text(&how[1]),
+        Beat::Replies(who, 0) => line.mono(who).josa(Josa::Subject).text(" 응답했습니다"),
+        Beat::Replies(who, code) => line
+            .mono(who)
+            .josa(Josa::Subject)
+            .text(&format!(" {} 응답을 보냈습니다", status(*code))),
+        Beat::Fails(why) => line.text("요청 실패: ").text(&why[1]),
         Beat::Report(pods) => {
-            line.text(&format!("kubelet이 파드 {pods}개가 실행 중이라고 보고했다"))
+            line.text(&format!("kubelet이 파드 {pods}개의 Running 상태를 보고했습니다"))
         }
     }
 }
@@ -224,7 +232,7 @@ fn works_ko(line: Line, work: &[Work], ending: fn(Line) -> Line, then: &str) -> 
         }
         let verb = match one.verb {
             Verb::Creates => " 생성",
-            Verb::Changes => " 변경",
+            Verb::Changes => " 업데이트",
             Verb::Deletes => " 삭제",
         };
         let line = ending(line).text(verb);
@@ -238,36 +246,49 @@ fn works_ko(line: Line, work: &[Work], ending: fn(Line) -> Line, then: &str) -> 
 
 /// `ReplicaSet web-1`, `파드 3개`.
 fn object_ko(line: Line, work: &Work) -> Line {
-    match (work.count, work.first.kind.as_str()) {
-        (1, kind) => line.text(kind).text(" ").link(&work.first),
-        (count, "Pod") => line.text(&format!("파드 {count}개")),
-        (count, kind) => line.text(&format!("{kind} {count}개")),
+    let kind = super::ko::kind(&work.first.kind);
+    match work.count {
+        1 => line.text(kind).text(" ").link(&work.first),
+        count => line.text(&format!("{kind} {count}개")),
     }
+}
+
+/// Formats an HTTP status code, with its reason phrase if it is a common one.
+fn status(code: u16) -> String {
+    let reason = match code {
+        200 => " OK",
+        403 => " Forbidden",
+        404 => " Not Found",
+        502 => " Bad Gateway",
+        503 => " Service Unavailable",
+        _ => "",
+    };
+    format!("{code}{reason}")
 }
 
 /// A beat in a word or two.
 const fn short(beat: &Beat) -> Texts {
     match beat {
-        Beat::Asks(_) | Beat::AsksStore(..) => ["asks", "요청"],
-        Beat::NeedsNobody(_) => ["on its own", "혼자 처리"],
+        Beat::Asks(_) | Beat::AsksStore(..) => ["request", "요청"],
+        Beat::NeedsNobody(_) => ["local", "로컬"],
         Beat::Checks(..) => ["checks", "검사"],
-        Beat::Refuses(..) => ["refused", "거부"],
-        Beat::Answers(_) => ["answers", "응답"],
-        Beat::Agree(_) => ["agree", "합의"],
-        Beat::Works(..) => ["works", "처리"],
+        Beat::Refuses(..) => ["rejected", "거부"],
+        Beat::Answers(_) => ["response", "응답"],
+        Beat::Agree(_) => ["commit", "커밋"],
+        Beat::Works(..) => ["reconcile", "조정"],
         Beat::Places(..) => ["scheduler", "스케줄러"],
         Beat::FindsNone(..) => ["no node", "노드 없음"],
         Beat::Start(_) => ["kubelet", "kubelet"],
         Beat::HasNoImage(..) => ["no image", "이미지 없음"],
         Beat::Stop(_) => ["stopped", "중지"],
-        Beat::End(..) => ["ended", "종료"],
+        Beat::End(..) => ["exited", "종료"],
         Beat::Report(_) => ["running", "실행 중"],
-        Beat::Finds(..) => ["name", "이름"],
+        Beat::Finds(..) => ["DNS", "DNS"],
         Beat::Routes(..) => ["rules", "규칙"],
         Beat::Reaches(..) => ["arrives", "도착"],
-        Beat::Chooses(_) => ["choice", "선택"],
-        Beat::Replies(..) => ["answer", "응답"],
-        Beat::Fails(_) => ["no answer", "응답 없음"],
+        Beat::Chooses(_) => ["routing", "라우팅"],
+        Beat::Replies(..) => ["response", "응답"],
+        Beat::Fails(_) => ["failed", "실패"],
     }
 }
 
@@ -297,95 +318,97 @@ fn notes(beat: &Beat) -> [String; 2] {
             let names = changed.join(", ");
             return [
                 format!(
-                    "It checks who asks, whether they may, and whether the object is valid. \
-                     Admission filled something in: {names}."
+                    "It authenticates the user, checks permissions and validates the object. \
+                     Admission plugins modified it: {names}."
                 ),
                 format!(
-                    "누가 요청했는지, 권한이 있는지, 오브젝트가 올바른지 확인합니다. \
-                     이때 어드미션({names})이 빠진 값을 채웠습니다."
+                    "사용자를 인증하고, 권한과 오브젝트의 유효성을 확인합니다. \
+                     어드미션 플러그인({names})이 값을 변경했습니다."
                 ),
             ];
         }
         Beat::Routes(..) => [
-            "A Service is not a machine. Its address stands in rules that kube-proxy wrote on every \
-             node, and the sender’s node swaps it for that of a pod.",
-            "서비스는 실제 서버가 아닙니다. 서비스의 주소는 kube-proxy가 모든 노드에 만든 규칙에 있고, \
-             보내는 노드가 이 주소를 파드 하나의 주소로 바꿉니다.",
+            "A Service IP is virtual. kube-proxy writes rules for it on every node, and the \
+             client’s node rewrites it to a pod IP (DNAT).",
+            "서비스 IP는 가상 주소입니다. kube-proxy가 모든 노드에 만든 규칙에 따라 클라이언트의 \
+             노드가 목적지를 파드 IP로 바꿉니다(DNAT).",
         ],
         Beat::Finds(..) => [
-            "The program asks the server in its /etc/resolv.conf, and adds the endings listed there.",
-            "프로그램은 /etc/resolv.conf에 적힌 서버에 묻고, 거기 나열된 접미사를 차례로 붙여 봅니다.",
+            "The client queries the nameserver in /etc/resolv.conf, trying its search domains.",
+            "/etc/resolv.conf의 네임서버에 검색 도메인을 차례로 붙여 질의합니다.",
         ],
         Beat::Reaches(..) => [
-            "No NetworkPolicy stopped it on either side.",
+            "No NetworkPolicy blocked it on egress or ingress.",
             "양쪽 어디에서도 네트워크 폴리시에 막히지 않았습니다.",
         ],
         Beat::Chooses(_) => [
-            "The controller reads them off Ingresses or routes in the API, and asks a pod itself.",
+            "The controller takes its rules from Ingresses or routes and proxies directly to a \
+             pod.",
             "컨트롤러는 API의 인그레스나 라우트에서 규칙을 읽고, 파드에 직접 요청합니다.",
         ],
         Beat::Replies(..) => [
-            "The answer goes back the same way; the rules put the address of the Service into it.",
-            "응답은 같은 길로 돌아가며, 규칙이 보낸 주소를 서비스의 주소로 되돌립니다.",
+            "The response takes the same path back, with its source rewritten to the Service IP.",
+            "응답은 같은 경로로 돌아가며, 출발지 주소는 서비스 IP로 되돌려집니다.",
         ],
         Beat::Fails(_) => [
-            "The steps before show how far the packet came.",
-            "앞의 단계에서 패킷이 어디까지 갔는지 볼 수 있습니다.",
+            "The previous steps show how far the packet got.",
+            "앞 장면에서 패킷이 어디까지 갔는지 볼 수 있습니다.",
         ],
         Beat::Asks(_) => [
-            "It turns the line into requests to the API. Nothing else of it reaches the cluster.",
+            "It turns the command into API requests. The cluster sees only those.",
             "입력한 명령을 API 요청으로 바꿉니다. 클러스터에는 이 요청만 전달됩니다.",
         ],
         Beat::AsksStore(..) => [
-            "It goes past the apiserver, straight to the store. Whoever can do this can do anything.",
-            "apiserver를 거치지 않고 저장소에 직접 요청합니다. 이 권한이 있으면 무엇이든 할 수 있습니다.",
+            "It bypasses the API server. Direct access to etcd gives full control of the cluster.",
+            "API 서버를 거치지 않고 etcd에 직접 요청합니다. 이 권한이 있으면 무엇이든 할 수 \
+             있습니다.",
         ],
         Beat::NeedsNobody(_) => {
-            ["Nothing was asked of the cluster.", "클러스터에는 아무 요청도 보내지 않았습니다."]
+            ["No request was sent to the cluster.", "클러스터에는 아무 요청도 보내지 않았습니다."]
         }
         Beat::Checks(..) => [
-            "It checks who asks, whether they may, and whether the object is valid.",
-            "누가 요청했는지, 권한이 있는지, 오브젝트가 올바른지 확인합니다.",
+            "It authenticates the user, checks permissions and validates the object.",
+            "사용자를 인증하고, 권한과 오브젝트의 유효성을 확인합니다.",
         ],
         Beat::Answers(_) => [
-            "Nothing was written, so nobody else has anything to do.",
-            "저장된 것이 없으므로 다른 구성 요소가 할 일도 없습니다.",
+            "Nothing was written, so no other component reacts.",
+            "저장된 것이 없으므로 다른 컴포넌트가 할 일도 없습니다.",
         ],
         Beat::Agree(_) => [
-            "The leader sends the entry to the others. It counts once most of them have it on \
-             disk. Then everybody who watches is told.",
-            "리더가 항목을 다른 멤버에게 보냅니다. 과반수가 디스크에 기록하면 저장이 확정되고, \
-             감시 중인 구성 요소에 변경이 전달됩니다.",
+            "The leader replicates the entry. It is committed once a majority has it on disk, and \
+             then watchers are notified.",
+            "리더가 항목을 복제합니다. 과반이 디스크에 기록하면 커밋되고, watch 중인 컴포넌트에 \
+             변경이 전달됩니다.",
         ],
         Beat::Works(..) => [
-            "Nobody called it. It watches the apiserver, saw what had changed, and brings what there \
-             is closer to what is wanted.",
-            "누가 호출한 것이 아닙니다. apiserver를 감시하다가 변경을 발견하고, 실제 상태를 \
-             원하는 상태에 맞춥니다.",
+            "It is not called directly. It watches the API server for changes and reconciles the \
+             actual state with the desired state.",
+            "직접 호출되지 않습니다. API 서버를 watch하다가 변경이 생기면 현재 상태를 의도한 \
+             상태에 맞춥니다.",
         ],
         Beat::Places(..) => [
-            "It leaves out the nodes that cannot take a Pod, ranks the others, and writes the name \
-             of the best into the Pod.",
-            "파드를 받을 수 없는 노드를 제외하고 나머지에 점수를 매긴 뒤, 가장 높은 노드의 이름을 \
-             파드에 기록합니다.",
+            "It filters out nodes that cannot run the Pod, scores the rest, and binds the Pod to \
+             the best one.",
+            "파드를 실행할 수 없는 노드를 필터링하고 나머지에 점수를 매긴 뒤, 점수가 가장 높은 \
+             노드에 파드를 바인딩합니다.",
         ],
         Beat::Start(_) => [
-            "It watches for Pods with the name of its node. It has the image pulled and the \
-             containers started.",
-            "자기 노드 이름이 적힌 파드를 발견하면 이미지를 내려받고 컨테이너를 시작합니다.",
+            "It watches for Pods bound to its node, then has the runtime pull the image and start \
+             the containers.",
+            "자기 노드에 바인딩된 파드를 발견하면 이미지를 내려받고 컨테이너를 시작합니다.",
         ],
         Beat::Stop(_) => [
-            "The containers are asked to end, and are ended when their time is up.",
-            "컨테이너에 종료를 요청하고, 유예 시간이 지나면 강제로 종료합니다.",
+            "The containers get SIGTERM, then SIGKILL when the grace period ends.",
+            "컨테이너에 SIGTERM을 보내고, 유예 기간이 지나면 강제로 종료합니다.",
         ],
-        Beat::End(_, 0) => ["Its work was done.", "할 일을 마쳤습니다."],
+        Beat::End(_, 0) => ["It completed successfully.", "정상적으로 완료되었습니다."],
         Beat::End(..) => [
-            "Its program failed. Whether it is started again is up to the Pod's restartPolicy.",
-            "프로그램이 실패했습니다. 다시 시작할지는 파드의 restartPolicy에 따라 정해집니다.",
+            "The process failed. The Pod's restartPolicy decides whether it restarts.",
+            "프로세스가 실패했습니다. 다시 시작할지는 파드의 restartPolicy에 따라 정해집니다.",
         ],
         Beat::Report(_) => [
-            "It writes the state into the Pod. That is what kubectl get pods shows.",
-            "상태를 파드에 기록합니다. kubectl get pods에 나오는 값이 이것입니다.",
+            "It updates the Pod's status, which is what kubectl get pods shows.",
+            "파드의 status를 갱신합니다. kubectl get pods에 나오는 값이 이것입니다.",
         ],
     };
     texts.map(str::to_owned)
@@ -407,17 +430,17 @@ mod tests {
         check(
             &["-A KUBE-SERVICES -j KUBE-SVC-A", to_pod],
             "send the packet to 10.244.3.8:80",
-            "10.244.3.8:80으로 보냈다",
+            "10.244.3.8:80으로 보냈습니다",
         );
         let one = "meta l4proto tcp dnat to 10.244.3.8:80";
-        check(&[one], "send the packet to 10.244.3.8:80", "10.244.3.8:80으로 보냈다");
+        check(&[one], "send the packet to 10.244.3.8:80", "10.244.3.8:80으로 보냈습니다");
         let spread = "meta l4proto tcp dnat ip to numgen random mod 2 map \
                       { 0 : 10.244.3.8 . 80, 1 : 10.244.4.12 . 80 }";
         check(
             &[spread],
             "send the packet to one of 2 endpoints",
-            "엔드포인트 2개 중 하나로 보냈다",
+            "엔드포인트 2개 중 하나로 보냈습니다",
         );
-        check(&["-A KUBE-MARK-MASQ -j MARK"], "pass the packet on", "통과시켰다");
+        check(&["-A KUBE-MARK-MASQ -j MARK"], "pass the packet on", "통과시켰습니다");
     }
 }
