@@ -123,7 +123,7 @@ pub fn load(how: &str, path: &'static str, then: impl FnOnce(JsValue) + 'static)
     let Some(promise) = call(&script, how, &[&path.into()]) else {
         return;
     };
-    let failed = Closure::once_into_js(move || leptos::logging::log!("{path} did not come"));
+    let failed = Closure::once_into_js(move || leptos::logging::log!("failed to load {path}"));
     // Both closures are handed over to the promise, which calls one of them once.
     let _ = call(&promise, "then", &[&done, &failed]);
 }

@@ -16,13 +16,13 @@ const SIZES: [(u32, u32); 3] = [(2, 4), (4, 8), (16, 64)];
 /// How many zones the workers can be spread over.
 const ZONES: [u8; 3] = [1, 2, 3];
 
-/// What the machines can be, and its word.
-type Kind = (Machines, fn(Lang) -> &'static str);
+/// A kind of machines, with its label and its help text.
+type Kind = (Machines, fn(Lang) -> &'static str, fn(Lang) -> &'static str);
 const KINDS: [Kind; 4] = [
-    (Machines::Kubeadm, Lang::machines_ready),
-    (Machines::Cloud, Lang::machines_cloud),
-    (Machines::Empty, Lang::machines_empty),
-    (Machines::ByHand, Lang::machines_by_hand),
+    (Machines::Kubeadm, Lang::machines_ready, Lang::machines_ready_hint),
+    (Machines::Cloud, Lang::machines_cloud, Lang::machines_cloud_hint),
+    (Machines::Empty, Lang::machines_empty, Lang::machines_empty_hint),
+    (Machines::ByHand, Lang::machines_by_hand, Lang::machines_by_hand_hint),
 ];
 
 /// Asks for masters, workers, their size and their zones.
@@ -59,7 +59,6 @@ pub fn Begin(
         let word = t(word);
         Signal::derive(move || word().to_string())
     };
-    let kinds = (0..).zip(KINDS.map(|kind| word(kind.1))).collect();
     let runtimes = (0..).zip(Make::RUNTIMES.map(|it| Signal::stored(it.to_owned()))).collect();
     let networks = vec![(1, word(Lang::pod_network_there)), (0, word(Lang::pod_network_missing))];
     let sizes = (0..)
@@ -84,7 +83,7 @@ pub fn Begin(
             <Row name="size" word=Lang::worker_size options=sizes.collect() chosen=size/>
             <Row name="zones" word=Lang::zones options=ZONES.map(count).into() chosen=zones/>
             <Row name="network" word=Lang::pod_network options=networks chosen=network/>
-            <Row name="machines" word=Lang::machines options=kinds chosen=kind/>
+            <MachineKinds chosen=kind/>
             <Row name="runtime" word=Lang::container_runtime options=runtimes chosen=runtime/>
             <p class="keys__note">{t(Lang::begin_note)}</p>
             <div class="dialog__foot">
@@ -94,6 +93,35 @@ pub fn Begin(
                 </Button>
             </div>
         </Modal>
+    }
+}
+
+/// The kinds of machines, each with a line of help under it.
+#[component]
+fn MachineKinds(
+    /// The index of the chosen kind in `KINDS`.
+    chosen: RwSignal<usize>,
+) -> impl IntoView {
+    let text = |word: fn(Lang) -> &'static str| {
+        let word = t(word);
+        Signal::derive(move || word().to_string())
+    };
+    let label = text(Lang::machines);
+    let choices: Vec<Choice> = (KINDS.into_iter().enumerate())
+        .map(|(value, (_, name, hint))| Choice { value, label: text(name), hint: text(hint) })
+        .collect();
+    view! {
+        <div class="dialog__stack">
+            <span>{t(Lang::machines)}</span>
+            <Segmented
+                name="machines"
+                label=label
+                choices=choices
+                chosen=chosen
+                on_choose=move |value| chosen.set(value)
+                stacked=true
+            />
+        </div>
     }
 }
 

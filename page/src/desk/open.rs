@@ -152,19 +152,19 @@ impl Desk {
 
     /// Puts the cluster of a script in the place of this one.
     pub fn open_script(self, script: String) {
-        self.open_beside(script, Lang::file_opened);
+        self.open_beside(script, Lang::file_opened, Lang::undo);
     }
 
     /// The same with that of a lesson of the library.
     pub fn open_lesson(self, script: String) {
-        self.open_beside(script, Lang::lesson_opened);
+        self.open_beside(script, Lang::lesson_opened, Lang::leave_lesson);
     }
 
-    fn open_beside(self, script: String, said: Word) {
+    fn open_beside(self, script: String, said: Word, back: Word) {
         let mine = self.leave();
         let then = move || {
             self.add_entry();
-            self.offer(said, Lang::undo, mine);
+            self.offer(said, back, mine);
         };
         self.open(script, Some(Box::new(then)));
     }

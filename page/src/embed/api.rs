@@ -121,22 +121,22 @@ fn answer(desk: Desk, kind: &str, value: &JsValue) -> Result<JsValue, String> {
         "show" => {
             let name = text(value)?;
             let pane = Pane::ALL.into_iter().find(|pane| pane.slug() == name);
-            super::show(page, pane.ok_or_else(|| format!("there is no view {name:?}"))?);
+            super::show(page, pane.ok_or_else(|| format!("unknown view {name:?}"))?);
         }
         "getState" => return Ok(desk.document().hash.into()),
         "getShareUrl" => return Ok(crate::share::link(desk).into()),
-        _ => return Err(format!("there is no request {kind:?}")),
+        _ => return Err(format!("unknown request {kind:?}")),
     }
     Ok(JsValue::UNDEFINED)
 }
 
 fn text(value: &JsValue) -> Result<String, String> {
-    let text = value.as_string().ok_or("a text is needed")?;
+    let text = value.as_string().ok_or("expected a string")?;
     if text.len() > TEXT_MAX { Err(format!("at most {TEXT_MAX} bytes of text")) } else { Ok(text) }
 }
 
 fn number(value: &JsValue) -> Result<f64, String> {
-    value.as_f64().filter(|number| number.is_finite()).ok_or_else(|| "a number is needed".into())
+    value.as_f64().filter(|number| number.is_finite()).ok_or_else(|| "expected a number".into())
 }
 
 /// Runs a line in the terminal, and answers with what it printed when it has ended.

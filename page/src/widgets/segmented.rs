@@ -32,6 +32,9 @@ pub fn Segmented(
     /// What happens when another one is chosen.
     #[prop(into)]
     on_choose: Callback<usize>,
+    /// Whether the options form a column, each with its hint under it instead of in a tooltip.
+    #[prop(optional)]
+    stacked: bool,
 ) -> impl IntoView {
     let count = choices.len();
     let values: Vec<usize> = choices.iter().map(|choice| choice.value).collect();
@@ -60,15 +63,17 @@ pub fn Segmented(
                 class="segmented__option"
                 aria-checked=move || on().to_string()
                 tabindex=move || if on() { "0" } else { "-1" }
-                data-tip=move || Some(hint.get()).filter(|hint| !hint.is_empty())
+                data-tip=move || Some(hint.get()).filter(|hint| !stacked && !hint.is_empty())
                 on:click=move |_| on_choose.run(value)
             >
                 {choice.label}
+                {stacked.then(|| view! { <span class="segmented__hint">{hint}</span> })}
             </button>
         }
     });
+    let class = if stacked { "segmented segmented--stacked" } else { "segmented" };
     view! {
-        <div class="segmented" role="radiogroup" aria-label=label on:keydown=on_key>
+        <div class=class role="radiogroup" aria-label=label on:keydown=on_key>
             {options.collect_view()}
         </div>
     }
