@@ -1,4 +1,4 @@
-//! What a program knows of the cluster: a cache for each resource that it watches.
+//! Informer caches of an add-on, one per watched resource.
 
 use std::net::Ipv4Addr;
 
@@ -10,27 +10,28 @@ use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Typed}
 use orrery_client::{Client, Delta, Inbound, IndexBy, Informer, Progress};
 use orrery_sim::{Duration, Rng, SharedSort};
 
-/// How often a program lists what it may not watch. Models the longest pause of reflector.go.
+/// Relist interval for a resource that the program may not watch. Models the maximum backoff of
+/// reflector.go.
 const RELIST: Duration = Duration::from_secs(30);
 
-/// The caches of one program. Reading them is all that it can do with them.
+/// The informer caches of one program, which has read-only access to them.
 #[derive(Clone, Debug)]
 pub struct Caches {
     informers: Vec<Informer>,
     none: Collection,
 }
 
-/// What came of a message.
+/// The result of passing a message to an informer.
 pub(super) enum Heard {
-    /// The cache has changed so.
+    /// The cache changed by these deltas.
     Changes(Vec<Delta>),
-    /// It is to be started again after this long.
+    /// The informer must be restarted after this delay.
     Again(Duration),
     Nothing,
 }
 
 impl Caches {
-    /// Empty caches of what is selected.
+    /// Creates an empty cache for each selection.
     pub(super) fn new(selections: Vec<Selection>) -> Self {
         let informer = |selection: Selection| {
             let by_service = selection.resource == Resource::ENDPOINTSLICES;
@@ -42,23 +43,23 @@ impl Caches {
         }
     }
 
-    /// The objects of a resource.
+    /// Returns the cached objects of a resource; empty if it is not watched.
     pub fn all(&self, resource: Resource) -> &Collection {
         let informer = self.informers.iter().find(|informer| informer.resource() == resource);
         informer.map_or(&self.none, Informer::objects)
     }
 
-    /// An object, if it is there.
+    /// Returns the cached object at `key`.
     pub fn get(&self, resource: Resource, key: &Key) -> Option<&Object> {
         self.all(resource).get(key)
     }
 
-    /// The object of kind `K` at `key`, if it is there.
+    /// Returns the cached object of kind `K` at `key`.
     pub fn typed<K: Kind>(&self, key: &Key) -> Option<Typed<K>> {
         self.get(K::RESOURCE, key)?.typed()
     }
 
-    /// The slices of a Service.
+    /// Returns the EndpointSlices of a Service.
     pub fn slices(&self, service: &Key) -> impl Iterator<Item = &EndpointSlice> {
         let is_it = |informer: &&Informer| informer.resource() == Resource::ENDPOINTSLICES;
         let informer = self.informers.iter().find(is_it);
@@ -66,7 +67,7 @@ impl Caches {
         slices.filter_map(Object::get)
     }
 
-    /// Who is ready behind a port of a Service, in the order of the addresses.
+    /// Returns the ready endpoints of a Service port, sorted by address.
     pub fn endpoints(&self, service: &Key, port: &ServicePort) -> Vec<(Ipv4Addr, u16)> {
         let mut found = Vec::new();
         for slice in self.slices(service) {
@@ -82,26 +83,26 @@ impl Caches {
         found
     }
 
-    /// Whether all of them have held everything once.
+    /// Returns whether every informer has completed its initial list.
     pub(super) fn are_synced(&self) -> bool {
         self.informers.iter().all(Informer::is_synced)
     }
 
-    /// Starts all of them.
+    /// Starts all informers.
     pub(super) fn start(&mut self, client: &mut Client<Token>, out: &mut Out) {
         for at in 0..self.informers.len() {
             self.start_one(at, client, out);
         }
     }
 
-    /// Starts one of them, by its place.
+    /// Starts the informer at index `at`.
     pub(super) fn start_one(&mut self, at: usize, client: &mut Client<Token>, out: &mut Out) {
         if let Some(informer) = self.informers.get_mut(at) {
             informer.start(client, out, Token::Cache(at));
         }
     }
 
-    /// A message for one of them came.
+    /// Passes a message to the informer at index `at`.
     pub(super) fn receive(
         &mut self,
         at: usize,
@@ -115,7 +116,8 @@ impl Caches {
                 let progress = informer.on_response(&response, client, out, token, rng);
                 let is_refused = |status: &Status| status.reason == Reason::Forbidden;
                 if informer.is_synced() && response.result.as_ref().is_err_and(is_refused) {
-                    // Who may list and not watch lists now and then.
+                    // A client with permission to list but not to watch falls back to periodic
+                    // relists.
                     informer.begin_anew();
                     return Heard::Again(RELIST);
                 }
@@ -128,7 +130,7 @@ impl Caches {
         Heard::from(progress)
     }
 
-    /// The connection of one of them broke.
+    /// Handles a lost connection of the informer at index `at`.
     pub(super) fn on_lost(&mut self, at: usize, rng: &mut Rng) -> Heard {
         let informer = self.informers.get_mut(at);
         informer.map_or(Heard::Nothing, |informer| informer.on_failure(None, rng).into())

@@ -1,7 +1,9 @@
-//! The errand that goes before ingress-nginx: a certificate for its webhook, in a Secret.
+//! kube-webhook-certgen: the Job that stores a certificate for ingress-nginx's admission webhook in
+//! a Secret.
 //!
-//! Models ingress-nginx/images/kube-webhook-certgen. Its second errand writes that certificate
-//! into the webhook's configuration. Nobody looks at certificates here, so that is left out.
+//! Models ingress-nginx/images/kube-webhook-certgen. Upstream's second Job patches the certificate
+//! into the webhook configuration. That step is omitted, because the certificate is never verified
+//! here.
 
 use super::{Caches, Place, Program, Subject, Tasks, Work};
 use orrery_api::rpc::{Call, Payload, Selection};
@@ -9,20 +11,20 @@ use orrery_api::{Key, Resource, Str, Value, base64};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng};
 
-/// How long a key takes to be made.
+/// Time taken to generate a key.
 const WORK: Duration = Duration::from_millis(400);
 
-/// An errand, which ends when it is done.
+/// One run of kube-webhook-certgen, which exits when done.
 #[derive(Clone, Debug)]
 pub struct Errand {
-    /// The Secret to be made, if it is for that.
+    /// The Secret to create; `None` unless the command is `create`.
     secret: Option<Key>,
     has_worked: bool,
     is_done: bool,
 }
 
 impl Errand {
-    /// The errand in a container that has just started.
+    /// Creates the program for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         let words = place.manifest().map(|it| it.args.clone()).unwrap_or_default();
         let creates = words.iter().any(|word| word == "create");
@@ -67,7 +69,8 @@ impl Program for Errand {
     }
 }
 
-/// Makes the Secret, of which nobody looks at more than that it is there.
+/// Returns the request that creates the Secret. Its data is a placeholder; only its existence
+/// matters.
 fn secret(key: &Key) -> Call {
     let text = |name: &'static str| {
         let text = format!("-----BEGIN {name}-----\n{key}\n-----END {name}-----\n");

@@ -1,7 +1,7 @@
-//! Fluent Bit: reads the logs of its node's containers and sends them to a store.
+//! Fluent Bit: ships the logs of its node's containers to a log store.
 //!
-//! It reads nothing unless `/var/log` of the machine is mounted, and sends nothing while the
-//! Service that `host=` names has no ready pod. Parsers and filters are left out.
+//! It reads nothing unless the machine's `/var/log` is mounted, and sends nothing while the Service
+//! named by `host=` has no ready pod. Parsers and filters are omitted.
 
 use super::{Caches, Place, Program, Subject, Tasks, Work};
 use orrery_api::rpc::Selection;
@@ -10,19 +10,18 @@ use orrery_api::{Key, Resource, Str};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng};
 
-/// How often it sends what is new.
+/// Interval at which new log lines are sent.
 const FLUSH: Duration = Duration::from_secs(5);
 
-/// The program.
 #[derive(Clone, Debug)]
 pub struct Collector {
-    /// The Service of the store.
+    /// The Service of the log store.
     store: Key,
     sees_logs: bool,
 }
 
 impl Collector {
-    /// The program in a container that has just started.
+    /// Creates the program for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         let mut volumes =
             place.pod.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());

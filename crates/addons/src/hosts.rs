@@ -1,17 +1,18 @@
-//! Which objects have rules for which hosts, and which host answers for a name.
+//! Virtual host matching: indexes objects by the hosts in their rules and picks the host for a
+//! request.
 //!
-//! Models the choice of a server in nginx: the name itself, then the longest one with a star, then
-//! the one for everybody else, which is written as no name.
+//! Models nginx's server selection: the exact name, then the longest wildcard, then the default
+//! server, which is the empty name.
 
 use orrery_api::{Key, Str};
 use orrery_sim::{Map, Set};
 
-/// Objects by the hosts that they have rules for.
+/// Object keys indexed by the hosts in their rules.
 #[derive(Clone, Default, Debug)]
 pub struct Hosts(Map<Str, Set<Key>>);
 
 impl Hosts {
-    /// An object has rules for these hosts from now on, or has them no longer.
+    /// Adds an object under `hosts`, or removes it if `is_present` is false.
     pub fn note(&mut self, key: &Key, hosts: Vec<Str>, is_there: bool) {
         for host in hosts {
             let keys = self.0.entry_or(host.clone(), Set::new);
@@ -25,7 +26,7 @@ impl Hosts {
         }
     }
 
-    /// The host that answers for a name.
+    /// Returns the host that best matches a name; empty for the default server.
     pub fn find(&self, name: &str) -> Str {
         if self.0.contains_key(name) {
             return name.into();
@@ -34,13 +35,13 @@ impl Hosts {
         wild.find(|host| self.0.contains_key(host.as_str())).unwrap_or_default().into()
     }
 
-    /// The objects that have rules for a host.
+    /// Returns the objects that have rules for a host.
     pub fn keys(&self, host: &str) -> impl Iterator<Item = &Key> {
         self.0.get(host).into_iter().flat_map(Set::keys)
     }
 }
 
-/// The name that a request is for, without a port.
+/// Returns the lowercase host name of a `Host` header, without the port.
 pub fn named(header: &str) -> String {
     header.split(':').next().unwrap_or_default().to_ascii_lowercase()
 }

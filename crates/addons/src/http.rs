@@ -1,10 +1,10 @@
-//! The pages that nginx answers with when it has no other.
+//! nginx's default error and redirect pages.
 
 use super::{Reply, Verdict};
 use orrery_api::HttpResponse;
 use orrery_programs::net::phrase;
 
-/// The page of a status code.
+/// Returns the default page for a status code.
 pub fn page(code: u16) -> HttpResponse {
     let text = match code {
         302 => "302 Found".to_owned(),
@@ -17,7 +17,7 @@ pub fn page(code: u16) -> HttpResponse {
     HttpResponse::new(code, "text/html", body)
 }
 
-/// The answer of that page, and why.
+/// Returns a reply with the default page for `code` and the reason for it.
 pub fn error_page(code: u16, why: Verdict) -> Reply {
     Reply::Answer(page(code), why)
 }

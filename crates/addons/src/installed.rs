@@ -1,23 +1,23 @@
-//! Which images hold such programs.
+//! The table that maps container images to add-on programs.
 
 use super::program::{Place, Program};
 use super::{certgen, cloud, collector, csi, gateway, metallb, metrics, nginx};
 use orrery_sim::Rng;
 
-/// Lists the programs by the repositories of their images, as these end.
+/// Declares the programs, each with the suffix of its image repository.
 macro_rules! installed {
     ($($name:ident($program:ty) $repository:literal,)*) => {
-        /// A program that somebody has installed.
+        /// An instance of any add-on program.
         #[derive(Clone, Debug)]
         pub enum Installed {
             $(#[allow(missing_docs)] $name($program),)*
         }
 
-        /// The repositories that are known.
+        /// The repositories of all known programs.
         const REPOSITORIES: &[&str] = &[$($repository,)*];
 
         impl Installed {
-            /// The programs in a container: none if its image is not known.
+            /// Creates the programs of a container; none if its image is unknown.
             pub fn begin(place: &Place, rng: &Rng) -> Vec<Self> {
                 let known = place.manifest().and_then(|manifest| known(&manifest.image));
                 let mut all = Vec::new();
@@ -27,14 +27,12 @@ macro_rules! installed {
                 all
             }
 
-            /// What it does.
             pub fn program(&self) -> &dyn Program {
                 match self {
                     $(Self::$name(program) => program,)*
                 }
             }
 
-            /// What it does, with its memory.
             pub fn program_mut(&mut self) -> &mut dyn Program {
                 match self {
                     $(Self::$name(program) => program,)*
@@ -65,12 +63,12 @@ installed! {
     CloudBalancers(cloud::Balancers) "cloud-controller-manager",
 }
 
-/// Whether the program of an image is known here.
+/// Returns whether an image runs a simulated add-on.
 pub fn is_known(image: &str) -> bool {
     known(image).is_some()
 }
 
-/// The repository of an image as the list has it: without registry, tag and digest.
+/// Returns the entry of `REPOSITORIES` that matches an image, ignoring registry, tag and digest.
 fn known(image: &str) -> Option<&'static str> {
     let image = image.split('@').next().unwrap_or_default();
     let tag = image.rfind(':').filter(|at| !image[*at..].contains('/'));

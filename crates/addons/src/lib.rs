@@ -1,19 +1,19 @@
-//! Programs that people install by manifest and that are clients of the API: balancers, ingress
-//! controllers, gateways.
+//! Cluster add-ons: API clients that users install by manifest, such as load balancers, ingress
+//! controllers and gateways.
 //!
-//! Such a program runs in a container and does what it does for as long as that runs. It is known
-//! by its image, asks as the service account of its pod, may do what roles let that do, and knows
-//! of the cluster what its caches say. [`Program`] is the contract that each is written against,
-//! and [`Addons`] the component that holds those of one machine.
+//! An add-on is a program that runs for as long as its container does. It is identified by its
+//! image, authenticates as its pod's service account, is subject to RBAC, and sees the cluster
+//! through informer caches. Each one implements [`Program`]; [`Addons`] is the component that runs
+//! those of one machine.
 //!
-//! To add one: a file or folder with its [`Program`], and its line in `installed`. What its
-//! container prints, and where it listens, is in the tables of `kubelet/workload`.
+//! To add one, write a module that implements [`Program`] and add a line to `installed`. Its
+//! container's log output and listening ports are in the tables of `kubelet/workload`.
 //!
-//! Invariants: programs meet only through the API and the network; a machine on which none runs
-//! has no component for them.
+//! Invariants: programs interact only through the API and the network; a machine that runs none has
+//! no `Addons` component.
 //!
-//! Departure: their connections to the API pass the load balancer, as the kubelets' do, and not
-//! the rules for the Service `kubernetes`.
+//! Departure: API connections go through the load balancer, like the kubelets', and not through the
+//! rules of the `kubernetes` Service.
 
 mod caches;
 mod certgen;

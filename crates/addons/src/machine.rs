@@ -1,7 +1,7 @@
-//! The programs of one machine, as the rest of the simulation sees them: one component.
+//! The simulation component that runs the add-ons of one machine.
 //!
-//! It is told which containers start and end, hands messages and requests to the program that they
-//! are for, and collects what programs want of the network.
+//! It is notified when containers start and stop, dispatches messages and requests to the right
+//! program, and collects the programs' effects on the network.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -18,89 +18,91 @@ use orrery_cloud::{Delivery, Order};
 use orrery_programs::net::Heard;
 use orrery_sim::{Address, Outbox, RecordId, Rng, VecMap};
 
-/// Where the component puts what it wants done.
+/// The component's outbox.
 pub type Out = Outbox<Message, Timer, Record>;
 
-/// What can happen to the programs of a machine.
+/// An input to the add-ons of a machine.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// A container has started.
+    /// A container started.
     Begun(Place),
-    /// A container of this pod has ended.
+    /// A container stopped: pod UID and container name.
     Ended(Uid, Str),
-    /// An apiserver says something.
+    /// A message from an apiserver.
     Message(ToClient),
-    /// The connection to the apiserver is gone.
+    /// The connection to the apiserver was lost.
     Disconnected,
-    /// Somebody asks something at a port of a pod.
+    /// A request to a port of a pod, with its sender.
     Asked(Address, ToNode),
-    /// A timer went off.
+    /// A timer fired.
     Timer(Timer),
 }
 
-/// What they wait for.
+/// A timer of the add-ons component.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Timer {
-    /// The program with this number is to go on.
+    /// Wakes the program with this ID.
     Wake(u8, Wake),
-    /// What came of the request with this number that a program has handed on.
+    /// The proxied request with this number has completed.
     Heard(u32),
-    /// What came of the order with this number that a program has placed with the cloud.
+    /// The cloud response with this number is due.
     Delivered(u32),
 }
 
-/// What a program goes on with.
+/// The part of a program that a timer wakes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Wake {
-    /// The cache at this place.
+    /// The informer at this index.
     Cache(usize),
-    /// What has to be looked after.
+    /// The work queue.
     Tasks,
 }
 
-/// What they want of the network and of their machine.
+/// An effect of a program on the network, its machine or the cloud, applied by the cluster.
 #[derive(Clone, Debug)]
 pub enum Ask {
-    /// An address on the network of the machines is this machine's from now on, or is not any
-    /// longer.
+    /// Starts (`true`) or stops announcing an address on the node network from this machine.
     Claim(Ipv4Addr, bool),
-    /// The containers of a pod have ended with this code.
+    /// The containers of a pod exit with this code.
     End(Key, i32),
-    /// A storage driver is there for the node, or is so no longer.
+    /// Registers (`true`) or deregisters a CSI driver on the node.
     Driver(volumes::Driver, bool),
-    /// What the containers of the machine have printed goes to the store on this node.
+    /// Ships the machine's container logs to the log store on this node.
     Logs(Str),
-    /// A container prints a line.
+    /// A container prints a log line.
     Print(Arc<Place>, Str),
-    /// The program with this number orders something from the cloud for an object, because of a
-    /// record.
+    /// A cloud request: program ID, the work item it is for, the request, and the record that
+    /// caused it.
     Order(u8, Subject, Order, RecordId),
-    /// A request goes to an address and port, from a pod, because of a record.
+    /// A proxied HTTP request: its number, the sending pod, the destination, the request, and the
+    /// record that caused it.
     Fetch(u32, Key, (Ipv4Addr, u16), HttpRequest, RecordId),
 }
 
-/// The first number of requests that programs hand on. Kubelets count theirs from 1.
+/// The first number used for proxied requests. Kubelets number theirs from 1.
 pub const FIRST: u32 = 1 << 31;
 
-/// The programs of one machine. Its clone is a checkpoint of them.
+/// The add-on programs of one machine. A clone serves as a checkpoint.
 #[derive(Clone, Debug)]
 pub struct Addons {
     server: Address,
     rng: Rng,
-    /// By the number that tells their requests apart.
+    /// Programs by ID, which also distinguishes their API requests.
     running: VecMap<u8, Runner>,
     next: u8,
-    /// What waits for an answer from elsewhere, by number: who asked, and what has come.
+    /// Proxied requests in flight, by number: the client, the client's request number, and the
+    /// backend's result once known.
     handed_on: VecMap<u32, (Address, u32, Option<Heard>)>,
     next_fetch: u32,
-    /// What the cloud has done or will not do, by number: for which program and which object.
+    /// Pending cloud responses, by number: program ID, work item and result.
     delivered: VecMap<u32, (u8, Subject, Result<Delivery, Str>)>,
     next_delivery: u32,
     asks: Vec<Ask>,
 }
 
 impl Addons {
-    /// A machine on which none runs; they will ask the apiserver at `server`.
+    /// Creates the component with no programs running. Programs will connect to the apiserver at
+    /// `server`.
     pub fn new(server: Address, rng: Rng) -> Self {
         Self {
             server,
@@ -115,15 +117,16 @@ impl Addons {
         }
     }
 
-    /// Whether one of them answers at a port of a pod.
+    /// Returns whether a program serves a port of a pod.
     pub fn answers_at(&self, pod: &Key, port: u16) -> bool {
         self.at(pod, port).is_some()
     }
 
-    /// What they have come to want of the network since this was last taken.
+    /// Takes the effects accumulated since the last call.
     pub fn take_asks(&mut self) -> Vec<Ask> {
         let mut asks = std::mem::take(&mut self.asks);
-        // While a speaker is replaced, the one that goes may claim what the next one has.
+        // While a speaker is being replaced, the old one must not withdraw an address that the new
+        // one announces.
         asks.retain(|ask| match ask {
             Ask::Claim(ip, false) => !self.running.values().any(|runner| runner.claims(*ip)),
             _ => true,
@@ -131,16 +134,16 @@ impl Addons {
         asks
     }
 
-    /// Says what came of a request that was handed on. Its program learns of it with
-    /// [`Timer::Heard`] of the same number.
+    /// Stores the result of a proxied request. It is relayed when [`Timer::ProxyResponse`] fires
+    /// with the same number.
     pub fn hear(&mut self, number: u32, heard: Heard) {
         if let Some((.., known)) = self.handed_on.get_mut(&number) {
             *known = Some(heard);
         }
     }
 
-    /// Says what comes of an order that a program has placed for an object. The program learns of
-    /// it with [`Timer::Delivered`] of the number that is returned.
+    /// Stores the result of a program's cloud request. The program receives it when
+    /// [`Timer::CloudResponse`] fires with the returned number.
     pub fn deliver(
         &mut self,
         program: u8,
@@ -152,7 +155,6 @@ impl Addons {
         self.next_delivery
     }
 
-    /// Handles one input.
     pub fn handle(&mut self, input: Input, out: &mut Out) {
         match input {
             Input::Begun(place) => self.begin(place, out),
@@ -189,7 +191,7 @@ impl Addons {
         let rng = self.rng.split(&format!("{} {}", place.pod.uid(), place.container));
         let place = Arc::new(place);
         for program in Installed::begin(&place, &rng) {
-            // A number is free again long before its turn comes once more.
+            // IDs are assigned round-robin, so an ID is free long before it is reused.
             let Some(space) = (0..=u8::MAX)
                 .map(|n| self.next.wrapping_add(n))
                 .find(|space| !self.running.contains_key(space))
@@ -203,7 +205,7 @@ impl Addons {
         }
     }
 
-    /// Lets a program do something, and takes over what it wants by that.
+    /// Runs `act` on a program and collects the resulting effects.
     fn run(&mut self, space: u8, act: impl FnOnce(&mut Runner)) {
         if let Some(runner) = self.running.get_mut(&space) {
             act(runner);
@@ -225,7 +227,7 @@ impl Addons {
         self.running.iter().find(|(_, runner)| is_it(runner)).map(|(space, _)| *space)
     }
 
-    /// Answers a request that has come to a port of a pod, or hands it on.
+    /// Responds to a request to a port of a pod, or proxies it.
     fn answer(
         &mut self,
         (from, asked): (Address, u32),
@@ -250,7 +252,8 @@ impl Addons {
         out.resume(before);
     }
 
-    /// Whoever a request was handed on to has answered, or has not.
+    /// Relays the backend's response to the client: 504 if the backend timed out, 502 on any other
+    /// failure.
     fn on_heard(&mut self, number: u32, out: &mut Out) {
         let Some((from, asked, heard)) = self.handed_on.remove(&number) else { return };
         let answer = match heard {

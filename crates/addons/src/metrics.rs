@@ -1,7 +1,7 @@
-//! metrics-server: asks every kubelet what its pods use, and tells whoever wants to know.
+//! metrics-server: scrapes resource usage from every kubelet and serves the metrics API.
 //!
-//! Models metrics-server 0.9: pkg/scraper, pkg/storage and pkg/api. Departure: its questions reach
-//! the kubelets by way of the apiserver.
+//! Models metrics-server 0.9: pkg/scraper, pkg/storage and pkg/api. Departure: scrapes reach the
+//! kubelets through the apiserver proxy.
 
 use std::sync::Arc;
 
@@ -16,39 +16,38 @@ use orrery_api::{
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, Time, VecMap};
 
-/// How often kubelets are asked unless a flag says otherwise.
+/// Default scrape interval (`--metric-resolution`).
 const RESOLUTION: Duration = Duration::from_secs(60);
-/// How long a container runs before its numbers mean something, in seconds.
+/// Seconds that a container must have run before a single scrape yields a usable rate.
 const YOUNG: f64 = 10.0;
-/// What its API is called.
+/// Group and version of the metrics API.
 const GROUP: &str = "metrics.k8s.io/v1beta1";
 
-/// The program.
 #[derive(Clone, Debug)]
 pub struct MetricsServer {
     resolution: Duration,
-    /// By node: what was measured last, and before that.
+    /// The last two scrapes of each node, newest first.
     nodes: VecMap<Str, Vec<Arc<Page>>>,
 }
 
-/// What a kubelet has told.
+/// One scrape of a kubelet.
 #[derive(Clone, Default, Debug)]
 struct Page {
-    /// When, in seconds.
+    /// Timestamp in seconds.
     at: f64,
     node: Point,
-    /// By namespace, pod and container: its numbers, and since when it runs.
+    /// Metrics and start time of each container, by namespace, pod and container name.
     containers: VecMap<(Str, Str, Str), (Point, f64)>,
 }
 
-/// Processor time in seconds, and bytes of memory.
+/// Cumulative CPU time in seconds, and memory in bytes.
 #[derive(Clone, Copy, Default, Debug)]
 struct Point {
     cpu: f64,
     memory: f64,
 }
 
-/// What is used: processor time a second, and bytes; and over how many seconds that was measured.
+/// Resource usage: CPU in cores, memory in bytes, and the measurement window in seconds.
 struct Usage {
     cpu: f64,
     memory: f64,
@@ -56,7 +55,7 @@ struct Usage {
 }
 
 impl Page {
-    /// Reads the page `/metrics/resource` of a kubelet.
+    /// Parses a kubelet's `/metrics/resource` response.
     fn read(text: &str) -> Self {
         let mut page = Self::default();
         for line in text.lines().filter(|line| !line.starts_with('#')) {
@@ -114,7 +113,7 @@ impl Usage {
 }
 
 impl MetricsServer {
-    /// The program in a container that has just started.
+    /// Creates the program for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         let seconds =
             place.flag("--metric-resolution=").and_then(|it| it.strip_suffix('s')?.parse().ok());
@@ -122,7 +121,7 @@ impl MetricsServer {
         Self { resolution, nodes: VecMap::new() }
     }
 
-    /// What a node uses.
+    /// Returns the NodeMetrics of a node; `None` until it has been scraped twice.
     fn node(&self, node: &Object) -> Option<Value> {
         let [last, before] = &self.nodes.get(node.name())?[..] else { return None };
         let usage = rate((before.at, before.node), (last.at, last.node))?;
@@ -131,7 +130,7 @@ impl MetricsServer {
         Some(value)
     }
 
-    /// What a pod uses; nothing while one of its containers is too young to tell.
+    /// Returns the PodMetrics of a pod; `None` while one of its containers is too new to measure.
     fn pod(&self, pod: &Object) -> Option<Value> {
         let of_pod = |page: &Page| -> Vec<(Str, Point, f64)> {
             let all = page.containers.iter();
@@ -152,7 +151,7 @@ impl MetricsServer {
                 let (_, point, then) = all.iter().find(|(known, ..)| *known == name)?;
                 (*then == since).then_some((*at, *point))
             });
-            // Since it started it has used what it has used.
+            // Without an earlier sample, the rate is measured from the container's start.
             let from = known.or((last.at - since >= YOUNG).then_some((since, Point::default())))?;
             let usage = rate(from, (last.at, point))?;
             window = window.min(usage.window);
@@ -202,7 +201,7 @@ impl MetricsServer {
     }
 }
 
-/// What stands before the numbers of an object.
+/// Returns the fields common to NodeMetrics and PodMetrics: type, metadata, timestamp and window.
 fn described(kind: &str, object: &Object, at: f64, window: f64) -> Value {
     let time = Timestamp::at(Time::from_micros((at * 1e6) as u64)).to_string();
     let labels =
@@ -233,7 +232,7 @@ fn list(kind: &str, items: Vec<Value>) -> Value {
     ])
 }
 
-/// One node or pod, or a list of them, as a table. Models pkg/api/table.go.
+/// Converts the metrics of a node, a pod or a list to a Table. Models pkg/api/table.go.
 fn table(found: &Value) -> Value {
     let is_list = found.at("kind").text().ends_with("List");
     let items = if is_list { found.at("items").items() } else { std::slice::from_ref(found) };
@@ -260,7 +259,7 @@ fn table(found: &Value) -> Value {
     ])
 }
 
-/// What it serves.
+/// Returns the discovery document of the metrics API.
 fn resources() -> Value {
     let resource = |name: &str, kind: &str, is_namespaced: bool| {
         Value::map([

@@ -1,9 +1,9 @@
-//! What such a program is: the contract that every one of them is written against.
+//! The [`Program`] trait, which every add-on controller implements.
 //!
-//! A program keeps a memory (itself), says of each change of its caches what has to be looked
-//! after, and looks after one object at a time: it compares what there is with what there should
-//! be, and says what to ask of the API to bring the two together. It never waits, never reads a
-//! clock and sends nothing itself. What was refused it is asked to look after again.
+//! A program holds its own state, enqueues work items when its caches change, and reconciles one
+//! item at a time: it compares actual with desired state and lists the API requests that close the
+//! gap. It never blocks, reads a clock or sends anything itself. An item whose request fails is
+//! requeued.
 
 use std::fmt::Debug;
 use std::net::Ipv4Addr;
@@ -17,114 +17,114 @@ use orrery_client::{Delta, Told, WorkQueue};
 use orrery_cloud::{Delivery, Order};
 use orrery_sim::{Duration, RecordId, Time};
 
-/// An object that has to be looked after.
+/// A work queue entry: the object to reconcile.
 pub type Subject = (Resource, Key);
 
-/// A program in a container that is a client of the API. The value is its memory, which is gone
-/// with the container.
+/// An API client that runs in a container. The value is its in-memory state, which is lost with the
+/// container.
 pub trait Program: Debug {
-    /// The name that its events and requests carry.
+    /// Returns the name used as event source and user agent.
     fn source(&self) -> Str;
 
-    /// What it keeps caches of.
+    /// Returns the resources to keep informer caches for.
     fn watches(&self) -> Vec<Selection>;
 
-    /// A cache has changed: puts what has to be looked after into `tasks`.
+    /// Handles a cache change by adding the affected items to `tasks`.
     fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Tasks<'_>);
 
-    /// Its caches hold everything for the first time; work begins after this.
+    /// Handles the initial cache sync; reconciling starts after this.
     fn on_synced(&mut self, _caches: &Caches, _tasks: &mut Tasks<'_>) {}
 
-    /// Looks after an object, which may be gone.
+    /// Reconciles an object, which may have been deleted.
     fn look_after(&mut self, subject: &Subject, work: &mut Work<'_>);
 
-    /// Everything that it asked for an object has been granted.
+    /// Handles the success of all API requests for an item.
     fn on_granted(&mut self, _subject: &Subject) {}
 
-    /// Something that it asked for an object has been answered so.
+    /// Handles a successful response to one API request for an item.
     fn on_answer(&mut self, _subject: &Subject, _answer: &Answer) {}
 
-    /// Something that it asked for an object has been refused with these words.
+    /// Handles the failure of one API request for an item, given its error message.
     fn on_refusal(&mut self, _subject: &Subject, _why: &Str) {}
 
-    /// With what code it has ended, if it is an errand and done.
+    /// Returns the exit code once a run-to-completion program has finished.
     fn end(&self) -> Option<i32> {
         None
     }
 
-    /// The ports at which it answers itself; at others its container answers as its image does.
+    /// Returns the ports that the program serves itself. On other ports the container responds as
+    /// its image does.
     fn ports(&self) -> &'static [u16] {
         &[]
     }
 
-    /// Answers a request that has come to one of its ports, once its caches hold everything.
+    /// Serves an HTTP request to one of the program's ports. Called only after the caches have
+    /// synced.
     fn answer(&mut self, _port: u16, _request: &HttpRequest, _caches: &Caches) -> Reply {
         error_page(404, Verdict::Starting)
     }
 }
 
-/// What becomes of a request, and why.
+/// The handling of an HTTP request, with the reason for it.
 #[derive(Clone, Debug)]
 pub enum Reply {
-    /// It is answered so.
+    /// Responds directly.
     Answer(HttpResponse, Verdict),
-    /// It is handed on to an address and port, and answered with what comes back.
+    /// Proxies the request to an address and port and relays the response.
     HandOn((Ipv4Addr, u16), HttpRequest, Verdict),
 }
 
-/// Where a program runs.
+/// The container that a program runs in.
 #[derive(Clone, Debug)]
 pub struct Place {
-    /// Its pod, as it was when the container started.
+    /// The pod as it was when the container started.
     pub pod: Object,
-    /// The container.
+    /// The container's name.
     pub container: Str,
-    /// As whom it asks, if not as the account of its pod: so does who runs beside the control
-    /// plane, in no pod.
+    /// The user to authenticate as instead of the pod's service account. Set for programs that run
+    /// beside the control plane, outside any pod.
     pub user: Option<Str>,
 }
 
-/// What has to be looked after, while changes are gone through.
+/// A handle through which event handlers add items to the work queue.
 pub struct Tasks<'a> {
     queue: &'a mut WorkQueue<Subject>,
     reason: RecordId,
 }
 
-/// What a program sees while it looks after an object, and what it wants done.
+/// The inputs and accumulated outputs of one reconcile.
 pub struct Work<'a> {
-    /// The present.
     pub now: Time,
-    /// What it knows of the cluster.
     pub caches: &'a Caches,
-    /// What came of what was ordered for this object, if that is why it is looked after.
+    /// The result of this item's cloud request, if that triggered the reconcile.
     pub delivered: Option<Result<Delivery, Str>>,
-    /// What it asks of the API.
+    /// API requests to send.
     pub(super) calls: Vec<Call>,
-    /// The events it tells.
+    /// Events to record.
     pub(super) told: Vec<Told>,
-    /// Addresses that are its machine's from now on, or no longer.
+    /// Addresses that the machine starts (`true`) or stops announcing.
     pub(super) claims: Vec<(Ipv4Addr, bool)>,
-    /// The storage driver that is there for its node.
+    /// The CSI driver to register on the node.
     pub(super) driver: Option<volumes::Driver>,
-    /// What it orders from the cloud.
+    /// The request to send to the cloud.
     pub(super) order: Option<Order>,
-    /// The node whose store gets the logs of this one.
+    /// The node whose log store receives this node's logs.
     pub(super) logs_to: Option<Str>,
-    /// What else has to be looked after.
+    /// Other items to enqueue.
     pub(super) others: Vec<Subject>,
-    /// After how long this has to be looked after again.
+    /// Delay after which to requeue this item.
     pub(super) again: Option<Duration>,
 }
 
 impl Place {
-    /// The manifest of the container.
+    /// Returns the container's spec.
     pub fn manifest(&self) -> Option<&Container> {
         let spec = &self.pod.get::<Pod>()?.spec;
         let all = spec.init_containers.iter().chain(spec.containers.iter());
         all.into_iter().find(|container| container.name == self.container)
     }
 
-    /// What its command says behind a flag, such as `--ingress-class=`.
+    /// Returns the value of a flag such as `--ingress-class=` from the container's args or command.
     pub fn flag(&self, flag: &str) -> Option<Str> {
         let container = self.manifest()?;
         let words = container.args.iter().chain(container.command.iter());
@@ -132,17 +132,17 @@ impl Place {
         Some(value.replace("$(POD_NAMESPACE)", self.pod.namespace()).into())
     }
 
-    /// The node it is on.
+    /// Returns the name of the pod's node.
     pub fn node(&self) -> Str {
         self.pod.get::<Pod>().map(|pod| pod.spec.node_name.clone()).unwrap_or_default()
     }
 
-    /// Whether it is this container.
+    /// Returns whether this is the given container of the given pod.
     pub fn is(&self, pod: Uid, container: &str) -> bool {
         self.pod.uid() == pod && self.container == container
     }
 
-    /// The user that it is to the API.
+    /// Returns the user name that the program authenticates as.
     pub fn account(&self) -> Str {
         if let Some(user) = &self.user {
             return user.clone();
@@ -155,17 +155,17 @@ impl Place {
 }
 
 impl<'a> Tasks<'a> {
-    /// The queue, into which objects are put because of `reason`.
+    /// Wraps a queue; items added to it record `reason` as their cause.
     pub fn new(queue: &'a mut WorkQueue<Subject>, reason: RecordId) -> Self {
         Self { queue, reason }
     }
 
-    /// Has an object looked after.
+    /// Enqueues an object.
     pub fn add(&mut self, resource: Resource, key: Key) {
         self.queue.add((resource, key), self.reason);
     }
 
-    /// Has all objects of a resource looked after that the program knows of.
+    /// Enqueues all cached objects of a resource.
     pub fn add_all(&mut self, resource: Resource, caches: &Caches) {
         for object in caches.all(resource).iter() {
             self.add(resource, object.key());
@@ -174,7 +174,6 @@ impl<'a> Tasks<'a> {
 }
 
 impl<'a> Work<'a> {
-    /// Nothing done yet.
     pub fn new(now: Time, caches: &'a Caches) -> Self {
         Self {
             now,
@@ -191,45 +190,45 @@ impl<'a> Work<'a> {
         }
     }
 
-    /// Asks something of the API.
+    /// Queues an API request.
     pub fn ask(&mut self, call: Call) {
         self.calls.push(call);
     }
 
-    /// Tells that something of interest happened to an object.
+    /// Records a Normal event for an object.
     pub fn normal(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
         let (object, message) = (object.reference(), message.into());
         self.told.push(Told { object, is_warning: false, reason, message });
     }
 
-    /// Tells that something went wrong with an object.
+    /// Records a Warning event for an object.
     pub fn warning(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
         let (object, message) = (object.reference(), message.into());
         self.told.push(Told { object, is_warning: true, reason, message });
     }
 
-    /// Answers for an address on the network of the machines, or does so no longer.
+    /// Starts or stops announcing an address on the node network.
     pub fn claim(&mut self, ip: Ipv4Addr, is_ours: bool) {
         self.claims.push((ip, is_ours));
     }
 
-    /// Tells the kubelet of its node that a storage driver is there.
+    /// Registers a CSI driver with the node's kubelet.
     pub fn register(&mut self, driver: volumes::Driver) {
         self.driver = Some(driver);
     }
 
-    /// Orders something from the cloud once the API has granted what is asked of it. This object is
-    /// looked after again with what came of it.
+    /// Sends a cloud request once this reconcile's API requests have succeeded. The item is then
+    /// reconciled again with the result.
     pub fn order(&mut self, order: Order) {
         self.order = Some(order);
     }
 
-    /// Has another object looked after.
+    /// Enqueues another object.
     pub fn add(&mut self, resource: Resource, key: Key) {
         self.others.push((resource, key));
     }
 
-    /// Has this object looked after again after a while.
+    /// Requeues this item after a delay.
     pub fn again_after(&mut self, after: Duration) {
         self.again = Some(after);
     }

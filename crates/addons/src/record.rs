@@ -1,4 +1,4 @@
-//! What such programs tell: what they look after, their events, and what they could not do.
+//! Timeline records of add-ons: reconciles, events and failures.
 
 use std::fmt;
 
@@ -8,32 +8,30 @@ use orrery_api::{Key, MicroTime, Resource, Str, Value};
 use orrery_client::Told;
 use orrery_sim::{Fingerprint, Time};
 
-/// One thing worth telling of a program.
+/// A timeline record of an add-on program.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Record {
-    /// The pod it runs in.
+    /// The pod that the program runs in.
     pub pod: Key,
-    /// What there is to tell.
     pub what: What,
 }
 
-/// What there is to tell.
 #[derive(Clone, PartialEq, Debug)]
 pub enum What {
-    /// It knows everything it has to and begins to work.
+    /// The caches have synced and reconciling starts.
     Started,
-    /// It does something about an object.
+    /// A reconcile of this item took action.
     Synced(Subject),
-    /// It tells an event.
+    /// The program recorded an event.
     Event(Told),
-    /// It could not do what it wanted, for this reason, and will try again.
+    /// A request for this item failed with this error and will be retried.
     Failed(Subject, Str),
-    /// What it does with a request that has come to it.
+    /// The program handled an HTTP request.
     Answers(Verdict),
 }
 
 impl Record {
-    /// What it is about.
+    /// Returns the object that the record is about.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         match &self.what {
             What::Started | What::Answers(_) => Some((Resource::PODS, self.pod.clone())),
@@ -45,12 +43,12 @@ impl Record {
         }
     }
 
-    /// Whether it counts as a step by action.
+    /// Returns whether the record counts as a step when stepping by action.
     pub fn is_action(&self) -> bool {
         matches!(self.what, What::Started | What::Synced(_) | What::Answers(_))
     }
 
-    /// Adds it to the record hash.
+    /// Adds the record to the record hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         hash.str(self.pod.as_str());
         hash.str(&self.what.to_string());
@@ -58,7 +56,7 @@ impl Record {
 }
 
 impl What {
-    /// The line that the program prints, as programs of its kind do.
+    /// Formats the record as a log line: klog for ingress-nginx, JSON for the others.
     pub fn line(&self, source: &str, now: Time) -> Str {
         let is_bad = match self {
             Self::Failed(..) => true,

@@ -1,7 +1,6 @@
-//! What drives a program: its caches, what it has to look after, its client and its events.
+//! The controller runtime of one add-on: its informers, work queue, API client and event recorder.
 //!
-//! Invariant: an object is looked after again only once everything that was asked for it has been
-//! answered.
+//! Invariant: an item is reconciled again only after all of its requests have received a response.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -19,61 +18,60 @@ use orrery_client::{Client, DELAYS, Delta, Identity, Inbound, Recorder, Source, 
 use orrery_cloud::{Delivery, Order};
 use orrery_sim::{Address, Causes, Duration, RecordId, Rng, VecMap, VecSet};
 
-/// How many objects are looked after at a time.
+/// Maximum number of items in progress at once.
 const WORKERS: usize = 5;
-/// Requests a second, and how many at once.
+/// Client rate limit: QPS and burst.
 const RATE: (u32, u32) = (20, 30);
-/// From what a program has heard to what it asks because of it.
+/// Delay between an input and the requests that it causes.
 const WORK: Duration = Duration::from_micros(500);
 
-/// What a request was for.
+/// The purpose of an API request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Token {
-    /// The cache at this place.
+    /// The informer at this index.
     Cache(usize),
-    /// An object that is looked after.
+    /// The reconcile of this item.
     Task(Subject),
-    /// An event.
+    /// Recording an event.
     Event,
 }
 
-/// What has been asked of the API for an object.
+/// The outstanding API requests of one item.
 #[derive(Clone, Debug)]
 struct Asked {
-    /// How many answers are missing.
+    /// Number of responses still expected.
     missing: usize,
-    /// Why something was refused, if it was.
+    /// The first error, if a request failed.
     why: Option<Str>,
-    /// What is ordered from the cloud when all is granted.
+    /// The cloud request to send once all API requests have succeeded.
     order: Option<Order>,
 }
 
-/// A program that runs.
+/// A running program.
 #[derive(Clone, Debug)]
 pub struct Runner {
-    /// Where it runs.
     pub place: Arc<Place>,
     program: Installed,
-    /// Tells its requests and timers from those of others on the machine.
+    /// The ID that distinguishes its requests and timers from those of other programs on the
+    /// machine.
     space: u8,
     caches: Caches,
     client: Client<Token>,
     tasks: WorkQueue<Subject>,
-    /// What has been asked for an object and not been answered.
     asked: VecMap<Subject, Asked>,
     recorder: Recorder,
-    /// The addresses on the network of the machines that it answers for.
+    /// The addresses that it announces on the node network.
     claimed: VecSet<Ipv4Addr>,
-    /// The storage driver that it has told its kubelet of.
+    /// The CSI driver that it has registered with the kubelet.
     driver: Option<volumes::Driver>,
-    /// What it wants of the network and of its machine.
+    /// Effects that the `Addons` component has not collected yet.
     pub asks: Vec<Ask>,
     has_begun: bool,
     rng: Rng,
 }
 
 impl Runner {
-    /// A program of a container that has just started.
+    /// Creates the runner for a program in a newly started container.
     pub fn begin(
         program: Installed,
         place: Arc<Place>,
@@ -100,14 +98,15 @@ impl Runner {
         }
     }
 
-    /// Starts its caches. Who needs none begins at once.
+    /// Starts the informers. A program that has none starts reconciling at once.
     pub fn start(&mut self, out: &mut Out) {
         self.caches.start(&mut self.client, out);
         self.on_changes(&[], out);
         self.work(out);
     }
 
-    /// Its container has ended: whatever it waited for, nobody does any longer.
+    /// Stops the program with its container: abandons pending requests, withdraws its addresses and
+    /// deregisters its driver.
     pub fn end(mut self, out: &mut Out) -> Vec<Ask> {
         self.client.abandon(out, |_| true);
         self.asks.extend(self.claimed.into_iter().map(|ip| Ask::Claim(ip, false)));
@@ -115,17 +114,17 @@ impl Runner {
         self.asks
     }
 
-    /// Whether it answers for an address on the network of the machines.
+    /// Returns whether the program announces an address on the node network.
     pub fn claims(&self, ip: Ipv4Addr) -> bool {
         self.claimed.contains(&ip)
     }
 
-    /// Whether it answers at a port itself.
+    /// Returns whether the program serves a port itself.
     pub fn answers_at(&self, port: u16) -> bool {
         self.program.program().ports().contains(&port)
     }
 
-    /// What it does with a request; nothing is known to it before its caches hold everything.
+    /// Serves an HTTP request. Responds with 404 until the caches have synced.
     pub fn answer(&mut self, port: u16, request: &HttpRequest, out: &mut Out) -> Reply {
         let reply = match self.has_begun {
             true => self.program.program_mut().answer(port, request, &self.caches),
@@ -137,7 +136,7 @@ impl Runner {
         reply
     }
 
-    /// A message for its client came.
+    /// Handles a message for the API client.
     pub fn receive(&mut self, message: ToClient, out: &mut Out) {
         let Some(inbound) = self.client.receive(message) else { return };
         match inbound {
@@ -157,7 +156,7 @@ impl Runner {
         self.work(out);
     }
 
-    /// The connection broke, and with it everything that was asked.
+    /// Handles a lost connection, which fails all pending requests.
     pub fn disconnected(&mut self, out: &mut Out) {
         let status = Status::unavailable("the connection to the server was lost");
         let lost = Response::refused(status);
@@ -174,7 +173,7 @@ impl Runner {
         self.work(out);
     }
 
-    /// Something it asked to be reminded of.
+    /// Handles a timer.
     pub fn wake(&mut self, wake: Wake, out: &mut Out) {
         match wake {
             Wake::Cache(at) => self.caches.start_one(at, &mut self.client, out),
@@ -187,7 +186,7 @@ impl Runner {
         Record { pod: self.place.pod.key(), what }
     }
 
-    /// Tells something that its container prints as well.
+    /// Emits a record and also prints it to the container's log.
     fn print(&mut self, what: What, out: &mut Out) -> RecordId {
         let line = what.line(&self.program.program().source(), out.now());
         self.asks.push(Ask::Print(self.place.clone(), line));
@@ -219,7 +218,7 @@ impl Runner {
         }
     }
 
-    /// Looks after what has to be looked after.
+    /// Reconciles queued items until none is ready.
     fn work(&mut self, out: &mut Out) {
         while let Some((subject, causes)) = self.tasks.take() {
             self.look_after(subject, causes, None, out);
@@ -230,7 +229,7 @@ impl Runner {
         }
     }
 
-    /// What came of something that was ordered from the cloud for an object.
+    /// Reconciles an item with the result of its cloud request.
     pub fn deliver(&mut self, subject: Subject, delivered: Result<Delivery, Str>, out: &mut Out) {
         self.look_after(subject, Causes::one(out.current()), Some(delivered), out);
         self.work(out);
@@ -253,7 +252,7 @@ impl Runner {
             && order.as_ref().is_none_or(Order::is_question);
         let reason = causes.trigger;
         let before = match is_idle {
-            // Nothing came of it: nothing to tell.
+            // A reconcile that did nothing leaves no record.
             true => out.resume(reason),
             false => out.record_now(causes, self.tells(What::Synced(subject.clone()))),
         };
@@ -302,7 +301,7 @@ impl Runner {
         out.resume(before);
     }
 
-    /// Something that was asked for an object has been answered.
+    /// Handles the response to one of an item's API requests.
     fn on_answer(&mut self, subject: &Subject, response: &Response, out: &mut Out) {
         match &response.result {
             Ok(answer) => self.program.program_mut().on_answer(subject, answer),
@@ -310,7 +309,7 @@ impl Runner {
         }
         let Some(Asked { missing, why, .. }) = self.asked.get_mut(subject) else { return };
         *missing -= 1;
-        // What was to be made and is there already is there.
+        // AlreadyExists counts as a successful create.
         if let Err(status) = &response.result
             && !status.is_already_exists()
         {

@@ -1,30 +1,30 @@
-//! What a program decides about a request that has come to it, in the one sentence that tells why.
+//! Routing decisions of ingress controllers and gateways, each with a one-sentence explanation.
 
 use std::fmt;
 
 use orrery_api::{Key, Str};
 
-/// What a program decides about a request. Rules are named by their object: `Ingress
-/// default/shop`.
+/// A program's decision on an HTTP request. Rules are named after their object:
+/// `Ingress default/shop`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// A rule leads to a Service, of which this address is asked.
+    /// A rule routes to a Service: the rule, the Service, and the chosen endpoint with the path.
     Leads(Str, Key, Str),
-    /// A rule sends whoever asks on to another place.
+    /// A rule redirects the client to this location.
     SendsOn(Str, Str),
-    /// No object of this kind has a rule for the host, which may be none.
+    /// No object of this kind has a rule for the host, which may be empty.
     NoHost(&'static str, Str),
-    /// The objects of this kind have rules for the host, but none for the path.
+    /// Objects of this kind have rules for the host, but none for the path.
     NoPath(&'static str, Str, Str),
-    /// A rule leads to a Service that there is not.
+    /// A rule routes to a Service that does not exist.
     NoService(Str, Key),
-    /// A rule leads to a Service behind which nobody is ready.
+    /// A rule routes to a Service that has no ready endpoints.
     NobodyReady(Str, Key),
-    /// A rule cannot be followed, for this reason.
+    /// A rule is invalid for this reason.
     Faulty(Str, Str),
-    /// It says what it knows.
+    /// The program responds from its own data.
     Told,
-    /// The program has just started and does not know the cluster yet.
+    /// The program's caches have not synced yet.
     Starting,
 }
 

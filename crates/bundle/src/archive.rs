@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::{fs, io};
 
-/// Ends a file. YAML does not allow this character.
+/// The terminator of each file. YAML does not allow this character.
 const SEPARATOR: &str = "\u{1e}\n";
 
 /// Packs files, given as path and text, into a bundle.

@@ -1,29 +1,28 @@
-//! Characters that cannot stand in a line or in a word as they are: written as in an address,
-//! `%0A`.
+//! Percent-encoding (`%0A`) of characters that cannot appear literally in a script's line or token.
 //!
-//! Invariant: [`plain`] gives back what [`word`] and [`line`] have taken, whatever is in it, and
-//! what [`text`] writes is read as the same text.
+//! Invariant: [`unescape`] inverts [`escape_token`] and [`line`] for any input, and the output of
+//! [`text`] parses back to the same text.
 
-/// What ends a text.
+/// The heredoc terminator.
 const END: &str = "EOF";
 
-/// A name as one word.
+/// Escapes a name so that it forms a single token.
 pub fn word(name: &str) -> String {
     if name.is_empty() {
-        // A lone sign at the end stands for nothing.
+        // A lone trailing `%` decodes to the empty string.
         return "%".to_owned();
     }
     escaped(name, |_, c| c.is_whitespace())
 }
 
-/// A text as the rest of a line.
+/// Escapes a text for use as the rest of a line.
 pub fn line(text: &str) -> String {
     let last = text.char_indices().next_back().map_or(0, |(at, _)| at);
     escaped(text, |at, c| c.is_whitespace() && (at == 0 || at == last))
 }
 
-/// What was written with such signs. A lone one at the end stands for nothing; others are as they
-/// are.
+/// Decodes percent escapes. A lone trailing `%` is dropped; any other `%` without two hex digits is
+/// kept.
 pub fn plain(written: &str) -> String {
     let written = written.strip_suffix('%').unwrap_or(written);
     let mut bytes = Vec::with_capacity(written.len());
@@ -46,7 +45,7 @@ pub fn plain(written: &str) -> String {
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-/// A text of several lines: what stands behind its name, and its lines with the one that ends it.
+/// Formats a text as a heredoc, from `<<EOF` to the terminating line.
 pub fn text(text: &str) -> String {
     let is_plain = |line: &str| line != END && !line.contains(|c: char| c != '\t' && is_odd(c));
     if text.ends_with('\n') && text.split('\n').all(is_plain) {
@@ -64,7 +63,7 @@ pub fn text(text: &str) -> String {
     written + END
 }
 
-/// Adds a line of a text with such signs to what was read before it.
+/// Decodes one line of an escaped heredoc and appends it to `text`.
 pub fn add_line(text: &mut String, line: &str) {
     text.push_str(&plain(line));
     if !line.ends_with('%') {
@@ -72,7 +71,7 @@ pub fn add_line(text: &mut String, line: &str) {
     }
 }
 
-/// A time as seconds, exact to the microsecond.
+/// Formats a time in seconds, with microsecond precision.
 pub fn time(micros: u64) -> String {
     let (seconds, micros) = (micros / 1_000_000, micros % 1_000_000);
     match micros {
@@ -81,7 +80,7 @@ pub fn time(micros: u64) -> String {
     }
 }
 
-/// Whether a character may get lost on the way, or end a line.
+/// Returns whether a character could be lost in transit or end a line.
 fn is_odd(c: char) -> bool {
     c.is_control()
 }

@@ -5,8 +5,9 @@ use crate::escape;
 /// The languages of a lesson, in the order in which its texts are stored.
 pub const LANGUAGES: [&str; 2] = ["en", "ko"];
 
-/// A script with the words that stand in files beside it: for `a/spread.case`, in `a/spread.en.md`
-/// or `a/en.md`, and in Korean likewise. `read` gives the text of a file, if there is one.
+/// Appends to a script the lesson text from its sibling files: for `a/spread.case`,
+/// `a/spread.en.md` or `a/en.md`, and likewise for Korean. `read` returns a file's text, or `None`
+/// if it does not exist.
 pub fn with_words(path: &str, script: &str, read: impl Fn(&str) -> Option<String>) -> String {
     let folder = path.rfind('/').map_or(0, |slash| slash + 1);
     let stem = path.rfind('.').filter(|dot| *dot > folder).unwrap_or(path.len());

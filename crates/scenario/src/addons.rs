@@ -1,6 +1,6 @@
-//! `addon NAME`: installs a program by its manifest, as the recordings had it.
+//! The `addon NAME` directive: installs an add-on from its manifests, as in the recordings.
 //!
-//! Before anything else has been done the cluster is handed over once all of it runs.
+//! If it comes before any other action, the script continues only once the add-on is running.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use super::words::Word;
 use super::{Action, Problem, Step};
 use orrery_cluster::Command;
 
-/// The addons, each with its manifests.
+/// Add-on names, each with its manifest files.
 const ADDONS: &[(&str, &[(&str, &str)])] = &[
     (
         "csi-hostpath",
@@ -36,12 +36,12 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
     ),
 ];
 
-/// What has to be done for an addon. `is_first` says that nothing has been done yet.
+/// Returns the actions that install an add-on. `is_first` means that no action precedes it.
 pub fn steps(name: Word<'_>, is_first: bool) -> Result<Vec<Action>, Problem> {
     let known = ADDONS.iter().find(|(known, _)| *known == name.text);
     let Some((_, manifests)) = known else {
         let names: Vec<&str> = ADDONS.iter().map(|(name, _)| *name).collect();
-        return Err(name.problem(format!("an addon is one of {}", names.join(", "))));
+        return Err(name.problem(format!("unknown addon; expected one of {}", names.join(", "))));
     };
     let mut steps = Vec::new();
     if is_first {
@@ -55,14 +55,14 @@ pub fn steps(name: Word<'_>, is_first: bool) -> Result<Vec<Action>, Problem> {
     }
     if is_first {
         steps.push(Action::Wait(Duration::from_secs(60)));
-        // What was told while the cluster came up was long ago when the recordings began.
+        // The events from cluster startup were long past when the recordings began.
         let line = "kubectl delete events --all".to_owned();
         steps.push(Action::Run { line, expected: None, lines: String::new() });
     }
     Ok(steps)
 }
 
-/// The step of one of these.
+/// Wraps a generated action in a step that has no source line.
 pub fn step(action: Action) -> Step {
     Step { line: 0, source: String::new(), action }
 }

@@ -1,18 +1,18 @@
-//! What a script tells its reader, beat by beat.
+//! Lesson steps: the narration of a script, written with the `beat` directive.
 //!
 //! ```text
-//! beat You ask for three pods          a heading; what is done below it belongs to the beat
-//! > Nobody says where they go.         its text, as many lines as it takes
-//! show objects                         a view, or an object, to be looked at meanwhile
+//! beat You ask for three pods          a heading; the actions below belong to this lesson step
+//! > Nobody says where they go.         its text, on any number of lines
+//! show objects                         a view or an object to display during the step
 //! $ kubectl create deployment web --image=nginx --replicas=3
-//! goal 3 pod/default status.phase is Running    what it comes to; time passes until it has
-//! back to beat 1                       where that beat ended: what is done now goes another way
+//! goal 3 pod/default status.phase is Running    its goal; time advances until it is met
+//! back to beat 1                       rewinds to the end of that step; later actions branch off
 //! ```
 //!
-//! Words in both languages stand in `words en <<EOF` and `words ko <<EOF`: `# title`, then one
-//! `## heading` with its text for each `beat`; what stands between them says what there is to see.
-//! They may also be files beside the script, `spread.en.md` or `en.md` ([`with_words`]). A document
-//! keeps beats with the moment at which each is told, as `told 0 21.3s#10432 HEADING`.
+//! Translated text goes in `words en <<EOF` and `words ko <<EOF`: `# title`, a summary that this
+//! parser skips, then one `## heading` with its text for each `beat`. The text can also be in files
+//! beside the script, `spread.en.md` or `en.md` ([`with_translations`]). A saved session stores
+//! each lesson step with the moment at which it is shown, as `told 0 21.3s#10432 HEADING`.
 
 use super::document::moment;
 use super::goal::{Goal, resource};
@@ -23,39 +23,36 @@ use orrery_bundle::escape;
 pub use orrery_bundle::with_words;
 use orrery_cluster::Time;
 
-/// Views of the page that can be shown.
+/// The page views that `show` accepts.
 const VIEWS: [&str; 4] = ["placement", "network", "raft", "objects"];
 
-/// One beat.
+/// One step of a lesson, called a `beat` in scripts.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Beat {
-    /// Its words, in English and in Korean.
+    /// The heading and text, in English and Korean.
     pub words: [Words; 2],
-    /// What is to be looked at: views, and objects as `select` names them.
+    /// The views and objects to display; objects are named as in `select`.
     pub show: Vec<String>,
-    /// What it comes to.
     pub goals: Vec<Goal>,
-    /// On which branch and when it is told, where a document says so.
+    /// The branch and moment at which the step is shown, if a saved session specifies them.
     pub at: Option<(usize, Moment)>,
 }
 
-/// The words of a beat in one language.
+/// The heading and text of a lesson step in one language.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Words {
-    /// A few words.
     pub heading: String,
-    /// Some sentences.
     pub text: String,
 }
 
 impl Beat {
-    /// A beat with the same heading in both languages.
+    /// Creates a lesson step with the same heading in both languages.
     pub fn new(heading: &str) -> Self {
         let words = Words { heading: heading.to_owned(), text: String::new() };
         Self { words: [words.clone(), words], ..Self::default() }
     }
 
-    /// Calls it after what is done in it, where it has no heading.
+    /// Uses the source of an action as the heading in each language that has none.
     pub fn name_after(&mut self, done: &str) {
         for Words { heading, .. } in &mut self.words {
             if heading.is_empty() {
@@ -64,14 +61,14 @@ impl Beat {
         }
     }
 
-    /// Adds a line to its text.
+    /// Appends a line to the text in both languages.
     pub fn say(&mut self, line: &str) {
         for Words { text, .. } in &mut self.words {
             text.extend([if text.is_empty() { "" } else { "\n" }, line]);
         }
     }
 
-    /// Adds something to be looked at.
+    /// Adds a view or an object to display.
     pub fn look_at(&mut self, word: Word<'_>) -> Result<(), Problem> {
         if !VIEWS.contains(&word.text) {
             resource(word, word.text.split('/').next().unwrap_or_default())?;
@@ -81,7 +78,7 @@ impl Beat {
     }
 }
 
-/// Beats as a document has them.
+/// Serializes lesson steps for a saved session.
 pub fn written(titles: &[String; 2], beats: &[Beat], start: Time) -> String {
     let is_same = titles[0] == titles[1] && beats.iter().all(|it| it.words[0] == it.words[1]);
     let mut out = String::new();
@@ -109,20 +106,20 @@ pub fn written(titles: &[String; 2], beats: &[Beat], start: Time) -> String {
     out
 }
 
-/// The words of all beats in one language.
+/// The Markdown text of a whole lesson in one language.
 #[derive(Clone, Debug)]
 pub struct Text {
     /// 0 for English, 1 for Korean.
     language: usize,
-    /// The file it is from; empty where it stands in the script.
+    /// The source file; empty if the text is inline in the script.
     file: String,
-    /// The line of the script, or of the file, in which it begins.
+    /// The line of the script or file at which the text starts.
     first: usize,
     text: String,
 }
 
 impl Text {
-    /// The text that begins in line `first` of a script. It may be that of a file.
+    /// Creates a translation that starts at line `first` of the script, or comes from `file`.
     pub fn new(
         language: Word<'_>,
         file: Option<Word<'_>>,
@@ -130,13 +127,13 @@ impl Text {
         text: String,
     ) -> Result<Self, Problem> {
         let at = LANGUAGES.iter().position(|known| *known == language.text);
-        let at = at.ok_or_else(|| language.problem("words are in en or in ko"))?;
+        let at = at.ok_or_else(|| language.problem("expected en or ko"))?;
         let first = if file.is_some() { 1 } else { first };
         let file = file.map(|file| escape::plain(file.text)).unwrap_or_default();
         Ok(Self { language: at, file, first, text })
     }
 
-    /// Gives a script its title, and its beats their words.
+    /// Sets the script's title and the text of its lesson steps in this language.
     pub fn put(&self, titles: &mut [String; 2], beats: &mut [Beat]) -> Result<(), Problem> {
         let problem =
             |line, message| Err(Problem { file: self.file.clone(), line, column: 1, message });
@@ -166,7 +163,7 @@ impl Text {
             );
         }
         for (beat, words) in beats.iter_mut().zip(found) {
-            // Lines are broken for those who write; whoever reads has their own width.
+            // Line breaks within a paragraph are only source formatting; the page wraps the text.
             let text = words.text.trim().split("\n\n").map(|part| part.replace('\n', " "));
             let text = text.collect::<Vec<_>>().join("\n");
             beat.words[self.language] = Words { text, ..words };
@@ -187,13 +184,13 @@ mod tests {
             assert_eq!(problems.len(), 1, "{text}: {problems:?}");
             assert!(problems[0].to_string().starts_with(expected), "{}", problems[0]);
         };
-        check("> a text\n", "1:1: \">\": a text belongs to a beat HEADING");
-        check("goal pod/default/web\n", "1:1: \"goal\": this belongs to a beat HEADING");
-        check("beat A\nshow nothing\n", "2:6: \"nothing\": there is no such kind");
+        check("> a text\n", "1:1: \">\": text must follow a beat HEADING");
+        check("goal pod/default/web\n", "1:1: \"goal\": this must follow a beat HEADING");
+        check("beat A\nshow nothing\n", "2:6: \"nothing\": unknown kind");
         check("beat\nwords en <<EOF\n# T\nEOF\n", "3:1: 0 headings such as `## Two more");
         check("beat\nwords en <<EOF\n## A\n\n## B\nEOF\n", "5:1: \"## B\": one heading too many");
         check("beat\nwords en a.md <<EOF\n## A\n## B\nEOF\n", "a.md:2:1: \"## B\": one heading");
-        check("beat\nwords fr <<EOF\n## A\nEOF\n", "2:7: \"fr\": words are in en or in ko");
+        check("beat\nwords fr <<EOF\n## A\nEOF\n", "2:7: \"fr\": expected en or ko");
         check("beat\nback to beat 1\n", "2:14: \"1\": no such beat has ended");
     }
 
@@ -209,7 +206,7 @@ mod tests {
         assert_eq!((problems, script.titles), (vec![], ["A title".into(), "제목".into()]));
         let words = script.beats[0].words.each_ref().map(|it| (&*it.heading, &*it.text));
         assert_eq!(words, [("One", "Text."), ("하나", "글.")]);
-        assert_eq!(with_words("a b/web.case", "wait 1s\n", read), "wait 1s\n", "it tells nothing");
+        assert_eq!(with_words("a b/web.case", "wait 1s\n", read), "wait 1s\n", "no lesson steps");
     }
 
     #[test]
@@ -235,8 +232,8 @@ mod tests {
         };
         assert_eq!(played("namespace/dev"), [""; 0]);
         let [before] = &played("namespace/default")[..] else {
-            panic!("it is there from the start")
+            panic!("the namespace exists initially")
         };
-        assert!(before.contains("line 2: beat A") && before.contains("is so before it begins"));
+        assert!(before.contains("line 2: beat A") && before.contains("is already met"));
     }
 }

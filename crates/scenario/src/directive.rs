@@ -1,7 +1,7 @@
-//! The directives of one line each that do something to a cluster.
+//! Parses the one-line directives that act on a cluster.
 //!
-//! Names of hosts are looked up as they are read, so that a misspelt one is a mistake of the script
-//! and not a step that does nothing.
+//! Host names are resolved while parsing, so that a misspelled one is a script error rather than a
+//! step with no effect.
 
 use super::words::{Word, Words};
 use super::{Action, Problem, outside};
@@ -10,8 +10,7 @@ use orrery_cluster::{
     Command, Component, Config, Grain, MemberDeed, MessageDeed, Places, Style, Tuning,
 };
 
-/// Reads a directive that does something on a cluster made of `config`, whose hosts are in
-/// `places`.
+/// Parses an action directive for a cluster with this configuration and topology.
 pub fn action(
     config: &Config,
     places: &Places,
@@ -29,8 +28,8 @@ pub fn action(
     Ok(action)
 }
 
-/// Reads what is done by hands. With `anyway` at its end it may be something that has no effect: a
-/// document tells what was done, and not whether it was any use.
+/// Parses a user action. A trailing `anyway` allows one that has no effect, since a saved session
+/// records what was done whether or not it worked.
 pub fn command(
     config: &Config,
     places: &Places,
@@ -44,11 +43,11 @@ pub fn command(
 }
 
 fn go(back: bool, words: &mut Words<'_>) -> Result<Action, Problem> {
-    let mut word = words.need("how far")?;
+    let mut word = words.need("a step count or size")?;
     let mut count = 1;
     if word.text.starts_with(|c: char| c.is_ascii_digit()) {
         count = word.number()?;
-        word = words.need("what is counted")?;
+        word = words.need("a step size")?;
     }
     let grain = match word.text.strip_suffix('s').unwrap_or(word.text) {
         "message" => Grain::Message,
@@ -61,7 +60,7 @@ fn go(back: bool, words: &mut Words<'_>) -> Result<Action, Problem> {
         "marker" => Grain::Marker,
         _ => {
             return Err(
-                word.problem("steps are messages, phases, commits, writes, actions or markers")
+                word.problem("expected messages, phases, commits, writes, actions or markers")
             );
         }
     };
@@ -77,11 +76,11 @@ fn expect(words: &mut Words<'_>) -> Result<Action, Problem> {
     Ok(Action::Expect { text: words.rest("a text")?.to_owned(), present })
 }
 
-/// What hands do to machines.
+/// The parser for faults and other user actions.
 struct Hands<'a> {
     config: &'a Config,
     places: &'a Places,
-    /// Whether names may be unknown, and flags such that they cannot work.
+    /// Whether to accept unknown host names and invalid flags.
     anyway: bool,
 }
 
@@ -109,7 +108,7 @@ impl Hands<'_> {
                 match way.text {
                     "off" => Command::PowerOff { host },
                     "on" => Command::PowerOn { host },
-                    _ => return Err(way.problem("power is on or off")),
+                    _ => return Err(way.problem("expected on or off")),
                 }
             }
             "cut" => self.cut(words)?,
@@ -119,7 +118,7 @@ impl Hands<'_> {
             "timers" => match words.need("align or spread")? {
                 word if word.text == "align" => Command::Timers { aligned: true },
                 word if word.text == "spread" => Command::Timers { aligned: false },
-                word => return Err(word.problem("timers align or spread")),
+                word => return Err(word.problem("expected align or spread")),
             },
             "etcd-flags" => Command::Tune { tuning: tuning(words, self.anyway)? },
             "restore" => {
@@ -131,14 +130,14 @@ impl Hands<'_> {
                 deed: message_deed(words)?,
             },
             "send" => outside::input(words)?,
-            "hang-up" => Command::HangUp { line: words.need("the number of a line")?.number()? },
+            "hang-up" => Command::HangUp { line: words.need("a connection number")?.number()? },
             "isolate" => Command::Isolate { host: self.host(words)? },
             "mend" if words.clone().next().is_some_and(|word| word.text == "all") => {
                 words.next();
                 Command::MendAll
             }
             "mend" => Command::Mend { a: self.host(words)?, b: self.host(words)? },
-            _ => return Err(name.problem(format!("no such directive; there are {DIRECTIVES}"))),
+            _ => return Err(name.problem(format!("no such directive; expected {DIRECTIVES}"))),
         })
     }
 
@@ -147,7 +146,7 @@ impl Hands<'_> {
         match words.next() {
             None => Ok(Command::Cut { a, b }),
             Some(word) if word.text == "one-way" => Ok(Command::CutOneWay { from: a, to: b }),
-            Some(word) => Err(word.problem("a cable is cut, or cut one-way")),
+            Some(word) => Err(word.problem("expected one-way or nothing")),
         }
     }
 
@@ -168,7 +167,7 @@ impl Hands<'_> {
             } else if let Some(jitter) = word.after("jitter=") {
                 jitter_micros = jitter.duration()?.as_micros() as u64;
             } else {
-                return Err(word.problem("a cable has loss=, delay= and jitter="));
+                return Err(word.problem("expected loss=, delay= or jitter="));
             }
         }
         Ok(Command::Worsen { a, b, loss_per_million, delay_micros, jitter_micros })
@@ -196,8 +195,8 @@ impl Hands<'_> {
         }
     }
 
-    /// `COMPONENT HOST`, or `NODE` alone for its kubelet. A node whose kubelet is a stand-in has no
-    /// process to stop: its name comes back instead.
+    /// Parses `COMPONENT HOST`, or `NODE` alone for its kubelet. A node with a stub kubelet has no
+    /// process to stop, so its name is returned as the inner `Err`.
     fn component(&self, words: &mut Words<'_>) -> Result<Result<Component, String>, Problem> {
         let first = words.need("a component and its host")?;
         let Some(second) = words.next() else {
@@ -233,7 +232,7 @@ impl Hands<'_> {
     }
 }
 
-/// Processes that are neither on a master nor on a node.
+/// Components that run on neither a master nor a node.
 pub const OTHERS: [(&str, Component); 4] = [
     ("kubelets", Component::StandIns),
     ("load-balancer", Component::LoadBalancer),
@@ -244,9 +243,9 @@ pub const OTHERS: [(&str, Component); 4] = [
 const DIRECTIVES: &str = "cluster, nodes, node, masters, spares, seed, addon, file, $, |, ~, at, branch, here, \
                           select, draft, typing, aside, type, wait, step, back, expect, stop, start, power, \
                           cut, worsen, partition, mend, isolate, etcd, etcd-flags, timers, message, \
-                          restore, drill, cloud, finish and interrupt";
+                          restore, drill, cloud, finish or interrupt";
 
-/// The flags of etcd; those that are not named are as usual.
+/// Parses etcd flags; omitted ones keep their defaults.
 fn tuning(words: &mut Words<'_>, anyway: bool) -> Result<Tuning, Problem> {
     let mut tuning = Tuning::default();
     let mut last = None;
@@ -276,8 +275,8 @@ fn tuning(words: &mut Words<'_>, anyway: bool) -> Result<Tuning, Problem> {
             tuning.snapshot_count = value.number()?;
         } else {
             return Err(word.problem(
-                "there are heartbeat=, election=, spread=, corrupt-check=, pre-vote=, \
-                 check-quorum=, single-entries= and snapshot-count=",
+                "expected heartbeat=, election=, spread=, corrupt-check=, pre-vote=, \
+                 check-quorum=, single-entries= or snapshot-count=",
             ));
         }
     }
@@ -288,14 +287,14 @@ fn tuning(words: &mut Words<'_>, anyway: bool) -> Result<Tuning, Problem> {
 }
 
 fn member_deed(words: &mut Words<'_>) -> Result<MemberDeed, Problem> {
-    let word = words.need("what befalls the member")?;
+    let word = words.need("an action on the member")?;
     Ok(match word.text {
         "pause" => MemberDeed::Pause,
         "resume" => MemberDeed::Resume,
         "timeout" => MemberDeed::TimeOut,
         "crash" => MemberDeed::Crash,
         "slow-disk" => {
-            let more = words.need("how much slower")?.duration()?;
+            let more = words.need("a disk delay")?.duration()?;
             MemberDeed::SlowDisk { micros: more.as_micros() as u64 }
         }
         "full-disk" => MemberDeed::FullDisk { is_full: true },
@@ -305,30 +304,30 @@ fn member_deed(words: &mut Words<'_>) -> Result<MemberDeed, Problem> {
         "wipe" => MemberDeed::Wipe,
         _ => {
             return Err(word.problem(
-                "there are pause, resume, timeout, crash, slow-disk, full-disk, free-disk, \
-                 corrupt-data, corrupt-snapshot and wipe",
+                "expected pause, resume, timeout, crash, slow-disk, full-disk, free-disk, \
+                 corrupt-data, corrupt-snapshot or wipe",
             ));
         }
     })
 }
 
 fn message_deed(words: &mut Words<'_>) -> Result<MessageDeed, Problem> {
-    let word = words.need("what befalls the message")?;
+    let word = words.need("an action on the message")?;
     Ok(match word.text {
         "deliver" => MessageDeed::Deliver,
         "hold" => MessageDeed::Hold,
         "drop" => MessageDeed::Drop,
         "duplicate" => MessageDeed::Duplicate,
         "delay" => {
-            let more = words.need("how long")?.duration()?;
+            let more = words.need("a delay")?.duration()?;
             MessageDeed::Delay { micros: more.as_micros() as u64 }
         }
-        _ => return Err(word.problem("there are deliver, hold, drop, duplicate and delay")),
+        _ => return Err(word.problem("expected deliver, hold, drop, duplicate or delay")),
     })
 }
 
 fn finish(words: &mut Words<'_>) -> Result<Command, Problem> {
-    let prefix = escape::plain(words.need("how the names of the pods begin")?.text);
+    let prefix = escape::plain(words.need("a pod name prefix")?.text);
     let word = words.need("exit=CODE")?;
     let code = word.after("exit=").ok_or_else(|| word.problem("exit=CODE is needed"))?;
     Ok(Command::Finish { prefix, code: code.number()? })

@@ -1,7 +1,7 @@
-//! A session written as a script: everything that was done, at its exact moments.
+//! Saved sessions: serializes a session as a script, with every action at its exact moment.
 //!
-//! Invariant: what is written is read as the same session, down to the hash of its record, and
-//! written again as the same text.
+//! Invariant: the script parses back to the same session, including its record hash, and serializes
+//! again to the same text.
 
 use super::directive::OTHERS;
 use super::run::WARM_UP;
@@ -9,33 +9,33 @@ use super::{Beat, beat, outside, setup};
 use orrery_bundle::escape;
 use orrery_cluster::{Command, Component, Moment, Places, Session, Time};
 
-/// What lies on the desk of whoever writes a document.
+/// The UI state saved with a session.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Desk {
-    /// The files that are open, in order: their names, and their texts where no command has them.
+    /// The open files, in order: each name, with its text unless a command already contains it.
     pub drafts: Vec<(String, Option<String>)>,
-    /// A half-typed line.
+    /// A half-typed command line.
     pub typing: String,
-    /// What is selected, in the words of whoever selects.
+    /// The selection, in a format that the caller defines.
     pub selected: String,
-    /// The document of another session, which was put aside for this one.
+    /// The script of another session, which was set aside for this one.
     pub aside: String,
-    /// What is told of the session in English and in Korean, …
+    /// The lesson title in English and Korean.
     pub titles: [String; 2],
-    /// … each beat with its moment.
+    /// The lesson steps, each with its moment.
     pub beats: Vec<Beat>,
 }
 
-/// Where whoever reads a document will stand.
+/// The position at which a saved session opens.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Place {
-    /// Where the session stands.
+    /// The session's current position.
     Here,
-    /// Before the first thing that was done on its branch.
+    /// Before the first action on the active branch.
     Start,
 }
 
-/// Writes a session as a script.
+/// Serializes a session as a script.
 pub fn write(session: &Session, desk: &Desk, place: Place) -> String {
     let cluster = session.cluster();
     let (start, places) = (cluster.config().start, cluster.places());
@@ -79,16 +79,16 @@ pub fn write(session: &Session, desk: &Desk, place: Place) -> String {
     out
 }
 
-/// The lines that write a manifest into a file and apply it.
+/// Returns the script lines that write a manifest to a file and apply it.
 pub fn applied(name: &str, manifest: &str) -> String {
-    // The shell would take a name with blanks for several.
+    // The shell would split a name that contains whitespace.
     let name = name.replace(char::is_whitespace, "-");
     let text = escape::text(manifest);
     format!("file {} {text}\n$ kubectl apply -f {name}\n", escape::word(&name))
 }
 
-/// Writes what was done on the branch that is shown as a script that tells of it, a beat for each
-/// command: something to begin with for whoever wants to explain it.
+/// Returns a lesson draft for the active branch, with one lesson step per command for the author to
+/// fill in.
 pub fn told(session: &Session) -> String {
     let cluster = session.cluster();
     let (start, places) = (cluster.config().start, cluster.places());
@@ -103,7 +103,7 @@ pub fn told(session: &Session) -> String {
         if !matches!(*given.command, Command::Write { .. }) {
             let heading = command.lines().next().unwrap_or_default().trim_start_matches("$ ");
             out += &wait(last, given.at.time);
-            out += &format!("\nbeat {heading}\n> Say here what there is to see, and why.\n");
+            out += &format!("\nbeat {heading}\n> Describe what happens here, and why.\n");
             last = given.at.time;
         }
         out += &format!("{command}\n");
@@ -111,7 +111,7 @@ pub fn told(session: &Session) -> String {
     out + &wait(last, cluster.now())
 }
 
-/// Where one stands.
+/// Returns the `here` directive for the opening position.
 fn standing(session: &Session, place: Place) -> String {
     let (cluster, active) = (session.cluster(), session.active());
     let (start, branch) = (cluster.config().start, &session.branches()[active]);
@@ -126,7 +126,8 @@ fn standing(session: &Session, place: Place) -> String {
     format!("here {active} {}{undone} record={hash:016x}\n", moment(start, here))
 }
 
-/// How many of the commands that were given by a moment are not, if there are any.
+/// Formats ` undone=N` for the commands up to a moment (`by`) that exceed `given`; empty if there
+/// are none.
 fn undone(by: usize, given: usize) -> String {
     match by.saturating_sub(given) {
         0 => String::new(),
@@ -139,7 +140,7 @@ pub(super) fn moment(start: Time, Moment { position, time }: Moment) -> String {
     if position == u64::MAX { time } else { format!("{time}#{position}") }
 }
 
-/// A command as a script has it.
+/// Formats a command as a directive.
 fn command(command: &Command, places: &Places) -> String {
     let mut unknown = false;
     let mut host = |name: &String| {
@@ -196,14 +197,14 @@ fn command(command: &Command, places: &Places) -> String {
             return format!("send {line} {number} {}", escape::line(text));
         }
         Command::HangUp { line } => format!("hang-up {line}"),
-        // These say themselves as a script has them.
+        // These commands already display in script syntax.
         Command::Timers { .. } | Command::Message { .. } | Command::MendAll => command.to_string(),
         Command::Interrupt => "interrupt".to_owned(),
     };
     if unknown { text + " anyway" } else { text }
 }
 
-/// A process, with the host it runs on.
+/// Formats a component with the host that it runs on.
 fn process(component: Component, places: &Places) -> String {
     let host = places.name(places.address(component).host);
     let name = match component {

@@ -1,54 +1,55 @@
-//! Scripts of what a person does and what comes of it: lessons, tests, whole sessions and links.
+//! Scenario scripts: user actions and their expected results, used for lessons, tests, saved
+//! sessions and links.
 //!
-//! Models the transcripts that were recorded of real kubectl, and adds what a recording cannot do:
-//! faults, steps, several masters. One thing stands in a line:
+//! Models the transcripts recorded from real kubectl, and adds what a recording cannot express:
+//! faults, stepping and multiple masters. Each line holds one directive:
 //!
 //! ```text
 //! # what it shows
-//! cluster teaching             what the cluster is made of: also masters, master, nodes, node, …
-//! addon metrics-server         installs a program by its manifest, from the library
-//! cloud stop node-2            a line of the command `cloud`; `cloud have NODES` begins in one
-//! file web.yaml <<EOF          a file, up to the line EOF
+//! cluster teaching             cluster setup: also masters, master, nodes, node, …
+//! addon metrics-server         installs an add-on from its manifest in the library
+//! cloud stop node-2            runs the `cloud` command; `cloud have NODES` starts in a cloud
+//! file web.yaml <<EOF          writes a file, up to the line EOF
 //! kind: Pod
 //! EOF
-//! $ kubectl apply -f web.yaml  types a line and waits until it has run
-//! | pod/web created            what it should print; with ~ instead, that differed once
-//! on master-1                  the lines that follow are typed there, each as with ssh
-//! wait 20s                     lets time pass; step 3 writes and back message move by steps
-//! power off node-2             a fault; others are in `directive`
-//! expect no error              something that the last output has in it, or has not
+//! $ kubectl apply -f web.yaml  runs a command and waits for it to finish
+//! | pod/web created            expected output; ~ marks a line that varied between recordings
+//! on master-1                  runs each following command there, as with ssh
+//! wait 20s                     advances time; step 3 writes and back message move by steps
+//! power off node-2             injects a fault; see `directive` for the others
+//! expect no error              checks that the last output contains a text, or does not
 //! ```
 //!
-//! A script may tell whoever reads it what they see: [`Beat`] says how.
+//! A script can include lesson text for its reader: see [`LessonStep`].
 //!
-//! A session that somebody played is kept as a script as well ([`write`]). It says when each thing
-//! was done, as the time since the machines were switched on and the number of events by then,
-//! which may be left out by hand. Nobody waits then for what is running:
+//! An interactive session is also saved as a script ([`write`]). Each action then has a moment: the
+//! time since power-on and the event count, which hand-written scripts may omit. Such actions do
+//! not wait for a running command:
 //!
 //! ```text
-//! # Orrery 0.1.0                             the version that wrote it
-//! at 21.3s#10432 $ kubectl get pods          does something at this moment
-//! at 65.2s#20111                             alone: this branch was played until then
-//! branch 0 30s#9000                          what follows is done on a branch that leaves branch 0
-//! here 1 45s#15000 record=4722d65bb81bebd3   where one stood, and the hash of the record there
-//! select pod/default/web-0                   what was selected
-//! draft web.yaml                             a file that was open; <<EOF: with a text of its own
-//! typing kubectl get po                      a half-typed line
-//! aside <<EOF                                the script of a session that was put aside
+//! # Orrery 0.1.0                             the version that wrote the script
+//! at 21.3s#10432 $ kubectl get pods          performs an action at this moment
+//! at 65.2s#20111                             without an action: the branch ran until then
+//! branch 0 30s#9000                          starts a branch that forks from branch 0
+//! here 1 45s#15000 record=4722d65bb81bebd3   the current position, and the record hash there
+//! select pod/default/web-0                   the selection
+//! draft web.yaml                             an open file; with <<EOF, its unsaved text
+//! typing kubectl get po                      a half-typed command line
+//! aside <<EOF                                the script of a session that was set aside
 //! ```
 //!
-//! `at 0s` as the first thing that is done begins when the machines are switched on. Otherwise a
-//! cluster is left alone for 20 s first, until everybody is ready.
+//! If the first action is `at 0s`, the script starts at power-on. Otherwise the cluster first runs
+//! for 20 s, until every component is ready.
 //!
-//! `undone=2` behind a moment says that the last two of the commands given by then do not count:
-//! who goes back to a moment stands before what was done there. `anyway` behind a fault says that
-//! it may have had no effect. Odd characters in names and half-typed lines are written as in an
-//! address, such as `%20`, and so they are in texts behind `<<EOF %`, where a `%` at the end of a
-//! line says that the line goes on. [`link`] says how a script becomes a link.
+//! `undone=2` after a moment excludes the last two commands issued by then, because rewinding to a
+//! moment stops before the commands issued at it. `anyway` after a fault means that it may have had
+//! no effect. Special characters in names and half-typed lines are percent-encoded, such as `%20`.
+//! So are those in heredocs that start with `<<EOF %`, where a trailing `%` continues the line.
+//! [`link`] encodes a script as a link.
 //!
-//! A [`Script`] is read once, with every mistake told by line and column; a [`Runner`] plays it on
-//! a session of its own. Invariant: what a script comes to depends on its text alone, and whether
-//! an output is as expected on the two texts alone.
+//! A [`Script`] is parsed once, with every error reported by line and column; a [`ScriptRunner`]
+//! runs it in its own session. Invariant: a script's result depends only on its text, and whether
+//! an output matches depends only on the expected and actual text.
 
 mod addons;
 mod beat;
@@ -83,114 +84,107 @@ pub use run::{Runner, run};
 pub use setup::written as cluster;
 pub use transcript::{Played, Transcript, Verdict};
 
-/// A script, ready to be played.
+/// A parsed script.
 #[derive(Clone, Debug)]
 pub struct Script {
-    /// What it shows: its first line, when that is a comment.
+    /// The first line, if it is a comment.
     pub title: String,
-    /// The same in English and in Korean, where it tells of it in both.
+    /// The title in English and Korean, taken from the lesson text if there is one.
     pub titles: [String; 2],
-    /// The cluster it is played on.
+    /// The cluster to run on.
     pub config: Config,
-    /// What is done, in order.
     pub steps: Vec<Step>,
-    /// What it tells whoever reads it.
+    /// The lesson steps.
     pub beats: Vec<Beat>,
-    /// What lay on the desk of whoever wrote it.
+    /// The author's workspace state.
     pub desk: Desk,
 }
 
-/// One thing that is done, or said.
+/// One directive or comment of a script.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Step {
-    /// Where it stands, counted from 1; 0 for what belongs to its cluster.
+    /// The 1-based line number; 0 for steps generated by the cluster setup.
     pub line: usize,
-    /// As it is written, without the output that is expected of it.
+    /// The source text, without the expected output.
     pub source: String,
-    /// What is done.
     pub action: Action,
 }
 
-/// What a step does.
+/// The action of a step.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Action {
-    /// Nothing: words for the reader, or what the cluster is made of.
+    /// No action: a comment, lesson text or cluster setup.
     Tell,
-    /// Types a line into the terminal and waits until it has run.
+    /// Runs a command in the terminal and waits for it to finish.
     Run {
-        /// The line.
+        /// The command line.
         line: String,
-        /// What it should print; `None` where nothing is said of it.
+        /// The expected output; `None` if it is not checked.
         expected: Option<String>,
-        /// The lines of that which do not differ from time to time.
+        /// The expected lines that do not vary between runs.
         lines: String,
     },
-    /// Does something else a person can do.
+    /// Performs any other user action.
     Do(Command),
-    /// Does something at this moment of the last branch, whatever is still running; alone, it says
-    /// how far that branch goes.
+    /// Performs an action at a moment of the last branch, without waiting for a running command.
+    /// Without an action, marks how far that branch ran.
     At {
-        /// When. Where the number of events was left out, it is the largest there is.
+        /// The moment; its event count is `u64::MAX` if omitted.
         moment: Moment,
-        /// What.
         command: Option<Command>,
     },
-    /// From here on: another branch.
+    /// Starts a new branch.
     Branch {
-        /// The one it leaves.
+        /// The branch that it forks from.
         parent: BranchId,
-        /// When.
+        /// The moment of the fork.
         moment: Moment,
-        /// How many of the commands given there by then are not given on it.
+        /// Number of the parent's commands up to that moment that the new branch excludes.
         undone: usize,
     },
-    /// Goes to where whoever wrote it stood.
+    /// Seeks to the author's position.
     Stand {
-        /// On which branch.
         branch: BranchId,
-        /// When.
         moment: Moment,
-        /// How many of the commands given there by then are not given yet.
+        /// Number of the branch's commands up to that moment that count as not yet issued.
         undone: usize,
-        /// The hash of the record there.
+        /// The expected record hash at that position.
         record: Option<u64>,
     },
-    /// Lets time pass.
+    /// Advances simulated time.
     Wait(Duration),
-    /// Goes on, or back, by steps of a grain.
+    /// Steps forward or backward.
     Go {
-        /// Whether back.
+        /// Whether to step backward.
         back: bool,
-        /// How many steps.
+        /// Number of steps.
         count: u32,
-        /// How far one goes.
         grain: Grain,
     },
-    /// A beat begins, which comes to this: nothing of it may be so already.
+    /// Starts a lesson step with these goals, none of which may be met yet.
     Beat(Vec<Goal>),
-    /// Goes back to where this beat ended, counted from 1. What is done then starts a branch.
+    /// Rewinds to the end of this lesson step (1-based). Later actions start a new branch.
     Return(usize),
-    /// Lets time pass until this has come about.
+    /// Advances time until the goal is met.
     Await(Goal),
-    /// Asks whether the last output has a text in it.
+    /// Checks whether the last output contains a text.
     Expect {
-        /// The text.
         text: String,
-        /// Whether it should be there.
+        /// Whether the text must be present rather than absent.
         present: bool,
     },
 }
 
-/// A mistake in a script.
+/// A parse error in a script.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Problem {
-    /// The file beside the script in which it is; empty for the script itself.
+    /// The companion file that contains the error; empty for the script itself.
     pub file: String,
-    /// Where, counted from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// Where in the line, in characters, counted from 1.
+    /// The 1-based column, in characters.
     pub column: usize,
-    /// What is wrong, and what would be right.
+    /// A description of the error and of what was expected.
     pub message: String,
 }
 
@@ -204,20 +198,19 @@ impl std::fmt::Display for Problem {
 }
 
 impl Action {
-    /// Whether it does nothing to the cluster: words, or a file that can be written down before the
-    /// machines are.
+    /// Returns whether the action needs no running cluster: lesson text, setup, or writing a file.
     pub(crate) const fn prepares(&self) -> bool {
         matches!(self, Self::Tell | Self::Beat(_) | Self::Do(Command::Write { .. }))
     }
 }
 
 impl Script {
-    /// Reads a script. With problems, what could be read of it is there all the same.
+    /// Parses a script. If there are errors, the valid part is still returned.
     pub fn parse(text: &str) -> (Self, Vec<Problem>) {
         parse::parse(text)
     }
 
-    /// About how much simulated time it takes.
+    /// Returns the approximate simulated duration.
     pub fn length(&self) -> Duration {
         let start = self.config.start;
         let before = if self.is_timed() { Duration::ZERO } else { run::WARM_UP };
@@ -229,8 +222,7 @@ impl Script {
         })
     }
 
-    /// Whether it says of everything when it is done, from the moment on at which the machines are
-    /// switched on.
+    /// Returns whether the script gives every action a moment, counted from power-on.
     pub fn is_timed(&self) -> bool {
         let first = self.steps.iter().map(|step| &step.action).find(|action| !action.prepares());
         first.is_some_and(|action| {

@@ -1,23 +1,24 @@
-//! What the server says of manifests, compared with what was recorded of a real one.
+//! Conformance check of manifests: compares the simulated apiserver's responses with those recorded
+//! from a real one.
 //!
-//! Each manifest is applied as a dry run, and created as one that prints what would be stored.
-//! Neither changes anything, so that one cluster serves for any number of manifests, and their
-//! order means nothing.
+//! Each manifest is applied with a server-side dry run, then created with one that prints the
+//! object that would be stored. Neither changes state, so one cluster serves any number of
+//! manifests in any order.
 
 use super::{Runner, Script, first_difference};
 
-/// What was recorded of one manifest.
+/// The recorded results for one manifest.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Verdict {
     /// The exit code of `kubectl apply --dry-run=server`.
     pub exit: i32,
-    /// What it printed.
+    /// The output of that command.
     pub output: String,
-    /// What `kubectl create --dry-run=server -o yaml` printed, if that was recorded.
+    /// The output of `kubectl create --dry-run=server -o yaml`, if recorded.
     pub defaulted: Option<String>,
 }
 
-/// A cluster that manifests are shown to.
+/// A cluster against which manifests are dry-run.
 #[derive(Clone, Debug)]
 pub struct Manifests(Runner);
 
@@ -28,8 +29,8 @@ impl Default for Manifests {
 }
 
 impl Manifests {
-    /// Shows the manifest `text`, in a file called `name`, to the cluster. Returns the first
-    /// difference of the verdict, and that of the defaulted objects.
+    /// Dry-runs the manifest `text` from a file called `name`. Returns the first difference in the
+    /// apply result, and the first in the defaulted objects.
     pub fn compare(
         &mut self,
         name: &str,

@@ -1,19 +1,20 @@
-//! Outputs without what differs from run to run: hashes, random names, times, ages, addresses.
+//! Output normalization: masks what varies between runs, such as hashes, random names, times, ages
+//! and addresses.
 //!
-//! Models what was done to the recorded transcripts when they were recorded; applied to both sides
-//! of a comparison, it leaves what must be equal. Invariant: normalising twice changes nothing.
+//! Models the normalization applied to the transcripts when they were recorded. Applied to both
+//! sides of a comparison, it leaves only what must be equal. Invariant: normalizing is idempotent.
 
 use orrery_sim::SharedSort;
 
-/// Characters of the hash of a pod template: a decimal number in the alphabet of names.
+/// The alphabet of a pod template hash, which is a decimal number encoded in the name alphabet.
 const HASH: &[u8] = b"bcdf456789";
-/// Characters of the random end of a name.
+/// The alphabet of a generated name's random suffix.
 const RANDOM: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
-/// Characters of a random end of a name, and what stands for them.
+/// The length of a random suffix, and its placeholder.
 const RANDOM_LEN: usize = 5;
 const RANDOM_MARK: &str = "XXXXX";
 
-/// How many of the lines that were expected an output has, and how many there were.
+/// Returns how many expected lines the output contains, and the number of expected lines.
 pub fn common_lines(expected: &str, output: &str) -> (usize, usize) {
     let (expected, output) = (normalise(expected), normalise(output));
     let mut found: Vec<&str> = output.lines().collect();
@@ -26,9 +27,9 @@ pub fn common_lines(expected: &str, output: &str) -> (usize, usize) {
     (matched.iter().filter(|is_there| **is_there).count(), matched.len())
 }
 
-/// The output as it is compared: what differs from run to run replaced by a word, runs of spaces
-/// made one, rows of tables and of events and variables sorted, and what a `port-forward` in the
-/// background says behind the rest.
+/// Normalizes output for comparison: replaces varying values with placeholders, collapses runs of
+/// spaces, sorts table rows, events and environment variables, and moves the lines of a background
+/// `port-forward` to the end.
 pub fn normalise(output: &str) -> String {
     let lines = output.lines().filter(|line| !is_job(line));
     let mut lines: Vec<String> = lines.map(|line| spaces(&line_of(line))).collect();
@@ -43,8 +44,8 @@ pub fn normalise(output: &str) -> String {
     lines.join("\n")
 }
 
-/// The first line in which two outputs differ once they are normalised: what was expected there and
-/// what was found, `None` where one of them has ended. `None` altogether when they are equal.
+/// Returns the first differing line of two normalized outputs as (expected, found), with `None` for
+/// a side that has ended. Returns `None` if they are equal.
 pub fn first_difference(expected: &str, found: &str) -> Option<(Option<String>, Option<String>)> {
     let (expected, found) = (normalise(expected), normalise(found));
     let (mut a, mut b) = (expected.lines(), found.lines());
@@ -57,7 +58,7 @@ pub fn first_difference(expected: &str, found: &str) -> Option<(Option<String>, 
     }
 }
 
-/// One line with everything replaced that differs from run to run.
+/// Replaces the varying values in one line with placeholders.
 fn line_of(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
     let mut at = 0;
@@ -77,8 +78,8 @@ fn line_of(line: &str) -> String {
     out
 }
 
-/// What is to be replaced where `rest` begins: how many bytes, and by what. The order is that of
-/// the recording.
+/// Returns the length in bytes and the placeholder of a varying value at the start of `rest`.
+/// Patterns are tried in the order used for the recordings.
 fn replacement(rest: &str, before: Option<char>) -> Option<(usize, &'static str)> {
     let starts_word = before.is_none_or(|c| !c.is_ascii_alphanumeric());
     dashed(rest)
@@ -93,7 +94,7 @@ fn replacement(rest: &str, before: Option<char>) -> Option<(usize, &'static str)
         .or_else(|| age(rest, before))
 }
 
-/// `-<hash>-<random>`, `-<hash>`, `=<hash>` of a label, `-<random>`.
+/// Matches `-<hash>-<random>`, `-<hash>`, a label's `=<hash>`, or `-<random>`.
 fn dashed(rest: &str) -> Option<(usize, &'static str)> {
     if let Some(after) = rest.strip_prefix("pod-template-hash=") {
         let len = run(after, HASH);
@@ -107,7 +108,7 @@ fn dashed(rest: &str) -> Option<(usize, &'static str)> {
         if let Some(random) = behind.strip_prefix('-').and_then(random) {
             return Some((1 + hash + 1 + random, "-HASH-XXXXX"));
         }
-        // A name that is still to get its random end ends in a dash.
+        // A `generateName` prefix ends in a dash.
         if ends_name(behind.strip_prefix('-').unwrap_or(behind)) {
             return Some((1 + hash, "-HASH"));
         }
@@ -115,7 +116,7 @@ fn dashed(rest: &str) -> Option<(usize, &'static str)> {
     random(after).map(|len| (1 + len, "-XXXXX"))
 }
 
-/// The random end of a name, or what stands for it.
+/// Matches a random name suffix or its placeholder.
 fn random(text: &str) -> Option<usize> {
     let is_random = run(text, RANDOM) == RANDOM_LEN || text.starts_with(RANDOM_MARK);
     (is_random && ends_name(&text[RANDOM_LEN..])).then_some(RANDOM_LEN)
@@ -135,8 +136,8 @@ fn token_volume(rest: &str) -> Option<(usize, &'static str)> {
     (len == RANDOM_LEN).then_some((rest.len() - after.len() + len, "kube-api-access-XXXXX"))
 }
 
-/// Reads `pattern`, in which `0` is a digit, `a` a letter, `x` a hexadecimal digit and everything
-/// else itself. Returns the length.
+/// Matches `pattern`, in which `0` is a digit, `a` a letter, `x` a hex digit and anything else a
+/// literal. Returns the length.
 fn shaped(text: &str, pattern: &str) -> Option<usize> {
     let bytes = text.as_bytes().get(..pattern.len())?;
     let fits = |(byte, shape): (&u8, u8)| match shape {
@@ -152,20 +153,20 @@ fn uuid(rest: &str) -> Option<(usize, &'static str)> {
     shaped(rest, "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx").map(|len| (len, "UID"))
 }
 
-/// The identity of a container or a sandbox, and digests: 64 or 32 hexadecimal digits.
+/// Matches a container ID, sandbox ID or digest: 64 or 32 hex digits.
 fn digits(rest: &str) -> Option<(usize, &'static str)> {
     let len = rest.bytes().take_while(u8::is_ascii_hexdigit).count();
     matches!(len, 64 | 32).then_some((len, "HEX"))
 }
 
-/// The folder of a volume whose name is a time, such as `..2026_12_23_17_12_03.2945546957`.
+/// Matches a volume's timestamped directory, such as `..2026_12_23_17_12_03.2945546957`.
 fn volume_folder(rest: &str) -> Option<(usize, &'static str)> {
     let len = shaped(rest, "..0000_00_00_00_00_00.0")?;
     let more = rest[len..].bytes().take_while(u8::is_ascii_digit).count();
     Some((len + more, "..FOLDER"))
 }
 
-/// Times as web servers log them, and as `ls` shows them.
+/// Matches the time formats of web server logs and of `ls`.
 fn log_time(rest: &str) -> Option<(usize, &'static str)> {
     shaped(rest, "00/aaa/0000:00:00:00 +0000")
         .or_else(|| shaped(rest, "0000/00/00 00:00:00"))
@@ -174,7 +175,7 @@ fn log_time(rest: &str) -> Option<(usize, &'static str)> {
         .map(|len| (len, "TIME"))
 }
 
-/// RFC 3339 with any fraction, and RFC 1123 with a numeric zone.
+/// Matches RFC 3339 with any fraction, and RFC 1123 with a numeric zone.
 fn timestamp(rest: &str) -> Option<(usize, &'static str)> {
     if let Some(mut len) = shaped(rest, "0000-00-00T00:00:00") {
         if rest[len..].starts_with('.') {
@@ -190,7 +191,7 @@ fn timestamp(rest: &str) -> Option<(usize, &'static str)> {
     shaped(rest, "aaa, 00 aaa 0000 00:00:00 +0000").map(|len| (len, "TIME"))
 }
 
-/// Addresses of pods, 10.244.0.0/16, and of services, 10.96.0.0/12.
+/// Matches pod IPs (10.244.0.0/16) and Service IPs (10.96.0.0/12).
 fn address(rest: &str) -> Option<(usize, &'static str)> {
     let mut len = 0;
     let mut parts = [0u32; 4];
@@ -218,8 +219,8 @@ fn revision(rest: &str) -> Option<(usize, &'static str)> {
     known.then_some((BEFORE.len() + digits + 1, "resourceVersion: \"RV\""))
 }
 
-/// A duration that stands alone, as in `42s`, or in brackets with a count, as in `2 (5m30s ago)`
-/// and `(x5 over 2d4h)`.
+/// Matches a duration that stands alone, as in `42s`, or in parentheses with a count, as in
+/// `2 (5m30s ago)` and `(x5 over 2d4h)`.
 fn age(rest: &str, before: Option<char>) -> Option<(usize, &'static str)> {
     let mut len = 0;
     for _ in 0..2 {
@@ -236,7 +237,7 @@ fn age(rest: &str, before: Option<char>) -> Option<(usize, &'static str)> {
     (len > 0 && (begins && ends || is_ago)).then_some((len, "AGE"))
 }
 
-/// Runs of two or more spaces are one separator; trailing spaces vanish.
+/// Collapses longer runs of spaces to two, and trims trailing whitespace.
 fn spaces(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
     let mut rest = line.trim_end();
@@ -247,8 +248,8 @@ fn spaces(line: &str) -> String {
     out + rest
 }
 
-/// Whether a line tells of a job in the background, such as `[1] 1234` and `[1]+  Done`: that is
-/// told to who types, and not where a script was recorded.
+/// Returns whether a line is a job control notice, such as `[1] 1234` or `[1]+  Done`. Only
+/// interactive shells print these, so the recordings have none.
 fn is_job(line: &str) -> bool {
     let rest = line.strip_prefix('[').and_then(|rest| rest.split_once(']'));
     rest.is_some_and(|(number, rest)| {
@@ -257,8 +258,7 @@ fn is_job(line: &str) -> bool {
     })
 }
 
-/// Brings the logs of several containers into one order: kubectl shows one after another in no
-/// order.
+/// Sorts prefixed log lines by container, since kubectl prints containers in arbitrary order.
 fn sort_logs(lines: &mut [String]) {
     let source = |line: &String| match line.strip_prefix("[pod/").and_then(|it| it.split_once(']'))
     {
@@ -270,7 +270,7 @@ fn sort_logs(lines: &mut [String]) {
     }
 }
 
-/// Sorts the rows below each line of headings.
+/// Sorts the rows below each table header.
 fn sort_tables(lines: &mut [String]) {
     let mut at = 0;
     while at < lines.len() {
@@ -283,7 +283,7 @@ fn sort_tables(lines: &mut [String]) {
     }
 }
 
-/// Whether a line is made of headings such as `NAME  READY  UP-TO-DATE`.
+/// Returns whether a line is a table header such as `NAME  READY  UP-TO-DATE`.
 fn is_heading(line: &str) -> bool {
     let columns: Vec<_> = line.split("  ").map(str::trim).collect();
     let is_word = |word: &str| {
@@ -294,7 +294,7 @@ fn is_heading(line: &str) -> bool {
     !line.starts_with(' ') && columns.iter().all(|column| is_word(column))
 }
 
-/// Sorts the rows of the events of a description.
+/// Sorts the event rows of `kubectl describe`.
 fn sort_events(lines: &mut [String]) {
     let is_row = |line: &String| line.starts_with("  ");
     let mut at = 0;
@@ -309,7 +309,7 @@ fn sort_events(lines: &mut [String]) {
     }
 }
 
-/// Sorts variables that stand below one another, as `env` prints them in no order.
+/// Sorts consecutive environment variables, since `env` prints them in arbitrary order.
 fn sort_variables(lines: &mut [String]) {
     let is_variable = |line: &String| {
         let name = line.split_once('=').map_or("", |(name, _)| name);

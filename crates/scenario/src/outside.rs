@@ -1,6 +1,7 @@
-//! What programs outside the simulation said, as a script has it.
+//! Script syntax for input from real clients outside the simulation.
 //!
-//! Nobody writes this by hand: it is what a cluster for real clients has in its record.
+//! These directives are not written by hand: they are recorded by a cluster that serves real
+//! clients.
 
 use std::sync::Arc;
 
@@ -10,8 +11,8 @@ use orrery_api::{Clock, HttpRequest, Str};
 use orrery_bundle::escape;
 use orrery_cluster::Command;
 
-/// `http LINE NUMBER USER METHOD TARGET`, of which `http` is taken. Its headers, an empty line and
-/// its body are the text below it.
+/// Parses the arguments of `http LINE NUMBER USER METHOD TARGET`. The heredoc that follows holds
+/// the headers, an empty line and the body.
 pub fn request(words: &mut Words<'_>) -> Result<Command, Problem> {
     let (line, number) = numbers(words)?;
     let user = escape::plain(words.need("the name of the user")?.text);
@@ -31,7 +32,7 @@ pub fn request(words: &mut Words<'_>) -> Result<Command, Problem> {
     Ok(Command::Http { line, number, user, request: Arc::new(request) })
 }
 
-/// The same request with the text that stands below it.
+/// Adds the headers and body from the heredoc `text` to a request.
 pub fn with_text(command: Command, text: &str) -> Command {
     let Command::Http { line, number, user, request } = command else { return command };
     let mut request = HttpRequest::clone(&request);
@@ -46,13 +47,13 @@ pub fn with_text(command: Command, text: &str) -> Command {
     Command::Http { line, number, user, request: Arc::new(request) }
 }
 
-/// `send LINE NUMBER TEXT`, of which `send` is taken.
+/// Parses the arguments of `send LINE NUMBER TEXT`.
 pub fn input(words: &mut Words<'_>) -> Result<Command, Problem> {
     let (line, number) = numbers(words)?;
     Ok(Command::Input { line, number, text: escape::plain(words.take_rest()) })
 }
 
-/// Writes a request with its text.
+/// Serializes a request as an `http` directive with its heredoc.
 pub fn written((line, number): (u16, u32), user: &str, request: &HttpRequest) -> String {
     let HttpRequest { method, path, query, headers, body, clock } = request;
     let (user, method) = (escape::word(user), escape::word(method));
@@ -74,6 +75,6 @@ pub fn written((line, number): (u16, u32), user: &str, request: &HttpRequest) ->
 }
 
 fn numbers(words: &mut Words<'_>) -> Result<(u16, u32), Problem> {
-    let line = words.need("the number of a line")?.number()?;
+    let line = words.need("a connection number")?.number()?;
     Ok((line, words.need("the number of a request")?.number()?))
 }

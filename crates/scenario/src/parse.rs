@@ -1,7 +1,8 @@
-//! Reads a script: one directive a line, texts between `<<EOF` and `EOF`, outputs after commands.
+//! The script parser: one directive per line, heredocs between `<<EOF` and `EOF`, and expected
+//! output after commands.
 //!
-//! Invariant: every line of the text belongs to one step, or to the output of one. A [`Reader`]
-//! reads a few lines at a time, so that a page stays alive while it opens a long one.
+//! Invariant: every line belongs to one step or to a step's expected output. A [`Reader`] parses
+//! incrementally, so that the page stays responsive while it opens a long script.
 
 use std::sync::Arc;
 
@@ -13,39 +14,38 @@ use super::{Action, Beat, Desk, Goal, Problem, Script, Step, beat, outside};
 use orrery_bundle::escape;
 use orrery_cluster::{Command, Places};
 
-/// Reads a script, and tells what is wrong with it.
+/// Parses a script and returns it with its errors.
 pub fn parse(text: &str) -> (Script, Vec<Problem>) {
     let mut reader = Reader::new(text);
     while reader.read(usize::MAX) {}
     reader.end()
 }
 
-/// What has been read of a script.
+/// An incremental script parser.
 #[derive(Clone, Debug)]
 pub struct Reader {
     text: Arc<str>,
-    /// How many bytes and lines of it have been read.
+    /// Bytes and lines consumed so far.
     at: usize,
     line: usize,
     setup: Setup,
-    /// The hosts, once something has been done to them.
+    /// The hosts, computed on first use.
     places: Option<Places>,
     steps: Vec<Step>,
     desk: Desk,
     problems: Vec<Problem>,
-    /// The machine on which commands are typed, if not the person's own.
+    /// The machine on which commands run; `None` for the user's own.
     on: Option<String>,
-    /// Whether something has been done that needs the cluster.
+    /// Whether an action that needs the running cluster has been parsed.
     acted: bool,
-    /// How many branches there are.
+    /// Number of branches so far.
     branches: usize,
     beats: Vec<Beat>,
-    /// The words of the beats, by language.
+    /// The lesson text, per language.
     told: Vec<beat::Text>,
 }
 
 impl Reader {
-    /// Begins with a script.
     pub fn new(text: &str) -> Self {
         Self {
             text: text.into(),
@@ -64,7 +64,7 @@ impl Reader {
         }
     }
 
-    /// Reads so many more steps. Says whether there may be more.
+    /// Parses up to `steps_max` more steps. Returns whether there may be more.
     pub fn read(&mut self, steps_max: usize) -> bool {
         let text = self.text.clone();
         let mut lines = Lines { text: &text, at: self.at, line: self.line };
@@ -76,12 +76,12 @@ impl Reader {
         true
     }
 
-    /// How many steps have been read, and how many mistakes were found.
+    /// Returns the number of steps and of errors so far.
     pub fn count(&self) -> (usize, usize) {
         (self.steps.len(), self.problems.len())
     }
 
-    /// What has been read.
+    /// Finishes parsing and returns the script with its errors.
     pub fn end(self) -> (Script, Vec<Problem>) {
         let title = self.text.lines().next().and_then(|line| line.strip_prefix('#'));
         let title = title.unwrap_or_default().trim().to_owned();
@@ -127,7 +127,7 @@ impl Reader {
         if let Some(said) = text.strip_prefix('>') {
             match self.beats.last_mut() {
                 Some(beat) => beat.say(said.trim()),
-                None => self.problems.push(name.problem("a text belongs to a beat HEADING")),
+                None => self.problems.push(name.problem("text must follow a beat HEADING")),
             }
             return self.push(line, text, Action::Tell);
         }
@@ -150,7 +150,7 @@ impl Reader {
         }
         let from = lines.at;
         let read = match self.setup.read(name, &mut words) {
-            Some(_) if self.acted => Err(name.problem("the cluster is there already")),
+            Some(_) if self.acted => Err(name.problem("setup must precede actions")),
             Some(read) => {
                 self.places = None;
                 read.map(|()| Action::Tell)
@@ -159,7 +159,7 @@ impl Reader {
         };
         match read {
             Ok(action) => {
-                // What stands below it belongs to it.
+                // A heredoc is part of its directive's source.
                 let below = lines.text[from..lines.at].trim_end_matches(['\r', '\n']);
                 let below = below.replace("\r\n", "\n");
                 let source = if from == lines.at { text } else { &format!("{text}\n{below}") };
@@ -169,7 +169,7 @@ impl Reader {
         }
     }
 
-    /// What a cloud has or does.
+    /// Parses a `cloud` directive.
     fn cloud(&mut self, (line, text): (usize, &str), words: &mut Words<'_>, lines: &mut Lines<'_>) {
         self.places = None;
         match super::cloud::read(words, &mut self.setup, self.acted) {
@@ -186,7 +186,7 @@ impl Reader {
         }
     }
 
-    /// Installs a program.
+    /// Parses an `addon` directive.
     fn addon(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
         let name = words.need("the name of an addon")?;
         let steps = addons::steps(name, !self.acted)?;
@@ -197,7 +197,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Everything but what the cluster is made of.
+    /// Parses any directive other than cluster setup.
     fn action(
         &mut self,
         name: Word<'_>,
@@ -231,7 +231,7 @@ impl Reader {
             }
             "branch" => {
                 let parent = self.branch(words)?;
-                let moment = words.need("when it leaves that branch")?.moment(start)?;
+                let moment = words.need("the time of the fork")?.moment(start)?;
                 self.branches += 1;
                 Action::Branch { parent, moment, undone: undone(words)? }
             }
@@ -256,7 +256,7 @@ impl Reader {
         Ok(action)
     }
 
-    /// What the script tells whoever reads it.
+    /// Parses the lesson directives: `beat`, `told`, `show`, `goal` and `words`.
     fn tell(
         &mut self,
         name: Word<'_>,
@@ -266,7 +266,7 @@ impl Reader {
         Ok(match name.text {
             "beat" => {
                 self.beats.push(Beat::new(words.take_rest()));
-                // What it comes to is known when it has been read.
+                // The goals are filled in when parsing ends.
                 Action::Beat(Vec::new())
             }
             "told" => {
@@ -278,7 +278,7 @@ impl Reader {
                 Action::Tell
             }
             "show" | "goal" if self.beats.is_empty() => {
-                return Err(name.problem("this belongs to a beat HEADING"));
+                return Err(name.problem("this must follow a beat HEADING"));
             }
             "show" => {
                 let word = words.need("a view or an object")?;
@@ -307,23 +307,23 @@ impl Reader {
         })
     }
 
-    /// `to beat N`, of which `back` is taken.
+    /// Parses `to beat N` after `back`.
     fn back_to(&self, words: &mut Words<'_>) -> Result<Action, Problem> {
         words.next();
         let what = words.need("beat")?;
         if what.text != "beat" {
-            return Err(what.problem("one goes back to a beat"));
+            return Err(what.problem("expected `back to beat N`"));
         }
         let number = words.need("the number of a beat")?;
         let beat = number.number()?;
-        // The last one is still under way.
+        // The last lesson step has not ended yet.
         match (1..self.beats.len()).contains(&beat) {
             true => Ok(Action::Return(beat)),
             false => Err(number.problem("no such beat has ended here")),
         }
     }
 
-    /// What lay on the desk of whoever wrote it.
+    /// Parses the workspace directives: `select`, `typing`, `draft` and `aside`.
     fn lay(
         &mut self,
         name: Word<'_>,
@@ -350,7 +350,7 @@ impl Reader {
         Ok(Action::Tell)
     }
 
-    /// What is done at a moment, if anything is.
+    /// Parses the optional action of an `at` directive.
     fn done_then(
         &mut self,
         words: &mut Words<'_>,
@@ -372,7 +372,7 @@ impl Reader {
         Ok(Some(command))
     }
 
-    /// The number of a branch that there is.
+    /// Parses the number of an existing branch.
     fn branch(&self, words: &mut Words<'_>) -> Result<usize, Problem> {
         let word = words.need("the number of a branch")?;
         let branch = word.number()?;
@@ -382,7 +382,7 @@ impl Reader {
         }
     }
 
-    /// A command, with the output that follows it.
+    /// Parses a command and the expected output below it.
     fn command(&mut self, line: usize, source: &str, command: &str, lines: &mut Lines<'_>) {
         let (mut expected, mut differed, mut certain) = (None, false, String::new());
         while let Some(next) = lines.clone().next() {
@@ -411,12 +411,12 @@ impl Reader {
     }
 }
 
-/// The lines that have not been read yet.
+/// A cursor over the remaining lines.
 #[derive(Clone)]
 struct Lines<'a> {
     text: &'a str,
     at: usize,
-    /// The line read last, counted from 1.
+    /// The 1-based number of the last line read.
     line: usize,
 }
 
@@ -430,21 +430,21 @@ impl<'a> Lines<'a> {
     }
 }
 
-/// `file NAME <<EOF`, of which `file` is taken, and what is in it.
+/// Parses the arguments of `file NAME <<EOF` and the file's contents.
 fn file(words: &mut Words<'_>, lines: &mut Lines<'_>) -> Result<Command, Problem> {
     let name = words.need("the name of the file")?;
     Ok(Command::Write { name: escape::plain(name.text), text: text(name, words, lines)? })
 }
 
-/// What a program outside asked, of which `http` is taken.
+/// Parses an external client's request after `http`.
 fn request(words: &mut Words<'_>, lines: &mut Lines<'_>) -> Result<Command, Problem> {
-    let first = words.clone().need("the number of a line")?;
+    let first = words.clone().need("a connection number")?;
     let request = outside::request(words)?;
     Ok(outside::with_text(request, &text(first, words, lines)?))
 }
 
-/// `<<EOF` and the text below it, which belongs to `owner`. With `%` behind it there are signs in
-/// the text for odd characters.
+/// Parses `<<EOF` and the heredoc below it, which belongs to `owner`. After `<<EOF %` the text is
+/// percent-encoded.
 fn text(owner: Word<'_>, words: &mut Words<'_>, lines: &mut Lines<'_>) -> Result<String, Problem> {
     let mark = words.need("<<EOF")?;
     if mark.text != "<<EOF" {
@@ -461,15 +461,15 @@ fn text(owner: Word<'_>, words: &mut Words<'_>, lines: &mut Lines<'_>) -> Result
             Some("EOF") => break,
             Some(line) if has_signs => escape::add_line(&mut text, line),
             Some(line) => text.extend([line, "\n"]),
-            None => return Err(owner.problem("this text has no end: a line EOF is missing")),
+            None => return Err(owner.problem("unterminated heredoc: EOF is missing")),
         }
     }
-    // A file that is written with nothing in it would be taken away.
+    // Writing an empty file would delete it.
     let is_empty = text.is_empty() && !has_signs;
     Ok(if is_empty { "\n".to_owned() } else { text })
 }
 
-/// `undone=N`, if that comes next.
+/// Parses an optional `undone=N`.
 fn undone(words: &mut Words<'_>) -> Result<usize, Problem> {
     let mut ahead = words.clone();
     let number = ahead.next().and_then(|word| word.after("undone="));
@@ -479,11 +479,11 @@ fn undone(words: &mut Words<'_>) -> Result<usize, Problem> {
     })
 }
 
-/// `record=HASH`, if that comes next.
+/// Parses an optional `record=HASH`.
 fn record(words: &mut Words<'_>) -> Result<Option<u64>, Problem> {
     let Some(word) = words.next() else { return Ok(None) };
     let hash = word.after("record=").ok_or_else(|| word.problem("record=HASH is needed"))?;
-    let hash = u64::from_str_radix(hash.text, 16).map_err(|_| hash.problem("this is no hash"))?;
+    let hash = u64::from_str_radix(hash.text, 16).map_err(|_| hash.problem("invalid hash"))?;
     Ok(Some(hash))
 }
 
@@ -492,7 +492,7 @@ mod tests {
     use super::*;
     use orrery_cluster::{Component, Grain, Style};
 
-    /// The problems of a script.
+    /// Asserts that a script's errors start with the expected texts.
     #[track_caller]
     fn check(text: &str, expected: &[&str]) {
         let found: Vec<_> = parse(text).1.iter().map(Problem::to_string).collect();
@@ -569,18 +569,18 @@ mod tests {
         check("nodes\nnodes x\nnodes 9999", &["1:6: a number", "2:7: \"x\"", "3:7: \"9999\""]);
         check("node a cpu=1 disc=2", &["1:14: \"disc=2\""]);
         check("cluster kubeadm version=1.36.9", &["1:25: \"1.36.9\": versions are"]);
-        check("node a\nnode a", &["2:6: \"a\": there is such a node"]);
+        check("node a\nnode a", &["2:6: \"a\": duplicate node"]);
         check(
             "master a\nmaster a\nmaster",
-            &["2:8: \"a\": there is such a master", "3:7: the name"],
+            &["2:8: \"a\": duplicate master", "3:7: the name"],
         );
         check("wait 3\nwait 99999999999999h", &["1:6: \"3\": a duration", "2:6:"]);
         check("| output", &["1:1: \"|\": an output"]);
-        check("wait 1s\nnodes 3", &["2:1: \"nodes\": the cluster is there"]);
-        check("file a <<EOF\nx", &["1:6: \"a\": this text has no end"]);
+        check("wait 1s\nnodes 3", &["2:1: \"nodes\": setup must precede"]);
+        check("file a <<EOF\nx", &["1:6: \"a\": unterminated heredoc"]);
         check("stop node-1", &["1:6: \"node-1\": there is no such node"]);
         check("stop etcd master 2", &["1:18: \"2\": nothing may follow"]);
-        check("masters 2\ncluster big", &["1:9: \"2\": there are 1, 3 or 5", "2:9: \"big\""]);
-        check("step 2\nfinish a code=1", &["1:7: what is counted", "2:10: \"code=1\""]);
+        check("masters 2\ncluster big", &["1:9: \"2\": expected 1, 3 or 5", "2:9: \"big\""]);
+        check("step 2\nfinish a code=1", &["1:7: a step size", "2:10: \"code=1\""]);
     }
 }

@@ -1,7 +1,7 @@
-//! Plays a script on a session of its own.
+//! Runs a script in its own session.
 //!
-//! Invariant: a command is given only when the one before has ended, so that a transcript reads as
-//! if one person had typed it, one line after another.
+//! Invariant: a command starts only after the previous one has finished, so that a transcript reads
+//! as if one user had typed it line by line.
 
 use std::time::Duration;
 
@@ -10,63 +10,63 @@ use super::{Action, Goal, Script, Step, common_lines, first_difference};
 use orrery_cluster::{Command, Grain, Limit, Moment, Session, Stepped, Time};
 use orrery_terminal::Stream;
 
-/// How long a cluster is left alone before the first line is typed: long enough for every node to
-/// be ready, as it was where the recordings were made.
+/// Time that a cluster runs before the first command: enough for every node to be ready, as in the
+/// recordings.
 pub(super) const WARM_UP: Duration = Duration::from_secs(20);
-/// What a command takes at least: the time a real process needs to start and to end.
+/// Minimum duration of a command: the time a real process needs to start and exit.
 const COMMAND_MIN: Duration = Duration::from_millis(100);
-/// How long one is listened to that goes on in the background.
+/// Time for which the output of a background command is collected.
 const BACKGROUND: Duration = Duration::from_secs(1);
-/// How long a command may take before it is interrupted, so that one that watches for ever ends.
+/// Time after which a command is interrupted, so that an endless watch terminates.
 const COMMAND_MAX: Duration = Duration::from_secs(600);
-/// How long a beat may take to come to what it should.
+/// Maximum time to wait for a goal.
 const GOAL_MAX: Duration = Duration::from_secs(600);
-/// How often it is looked whether it has, where that takes long.
+/// Polling interval for goals that are expensive to check.
 const LOOK: Duration = Duration::from_millis(100);
-/// How far a step may go before it counts as one that leads nowhere.
+/// Limit after which stepping fails for lack of a next step.
 const STEP_LIMIT: Limit = Limit { events: 1_000_000, time: Duration::from_secs(3600) };
 
-/// Plays one script.
+/// The executor of one script.
 ///
-/// [`Runner::play`] plays a step to its end. Who must not wait for it begins it with
-/// [`Runner::begin`] and goes on with [`Runner::go_on`].
+/// [`ScriptRunner::play`] runs a step to completion. A caller that must not block starts it with
+/// [`ScriptRunner::begin`] and drives it with [`ScriptRunner::go_on`].
 #[derive(Clone, Debug)]
 pub struct Runner {
     session: Session,
-    /// What the last command printed.
+    /// The output of the last command.
     output: String,
     under_way: UnderWay,
-    /// Whether more of the last branch is known than has been played.
+    /// Whether the last branch has scheduled actions that have not run yet.
     noted: bool,
-    /// Whether the step that ended last came to what it should.
+    /// The verdict of the last finished step.
     verdict: Verdict,
-    /// Where each beat began, in order.
+    /// The branch and moment at which each lesson step started.
     beats: Vec<(usize, Moment)>,
-    /// What is waited for.
+    /// The goal being waited for.
     awaited: Option<Goal>,
 }
 
-/// What a step is busy with.
+/// The state of the step in progress.
 #[derive(Clone, Copy, Debug)]
 enum UnderWay {
-    /// Nothing: it has ended.
+    /// No step is in progress.
     Nothing,
-    /// It lets time pass until then.
+    /// Advancing time until this instant.
     Waits(Time),
-    /// A line runs that was typed then, the command of this number.
+    /// Running a command: its start time and number.
     Runs(Time, u64),
-    /// It has ended, and is over then.
+    /// The command with this number has exited, and the step ends at this time.
     Ends(Time, u64),
-    /// It takes so many more steps of a grain; the one it takes ends by then, and within so many
+    /// Stepping, with `left` steps to go; the current one must end by `until` and within `events`
     /// events.
     Steps { back: bool, left: u32, grain: Grain, until: Time, events: u64 },
-    /// It goes to another moment.
+    /// Seeking to another moment.
     Seeks,
-    /// It waits for what a beat comes to: until when, and when it looks next.
+    /// Waiting for a goal: the deadline and the time of the next poll.
     Awaits(Time, Time),
 }
 
-/// Plays a script from beginning to end.
+/// Runs a script from start to end.
 pub fn run(script: &Script) -> Transcript {
     let mut runner = Runner::new(script);
     let played = script.steps.iter().map(|step| runner.play(step)).collect();
@@ -74,15 +74,15 @@ pub fn run(script: &Script) -> Transcript {
 }
 
 impl Runner {
-    /// The cluster of a script, ready for its first line.
+    /// Creates the script's cluster and warms it up for the first step.
     pub fn new(script: &Script) -> Self {
         let mut runner = Self::switched_on(script);
         while !runner.go_on(u64::MAX) {}
         runner
     }
 
-    /// The cluster of a script as it is switched on. Where the script does not say from when on
-    /// things are done, it is left alone for a while first.
+    /// Creates the script's cluster at power-on. Unless the script is timed, the warm-up is left
+    /// pending.
     pub fn switched_on(script: &Script) -> Self {
         let session = Session::new(script.config.clone());
         let ready = session.cluster().now() + WARM_UP;
@@ -91,14 +91,14 @@ impl Runner {
         Self { session, output, under_way, noted: false, verdict, beats: Vec::new(), awaited: None }
     }
 
-    /// Writes a file into the working directory.
+    /// Writes a file to the working directory.
     pub(super) fn write(&mut self, name: &str, text: &str) {
         let (name, text) = (name.to_owned(), text.to_owned());
         self.session.execute(Command::Write { name, text });
     }
 
-    /// Types a line and returns what it printed, to stdout alone if so wanted, and its exit code;
-    /// `None` if it had to be interrupted.
+    /// Runs a command and returns its output (only stdout if `stdout_only`) and its exit code,
+    /// which is `None` if it had to be interrupted.
     pub(super) fn run(&mut self, line: &str, stdout_alone: bool) -> (String, Option<i32>) {
         let number = self.session.cluster().terminal().screen().commands_end();
         self.type_line(line);
@@ -113,17 +113,15 @@ impl Runner {
         (ours.map(|line| format!("{}\n", line.text.as_str())).collect(), code)
     }
 
-    /// The session it plays on.
     pub fn session(&self) -> &Session {
         &self.session
     }
 
-    /// The session it has played on.
     pub fn into_session(self) -> Session {
         self.session
     }
 
-    /// Plays one step.
+    /// Runs one step to completion.
     pub fn play(&mut self, step: &Step) -> Played {
         while !self.begin(step) {
             while !self.go_on(u64::MAX) {}
@@ -132,7 +130,7 @@ impl Runner {
         self.played(step)
     }
 
-    /// What the step came to that was begun last and has ended.
+    /// Returns the result of the step that was started last, once it has finished.
     pub fn played(&self, step: &Step) -> Played {
         let mut played = Played { output: None, verdict: self.verdict.clone(), lines: (0, 0) };
         match &step.action {
@@ -159,8 +157,8 @@ impl Runner {
         played
     }
 
-    /// Begins a step. If it cannot begin yet, it has to be asked again when what is under way has
-    /// ended.
+    /// Starts a step. Returns `false` if it cannot start yet; call again once the work in progress
+    /// has finished.
     pub fn begin(&mut self, step: &Step) -> bool {
         self.verdict = Verdict::Unchecked;
         let is_told = matches!(
@@ -171,7 +169,7 @@ impl Runner {
             return false;
         }
         if matches!(step.action, Action::Beat(_)) && self.has_just_done() {
-            // What was done last belongs to the beat before, so something must have come of it.
+            // The last action belongs to the previous lesson step, so it must take effect first.
             self.step(false, 1, Grain::Message);
             return false;
         }
@@ -186,7 +184,7 @@ impl Runner {
             Action::Branch { parent, moment, undone } => {
                 self.noted = self.session.note_branch(*parent, *moment, *undone);
                 if !self.noted {
-                    self.verdict = missed("there is no room for another branch");
+                    self.verdict = missed("too many branches");
                 }
             }
             Action::Stand { branch, moment, undone, .. } => {
@@ -198,7 +196,7 @@ impl Runner {
                 let cluster = self.session.cluster();
                 self.beats.push((self.session.active(), cluster.moment()));
                 if goals.iter().any(|goal| goal.is_met(cluster)) {
-                    self.verdict = missed("what this beat comes to is so before it begins");
+                    self.verdict = missed("a goal of this beat is already met");
                 }
             }
             Action::Return(beat) => {
@@ -223,8 +221,8 @@ impl Runner {
         true
     }
 
-    /// Goes on with what is under way, as far as about `events_max` events go. Says whether it has
-    /// ended.
+    /// Continues the work in progress for about `events_max` events at most. Returns whether it has
+    /// finished.
     pub fn go_on(&mut self, events_max: u64) -> bool {
         match self.under_way {
             UnderWay::Nothing => {}
@@ -254,14 +252,14 @@ impl Runner {
         matches!(self.under_way, UnderWay::Nothing)
     }
 
-    /// Whether nothing has happened since something was done.
+    /// Returns whether no event has been processed since the last action.
     fn has_just_done(&self) -> bool {
         let here = self.session.cluster().moment();
         self.session.done().last().is_some_and(|given| given.at.position == here.position)
     }
 
-    /// Goes to the end of the last branch if that has been told and not played. Says whether there
-    /// is anything to do.
+    /// Seeks to the head of the last branch if it has scheduled actions that have not run. Returns
+    /// whether it does.
     pub fn catch_up(&mut self) -> bool {
         let last = self.session.branches().len() - 1;
         let noted = std::mem::take(&mut self.noted);
@@ -275,13 +273,13 @@ impl Runner {
         noted
     }
 
-    /// Lets time pass, as far as so many events go, and says whether it is `until` then.
+    /// Advances time by at most `events_max` events. Returns whether `until` was reached.
     fn passes(&mut self, until: Time, events_max: u64) -> bool {
         let handled = self.session.play(until, events_max);
         handled < events_max && self.session.cluster().now() >= until
     }
 
-    /// Types a line.
+    /// Enters a command line in the terminal.
     fn type_line(&mut self, line: &str) {
         let started = self.session.cluster().now();
         let number = self.session.cluster().terminal().screen().commands_end();
@@ -289,7 +287,7 @@ impl Runner {
         self.under_way = UnderWay::Runs(started, number);
     }
 
-    /// Lets time pass until the line has run that was typed last.
+    /// Advances time until the last command finishes or times out.
     fn let_run(&mut self, started: Time, number: u64, events_max: u64) {
         for _ in 0..events_max {
             if !self.session.cluster().terminal().busy() {
@@ -307,7 +305,7 @@ impl Runner {
         }
     }
 
-    /// Begins with so many steps, or ends if there are none.
+    /// Starts `left` steps, or finishes if that is zero.
     fn step(&mut self, back: bool, left: u32, grain: Grain) {
         let until = self.session.cluster().now() + STEP_LIMIT.time;
         let events = STEP_LIMIT.events;
@@ -317,8 +315,8 @@ impl Runner {
         };
     }
 
-    /// Lets time pass until what is waited for has come about, and looks whether it has at `look`.
-    /// Of members of etcd it looks after every event.
+    /// Advances time until the awaited goal is met, checking it at `next_poll`. Goals on etcd
+    /// members are checked after every event.
     fn wait_for(&mut self, until: Time, look: Time, events_max: u64) {
         let Some(goal) = &self.awaited else { return };
         if goal.is_of_members() {
@@ -343,13 +341,13 @@ impl Runner {
         }
     }
 
-    /// What is waited for has not come about.
+    /// Fails the step because its goal timed out.
     fn give_up(&mut self) {
-        self.verdict = missed("this does not come about within ten minutes");
+        self.verdict = missed("the goal was not met within ten minutes");
         self.under_way = UnderWay::Nothing;
     }
 
-    /// On which branch and when each beat of a script ends, now that it has been played.
+    /// Returns the branch and moment at which each lesson step ends, after the script has run.
     pub fn ends(&self, script: &Script) -> Vec<(usize, Moment)> {
         let now = (self.session.active(), self.session.cluster().moment());
         let ends = self.beats.iter().skip(1).copied().chain([now]);
@@ -357,7 +355,7 @@ impl Runner {
         script.beats.iter().map(|beat| beat.at.or_else(|| ends.next()).unwrap_or(now)).collect()
     }
 
-    /// Takes a step, or goes on with one that ends by a time and within a number of events.
+    /// Takes or continues one step, which must end within the time and event count in `end`.
     fn go(&mut self, back: bool, left: u32, grain: Grain, end: (Time, u64), events_max: u64) {
         let (until, events) = end;
         let limit = Limit {
@@ -382,7 +380,7 @@ impl Runner {
     }
 }
 
-/// What a step comes to that cannot be taken.
+/// Returns the verdict for a step that could not be performed.
 fn missed(why: &str) -> Verdict {
     Verdict::Differs { expected: None, found: Some(why.to_owned()) }
 }

@@ -1,7 +1,7 @@
-//! The directives of one line each that say what the cluster is made of, and how they are written.
+//! Cluster setup directives: parses and serializes the lines that describe a script's cluster.
 //!
-//! They come first, since a cluster is made once. Invariant: what is written is read as the same
-//! cluster.
+//! They come first, since the cluster is created once. Invariant: a serialized configuration parses
+//! back to the same cluster.
 
 use std::time::Duration;
 
@@ -12,23 +12,24 @@ use orrery_bundle::escape;
 use orrery_cluster::{Config, Engine, Ground, Installer, Machine, Style, Time, is_release};
 use orrery_sim::VecSet;
 
-/// What a cluster is to be made of, as far as it has been read.
+/// The cluster configuration parsed so far.
 #[derive(Clone, Debug)]
 pub struct Setup {
     pub config: Config,
-    /// `cluster teaching` brings workers of its own, unless others are named.
+    /// Whether the script specifies workers, which replace those of a preset such as
+    /// `cluster teaching`.
     named_workers: bool,
-    /// And three masters, unless another number is named.
+    /// Whether the script specifies masters, which replace those of a preset (three for
+    /// `teaching`).
     named_masters: bool,
-    /// `cluster drill` is some minutes old, with a Deployment on it.
+    /// Whether the preset is `cluster drill`, which is a few minutes old and runs a Deployment.
     pub is_drill: bool,
-    /// `cluster real` is the one on which addons were recorded, if there are any.
+    /// Whether the preset is `cluster real`, on which add-ons were recorded.
     is_real: bool,
 }
 
 impl Setup {
-    /// One master, no workers, stand-ins for kubelets: what the recordings have when they say
-    /// nothing.
+    /// Creates the recordings' default setup: one master, no workers and stub kubelets.
     pub fn new() -> Self {
         Self {
             config: Config::bare(1, 0),
@@ -39,7 +40,7 @@ impl Setup {
         }
     }
 
-    /// These machines of a cloud are there from the start, and no others.
+    /// Makes these the only cloud instances that exist at the start.
     pub fn rent_only(&mut self, names: Vec<String>) {
         names.iter().for_each(|name| self.keep_spare(name.clone()));
         for worker in &mut self.config.workers {
@@ -48,15 +49,15 @@ impl Setup {
         self.named_workers = true;
     }
 
-    /// The cloud has a machine of this name to rent out, as large as the first worker.
+    /// Adds a spare instance that the cloud can provision, sized like the first worker.
     pub fn keep_spare(&mut self, name: String) {
         if self.config.workers.len() < WORKERS_MAX {
             self.config.keep_spare(name.into());
         }
     }
 
-    /// A program is installed: unless its nodes are named, `cluster real` has two in two zones
-    /// then.
+    /// Adjusts for an add-on: `cluster real` then has two nodes in two zones, unless the script
+    /// specifies nodes.
     pub fn record_with_addons(&mut self) {
         if self.is_real && !self.named_workers {
             let worker = self.config.workers.first().cloned().unwrap_or_else(|| Machine::new(""));
@@ -64,7 +65,7 @@ impl Setup {
         }
     }
 
-    /// Reads a directive of the setup. `None` when `name` is not one.
+    /// Parses a setup directive. Returns `None` if `name` is not one.
     pub fn read(&mut self, name: Word<'_>, words: &mut Words<'_>) -> Option<Result<(), Problem>> {
         let read = match name.text {
             "nodes" => self.nodes(words),
@@ -87,11 +88,11 @@ impl Setup {
                 Ok(())
             }),
             "cluster" => self.cluster(words),
-            "began" => words.need("when it was switched on").and_then(|word| {
+            "began" => words.need("a start time").and_then(|word| {
                 self.config.start = Time::from_micros(word.micros()?);
                 match self.config.start.as_secs() {
                     0..=SECONDS_MAX => Ok(()),
-                    _ => Err(word.problem("this is too late")),
+                    _ => Err(word.problem("must not be later than 2100")),
                 }
             }),
             _ => return None,
@@ -104,11 +105,11 @@ impl Setup {
         let masters = word.number()?;
         match self.config.style {
             Style::Etcd if !(1..=MEMBERS_MAX).contains(&masters) => {
-                return Err(word.problem(format!("there are 1 to {MEMBERS_MAX} members")));
+                return Err(word.problem(format!("expected 1 to {MEMBERS_MAX} members")));
             }
             Style::Etcd => {}
             _ if ![1, 3, 5].contains(&masters) => {
-                return Err(word.problem("there are 1, 3 or 5 masters"));
+                return Err(word.problem("expected 1, 3 or 5 masters"));
             }
             _ => {}
         }
@@ -117,16 +118,16 @@ impl Setup {
         Ok(())
     }
 
-    /// A master by its own name, as those of a real cluster have one.
+    /// Parses `master NAME`, which adds a named master as in a real cluster.
     fn master(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
         let name = words.need("the name of the master")?;
         let plain = escape::plain(name.text);
         let named = &mut self.config.named;
         if named.iter().any(|other| *other == plain) {
-            return Err(name.problem("there is such a master already"));
+            return Err(name.problem("duplicate master name"));
         }
         if named.len() == NAMED_MAX {
-            return Err(name.problem(format!("there are at most {NAMED_MAX} masters")));
+            return Err(name.problem(format!("expected at most {NAMED_MAX} masters")));
         }
         named.push(plain.into());
         self.config.masters = named.len() as u8;
@@ -138,7 +139,7 @@ impl Setup {
         let word = words.need("a number of spare machines")?;
         let spares = word.number()?;
         if spares >= self.config.masters {
-            return Err(word.problem("somebody must found the cluster"));
+            return Err(word.problem("at least one master must not be a spare"));
         }
         self.config.spares = spares;
         Ok(())
@@ -175,7 +176,7 @@ impl Setup {
             }
             _ => {
                 return Err(word.problem(
-                    "a cluster is bare, kubelets, kubeadm, teaching, empty, hard-way, real, drill \
+                    "expected bare, kubelets, kubeadm, teaching, empty, hard-way, real, drill \
                      or etcd",
                 ));
             }
@@ -187,7 +188,7 @@ impl Setup {
         Ok(())
     }
 
-    /// How kubeadm has left the machines.
+    /// Parses an option of `cluster`: `version=`, `cni=`, `joined=` or `cloud=`.
     fn installed(&mut self, word: Word<'_>) -> Result<(), Problem> {
         if let Some(word) = word.after("version=") {
             self.config.version = version(word)?;
@@ -199,10 +200,10 @@ impl Setup {
         } else if let Some(word) = word.after("cloud=") {
             let found = GROUNDS.into_iter().find(|(name, _)| *name == word.text);
             self.config.ground =
-                found.ok_or_else(|| word.problem("this is yes, no or unmanaged"))?.1;
+                found.ok_or_else(|| word.problem("expected yes, no or unmanaged"))?.1;
         } else {
             return Err(
-                word.problem("of a cluster, version=, cni=, joined= and cloud= can be said")
+                word.problem("expected version=, cni=, joined= or cloud=")
             );
         }
         Ok(())
@@ -217,14 +218,14 @@ impl Setup {
         let word = words.need("a number of nodes")?;
         let count: usize = word.number()?;
         if count > WORKERS_MAX {
-            return Err(word.problem(format!("there are at most {WORKERS_MAX} nodes")));
+            return Err(word.problem(format!("expected at most {WORKERS_MAX} nodes")));
         }
         let (mut machine, mut zones) = (Machine::new(""), 0);
         while let Some(word) = words.next() {
             if let Some(number) = word.after("zones=") {
                 zones = number.number()?;
                 if !(1..=ZONES_MAX).contains(&zones) {
-                    return Err(number.problem(format!("there are 1 to {ZONES_MAX} zones")));
+                    return Err(number.problem(format!("expected 1 to {ZONES_MAX} zones")));
                 }
             } else {
                 amount(&mut machine, word)?;
@@ -238,9 +239,9 @@ impl Setup {
     fn node(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
         let name = words.need("the name of the node")?;
         let plain = escape::plain(name.text);
-        // Those that nobody has named make way.
+        // A preset's workers are about to be replaced, so they do not count as duplicates.
         if self.named_workers && self.config.workers.iter().any(|worker| worker.name == plain) {
-            return Err(name.problem("there is such a node already"));
+            return Err(name.problem("duplicate node name"));
         }
         let mut machine = Machine::new(plain);
         while let Some(word) = words.next() {
@@ -280,12 +281,11 @@ impl Setup {
     }
 }
 
-/// How old `cluster drill` is. Its worker has then been heard of for the last time some seconds
-/// ago, as it had been when the recordings counted how long a node stays ready without a kubelet.
+/// The age of `cluster drill`. Its worker's last heartbeat is then a few seconds old, as it was
+/// when the recordings measured how long a node stays Ready without a kubelet.
 const AGE: Duration = Duration::from_secs(245);
 
-/// What has been done on `cluster drill` before it is handed over: where there is no pod network
-/// yet, nothing.
+/// Returns the steps that prepare `cluster drill`. Without a pod network they only wait.
 pub fn drilled(config: &Config) -> Vec<Step> {
     let line = "kubectl create deployment web --image=busybox:1.37 --replicas=2 -- sleep 100000";
     let step = |action| Step { line: 0, source: String::new(), action };
@@ -296,7 +296,8 @@ pub fn drilled(config: &Config) -> Vec<Step> {
     vec![step(run), step(Action::Wait(AGE))]
 }
 
-/// So many workers alike, `node-1` and so on, spread over zones if there are any.
+/// Returns `count` identical workers named from `node-1`, spread over `zones` zones if that is not
+/// zero.
 fn group(count: usize, machine: &Machine, zones: u8) -> Vec<Machine> {
     let letter = |n: usize| char::from(b'a' + (n % usize::from(zones)) as u8);
     let one = |n: usize| {
@@ -309,7 +310,7 @@ fn group(count: usize, machine: &Machine, zones: u8) -> Vec<Machine> {
     (0..count).map(one).collect()
 }
 
-/// The directives that make this cluster.
+/// Serializes a configuration as setup directives.
 pub fn written(config: &Config) -> String {
     let Config { seed, start, masters, named, spares, workers, images, style, .. } = config;
     let usual = Config::teaching(*seed);
@@ -380,7 +381,7 @@ fn workers_written(workers: &[Machine]) -> String {
     workers.iter().map(one).collect()
 }
 
-/// What a machine has, as far as it is not what every machine has.
+/// Formats the options in which a machine differs from the default.
 fn amounts(machine: &Machine) -> String {
     let usual = Machine::new("");
     let mut out = String::new();
@@ -411,36 +412,36 @@ fn amounts(machine: &Machine) -> String {
     out
 }
 
-/// What `cloud=` can say.
+/// The values of `cloud=`.
 const GROUNDS: [(&str, Ground); 3] =
     [("no", Ground::Own), ("yes", Ground::Managed), ("unmanaged", Ground::Cloud)];
-/// Images that nodes have from the start at most.
+/// Maximum number of pre-pulled images.
 const IMAGES_MAX: usize = 100;
-/// Masters with names of their own at most.
+/// Maximum number of named masters.
 const NAMED_MAX: usize = 5;
-/// The label by which Kubernetes knows the zone of a node.
+/// The zone label of a node.
 const ZONE: &str = "topology.kubernetes.io/zone";
-/// Zones are called by letters.
+/// Maximum number of zones, which are named by letter.
 const ZONES_MAX: u8 = 26;
-/// The year 2100.
+/// The latest start time, in Unix seconds: the year 2100.
 const SECONDS_MAX: u64 = 4_102_444_800;
-/// The documented limit of Kubernetes.
+/// Maximum number of workers: the documented limit of Kubernetes.
 const WORKERS_MAX: usize = 5000;
 
 fn pair(word: Word<'_>) -> Result<(&str, &str), Problem> {
     word.text.split_once('=').ok_or_else(|| word.problem("KEY=VALUE is needed"))
 }
 
-/// `yes` or `no`.
+/// Parses `yes` or `no`.
 fn is_yes(word: Word<'_>) -> Result<bool, Problem> {
     match word.text {
         "yes" => Ok(true),
         "no" => Ok(false),
-        _ => Err(word.problem("this is yes or no")),
+        _ => Err(word.problem("expected yes or no")),
     }
 }
 
-/// A version of Kubernetes that machines can run.
+/// Parses a supported Kubernetes version.
 fn version(word: Word<'_>) -> Result<Str, Problem> {
     let plain = word.text.strip_prefix('v').unwrap_or(word.text);
     match is_release(plain) {
@@ -457,7 +458,7 @@ fn quantity(word: Word<'_>) -> Result<Str, Problem> {
     }
 }
 
-/// An address that the machines' network has for those who choose.
+/// Parses an address in the user-assignable range of the node network.
 fn address(word: Word<'_>) -> Result<Str, Problem> {
     let text = escape::plain(word.text);
     let last = text.strip_prefix("192.168.1.").and_then(|last| last.parse::<u8>().ok());
@@ -467,7 +468,7 @@ fn address(word: Word<'_>) -> Result<Str, Problem> {
     }
 }
 
-/// How much a machine has of something.
+/// Parses one machine option, such as `cpu=` or `runtime=`.
 fn amount(machine: &mut Machine, word: Word<'_>) -> Result<(), Problem> {
     if let Some(cpu) = word.after("cpu=") {
         machine.cpu = quantity(cpu)?;
@@ -487,12 +488,12 @@ fn amount(machine: &mut Machine, word: Word<'_>) -> Result<(), Problem> {
             found.ok_or_else(|| name.problem("a runtime is containerd, cri-o or docker"))?;
     } else {
         return Err(word
-            .problem("a machine has cpu=, memory=, disk=, pods=, joined=, rented= and runtime="));
+            .problem("expected cpu=, memory=, disk=, pods=, joined=, rented= or runtime="));
     }
     Ok(())
 }
 
-/// Members that one can still take in at a glance.
+/// Maximum number of etcd members, small enough to take in at a glance.
 const MEMBERS_MAX: u8 = 9;
 
 #[cfg(test)]
@@ -500,7 +501,7 @@ mod tests {
     use super::super::Script;
     use super::*;
 
-    /// Writes a cluster, and reads it as the same.
+    /// Asserts that a configuration serializes as expected and parses back unchanged.
     #[track_caller]
     fn check(config: &Config, expected: &str) {
         let text = written(config);

@@ -1,50 +1,45 @@
-//! What playing a script came to: its text with the real outputs, and how many were as expected.
+//! The result of running a script: its text with the actual outputs, and how many of them matched.
 //!
-//! Invariant: a transcript whose outputs are all as expected is the script itself, up to what
-//! differs from run to run.
+//! Invariant: a transcript whose outputs all match equals its script, apart from values that vary
+//! between runs.
 
 use std::fmt;
 
 use super::{Action, Script};
 
-/// A script and what came of each of its steps.
+/// A script with the result of each step.
 #[derive(Clone, Debug)]
 pub struct Transcript {
-    /// The script.
     pub script: Script,
-    /// One for each step, in order.
+    /// One result per step, in order.
     pub played: Vec<Played>,
 }
 
-/// What a step came to.
+/// The result of one step.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Played {
-    /// What it printed, if it was a command.
+    /// The output, if the step is a command.
     pub output: Option<String>,
-    /// Whether that is as expected.
     pub verdict: Verdict,
-    /// How many lines were as expected, and of how many that was to be.
+    /// The number of expected lines that were found, and the number expected.
     pub lines: (usize, usize),
 }
 
-/// Whether something is as expected.
+/// The outcome of comparing a result with its expectation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// Nothing was said of it.
+    /// The script has no expectation.
     Unchecked,
-    /// It is.
     Matches,
-    /// It is not: the first lines that differ, normalised; `None` where one side has ended.
+    /// A mismatch, with the first differing normalized lines; `None` for a side that has ended.
     Differs {
-        /// What was expected.
         expected: Option<String>,
-        /// What came.
         found: Option<String>,
     },
 }
 
 impl Verdict {
-    /// The verdict on a comparison that found this difference.
+    /// Converts the result of `first_difference` to a verdict.
     pub fn of(difference: Option<(Option<String>, Option<String>)>) -> Self {
         match difference {
             None => Self::Matches,
@@ -54,7 +49,7 @@ impl Verdict {
 }
 
 impl Transcript {
-    /// How many commands were as expected, and of how many something was expected.
+    /// Returns the number of commands that matched, and the number that were checked.
     pub fn score(&self) -> (usize, usize) {
         let commands =
             || self.steps().filter(|(step, _)| matches!(step.action, Action::Run { .. }));
@@ -67,15 +62,16 @@ impl Transcript {
         )
     }
 
-    /// The same of lines: those that a command should print and has printed, in whatever order.
+    /// Returns the number of expected lines that were printed, in any order, and the number
+    /// expected.
     pub fn lines(&self) -> (usize, usize) {
         self.steps().fold((0, 0), |(matched, all), (_, played)| {
             (matched + played.lines.0, all + played.lines.1)
         })
     }
 
-    /// Everything that was not as expected: the number of the command, counted from 1 (of the last
-    /// one typed, for what is not a command), and its description.
+    /// Returns every mismatch: the 1-based command number (that of the preceding command for other
+    /// steps) and a description.
     pub fn differences(&self) -> impl Iterator<Item = (usize, String)> + '_ {
         let mut command = 0;
         self.steps().filter_map(move |(step, played)| {
@@ -95,12 +91,12 @@ impl Transcript {
 
     fn steps(&self) -> impl Iterator<Item = (&super::Step, &Played)> {
         let all = self.script.steps.iter().zip(&self.played);
-        // What nobody has written is not shown either.
+        // Generated steps are omitted.
         all.filter(|(step, _)| step.line > 0)
     }
 }
 
-/// Writes the script with the real outputs in place of the expected ones.
+/// Writes the script with the actual outputs instead of the expected ones.
 impl fmt::Display for Transcript {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (step, played) in self.steps() {
@@ -139,7 +135,7 @@ mod tests {
         assert_eq!((again.to_string(), again.differences().count()), (transcript.clone(), 0));
     }
 
-    /// Scripts that need nothing but a cluster that stands still.
+    /// Uses a script that needs only an idle cluster.
     #[test]
     fn a_transcript_repeats_its_script() {
         let text = "# nothing happens\nnodes 1\nfile a <<EOF\n# x\nEOF\nwait 1s\nexpect no error\n\

@@ -1,6 +1,6 @@
-//! The words of one line, each with its column, taken one after another.
+//! The script tokenizer: splits a line at whitespace and tracks columns.
 //!
-//! Invariant: a complaint about a word carries the column at which it stands.
+//! Invariant: an error about a token carries that token's column.
 
 use std::str::FromStr;
 use std::time::Duration;
@@ -8,16 +8,16 @@ use std::time::Duration;
 use super::Problem;
 use orrery_cluster::{Moment, Time};
 
-/// The words of a line that have not been taken yet.
+/// A cursor over the remaining tokens of a line.
 #[derive(Clone, Debug)]
 pub struct Words<'a> {
     line: usize,
     text: &'a str,
-    /// Bytes of `text` that have been taken.
+    /// Bytes of `text` consumed so far.
     taken: usize,
 }
 
-/// A word and its column.
+/// A token with its position.
 #[derive(Clone, Copy, Debug)]
 pub struct Word<'a> {
     pub line: usize,
@@ -26,12 +26,11 @@ pub struct Word<'a> {
 }
 
 impl<'a> Words<'a> {
-    /// The words of `text`, which is line `line`.
+    /// Tokenizes `text`, which is line number `line`.
     pub fn of(line: usize, text: &'a str) -> Self {
         Self { line, text, taken: 0 }
     }
 
-    /// The next word, if there is one.
     pub fn next(&mut self) -> Option<Word<'a>> {
         let rest = &self.text[self.taken..];
         let start = self.taken + rest.len() - rest.trim_start().len();
@@ -40,12 +39,12 @@ impl<'a> Words<'a> {
         Some(Word { line: self.line, column: self.column(start), text })
     }
 
-    /// The next word; `what` says what it should be.
+    /// Returns the next token, or an error that `what` is missing.
     pub fn need(&mut self, what: &str) -> Result<Word<'a>, Problem> {
         self.next().ok_or_else(|| self.missing(what))
     }
 
-    /// Everything that has not been taken; `what` says what it should be.
+    /// Consumes the rest of the line, or returns an error that `what` is missing.
     pub fn rest(&mut self, what: &str) -> Result<&'a str, Problem> {
         let rest = self.text[self.taken..].trim();
         if rest.is_empty() {
@@ -55,21 +54,22 @@ impl<'a> Words<'a> {
         Ok(rest)
     }
 
-    /// Everything that has not been taken, which may be nothing.
+    /// Consumes the rest of the line, which may be empty.
     pub fn take_rest(&mut self) -> &'a str {
         let rest = self.text[self.taken..].trim();
         self.taken = self.text.len();
         rest
     }
 
-    /// Takes everything behind `$`, if that comes next, blanks at the end included.
+    /// Consumes `$ ` if it comes next, and returns the rest of the line with its trailing
+    /// whitespace.
     pub fn typed(&mut self) -> Option<&'a str> {
         let line = self.text[self.taken..].trim_start().strip_prefix("$ ")?;
         self.taken = self.text.len();
         Some(line)
     }
 
-    /// Takes the last word away if it is `word`, and says whether it was.
+    /// Removes the last token if it equals `token`, and returns whether it did.
     pub fn cut_last(&mut self, word: &str) -> bool {
         let left = self.text[self.taken..].trim_end().strip_suffix(word);
         let left = left.filter(|left| left.ends_with(char::is_whitespace));
@@ -79,7 +79,7 @@ impl<'a> Words<'a> {
         left.is_some()
     }
 
-    /// Nothing may follow.
+    /// Returns an error if any token remains.
     pub fn end(&mut self) -> Result<(), Problem> {
         match self.next() {
             Some(word) => Err(word.problem("nothing may follow here")),
@@ -99,26 +99,26 @@ impl<'a> Words<'a> {
 }
 
 impl<'a> Word<'a> {
-    /// A complaint about this word.
+    /// Creates an error about this token.
     pub fn problem(&self, message: impl Into<String>) -> Problem {
         let message = format!("{:?}: {}", self.text, message.into());
         Problem { file: String::new(), line: self.line, column: self.column, message }
     }
 
-    /// The word as a number.
+    /// Parses the token as a number.
     pub fn number<N: FromStr>(&self) -> Result<N, Problem> {
-        self.text.parse().map_err(|_| self.problem("not a number that fits here"))
+        self.text.parse().map_err(|_| self.problem("not a number, or out of range"))
     }
 
-    /// The word as a duration: a number and `us`, `ms`, `s`, `m` or `h`; at most a year.
+    /// Parses a duration of at most a year: a number with `us`, `ms`, `s`, `m` or `h`.
     pub fn duration(&self) -> Result<Duration, Problem> {
         match self.micros()? {
             micros @ 0..=YEAR_MICROS => Ok(Duration::from_micros(micros)),
-            _ => Err(self.problem("at most a year can pass at a time")),
+            _ => Err(self.problem("the maximum duration is one year")),
         }
     }
 
-    /// The word as a time in microseconds.
+    /// Parses a time with its unit into microseconds.
     pub fn micros(&self) -> Result<u64, Problem> {
         let number = self.text.bytes().take_while(|b| b.is_ascii_digit() || *b == b'.').count();
         let (number, unit) = self.text.split_at(number);
@@ -131,17 +131,16 @@ impl<'a> Word<'a> {
             _ => return Err(self.problem("a duration such as 500ms, 3s or 5m is needed")),
         };
         let (whole, part) = number.split_once('.').unwrap_or((number, "0"));
-        // Nobody means more than that.
+        // Fractional digits beyond the ninth are ignored.
         let part = part.get(..9).unwrap_or(part);
         let micros = || {
             let part = part.parse::<u64>().ok()? * unit / 10_u64.pow(part.len() as u32);
             whole.parse::<u64>().ok()?.checked_mul(unit)?.checked_add(part)
         };
-        micros().ok_or_else(|| self.problem("not a time that fits here"))
+        micros().ok_or_else(|| self.problem("not a time, or out of range"))
     }
 
-    /// The word as a moment after `start`: a time, and behind `#` after how many events, which may
-    /// be left out.
+    /// Parses a moment: a time since `start`, optionally followed by `#` and an event count.
     pub fn moment(&self, start: Time) -> Result<Moment, Problem> {
         let (time, position) = match self.text.split_once('#') {
             Some((time, events)) => {
@@ -154,12 +153,12 @@ impl<'a> Word<'a> {
         Ok(Moment { position, time })
     }
 
-    /// What follows `prefix` in the word, if it begins with it.
+    /// Returns the token without `prefix`, if it starts with it.
     pub fn after(&self, prefix: &str) -> Option<Self> {
         let text = self.text.strip_prefix(prefix)?;
         Some(Self { column: self.column + prefix.chars().count(), text, ..*self })
     }
 }
 
-/// A year: more is a slip of the finger.
+/// One year; a longer duration is assumed to be a typo.
 const YEAR_MICROS: u64 = 365 * 24 * 3_600_000_000;

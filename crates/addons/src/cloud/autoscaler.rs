@@ -1,7 +1,7 @@
-//! cluster-autoscaler: rents machines for pods that fit nowhere, and gives back those that have
-//! not been needed for ten minutes.
+//! cluster-autoscaler: provisions instances for unschedulable pods, and terminates those that have
+//! been unneeded for ten minutes.
 //!
-//! Models kubernetes/autoscaler with one group of machines.
+//! Models kubernetes/autoscaler with a single node group.
 
 use super::snapshot::{Snapshot, WATCHED, is_movable, stays_with_its_node};
 use super::{LEAVING, UNINITIALIZED, everything, has_taint, taints_without, update, with_taints};
@@ -23,27 +23,27 @@ const BACKOFF: Duration = Duration::from_secs(300);
 const PROVISION: Duration = Duration::from_secs(900);
 /// `--max-pod-eviction-time`.
 const EVICTION: Duration = Duration::from_secs(120);
-/// How many pods are told in one scan what was decided.
+/// Maximum number of pods per scan that get a scale-up event of each kind.
 const TOLD_MAX: usize = 20;
 
-/// The program.
 #[derive(Clone, Debug, Default)]
 pub struct Autoscaler {
-    /// Machines that have been rented and take no pods yet, and since when.
+    /// Provisioned instances that do not accept pods yet, with the time of provisioning.
     coming: VecMap<Str, Time>,
-    /// The pods for which machines are being rented, and how the group changes by that.
+    /// The scale-up in progress: the pods that triggered it, and the size change as events print
+    /// it.
     asked: Option<(Vec<Typed<Pod>>, String)>,
-    /// When the group grew last, and when it could not.
+    /// Times of the last successful and the last failed scale-up.
     grown: Option<Time>,
     failed: Option<Time>,
-    /// Since when nodes have not been needed.
+    /// The time since which each node has been unneeded.
     unneeded: VecMap<Str, Time>,
-    /// Nodes that are being emptied, and since when.
+    /// Nodes being drained, with the time the drain started.
     leaving: VecMap<Key, Time>,
 }
 
 impl Autoscaler {
-    /// The program in a container that has just started.
+    /// Creates the program for a newly started container.
     pub fn begin(_: &Place, _: Rng) -> Self {
         Self::default()
     }
@@ -73,7 +73,7 @@ impl Autoscaler {
         }
     }
 
-    /// Orders as many machines as the pods need.
+    /// Requests as many instances as the unschedulable pods need.
     fn grow(
         &mut self,
         group: &Group,
@@ -112,7 +112,7 @@ impl Autoscaler {
         }
     }
 
-    /// The cloud has rented machines out, or has refused to.
+    /// Handles the cloud's response to a scale-up.
     fn on_grown(&mut self, rented: Result<Vec<Str>, Str>, work: &mut Work<'_>) {
         let Some((pods, change)) = self.asked.take() else { return };
         for pod in pods.iter().map(Typed::object) {
@@ -138,7 +138,7 @@ impl Autoscaler {
         }
     }
 
-    /// Notes which nodes the cluster could do without, and lets one go that has waited long enough.
+    /// Tracks which nodes are unneeded, and starts draining one that has been unneeded long enough.
     fn shrink(&mut self, group: &Group, mut left: Snapshot<'_>, work: &mut Work<'_>) {
         let (now, mut spare) = (work.now, VecSet::new());
         for (name, _) in group.members.iter().rev() {
@@ -161,7 +161,7 @@ impl Autoscaler {
         }
     }
 
-    /// Taints a node, evicts its pods, and gives its machine back.
+    /// Taints a node, evicts its pods and terminates its instance.
     fn empty(&mut self, key: &Key, work: &mut Work<'_>) {
         let node = work.caches.typed::<Node>(key);
         let delivered = work.delivered.take();
@@ -220,7 +220,7 @@ impl Program for Autoscaler {
     fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
         let (resource, key) = everything();
         tasks.add(resource, key);
-        // Taints that an earlier run has left are taken off.
+        // Reconciling every node removes taints left by an earlier run.
         tasks.add_all(Resource::NODES, caches);
     }
 

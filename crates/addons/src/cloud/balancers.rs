@@ -1,4 +1,5 @@
-//! Gets a balancer from the cloud for each Service of type LoadBalancer, and gives it back.
+//! The service controller: creates and deletes a cloud load balancer for each Service of type
+//! LoadBalancer.
 //!
 //! Models service/controller.go.
 
@@ -12,39 +13,37 @@ use orrery_client::Delta;
 use orrery_cloud::{Delivery, Order, Port, Wanted};
 use orrery_sim::{Duration, Rng, VecMap};
 
-/// By which a Service waits for its balancer before it goes.
+/// Finalizer that holds a Service until its load balancer is deleted.
 const FINALIZER: &str = "service.kubernetes.io/load-balancer-cleanup";
-/// Nodes with this label are not behind balancers.
+/// Label that excludes a node from load balancers.
 const EXCLUDED: &str = "node.kubernetes.io/exclude-from-external-load-balancers";
 
-/// How long it waits after a failure: this doubles, up to the other.
+/// Initial and maximum delay of the exponential retry backoff.
 const RETRY: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(300));
-/// How many characters of a list of nodes an event has.
+/// Maximum length of the node list in an event.
 const NAMES_MAX: usize = 1024;
 
-/// The controller.
 #[derive(Clone, Debug)]
 pub struct Balancers {
-    /// The nodes that balancers lead to: their names and their numbers in the cloud.
+    /// The backend nodes of all load balancers: name and provider ID.
     nodes: Vec<(Str, Str)>,
     known: VecMap<Key, Known>,
 }
 
-/// What it knows of a Service that has a balancer, or is to have one.
+/// The cached state of a Service that has or needs a load balancer.
 #[derive(Clone, Debug)]
 struct Known {
-    /// The Service as it was last.
+    /// The Service as last synced.
     service: Typed<Service>,
-    /// Whether the balancer is as this asked for it.
+    /// Whether the load balancer matches `service`.
     is_ensured: bool,
-    /// What the cloud is doing.
     doing: Doing,
-    /// The machines behind the balancer.
+    /// The load balancer's backend nodes.
     nodes: Vec<Str>,
     failures: u32,
 }
 
-/// What the cloud is doing for a Service.
+/// The cloud operation in progress for a Service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Doing {
     Nothing,
@@ -54,7 +53,7 @@ enum Doing {
     Deleting,
 }
 
-/// What a balancer depends on. Models needsUpdate.
+/// The fields of a Service that its load balancer depends on. Models needsUpdate.
 #[derive(PartialEq)]
 struct Wishes {
     uid: Uid,
@@ -65,12 +64,12 @@ struct Wishes {
 }
 
 impl Balancers {
-    /// The controller in a container that has just started.
+    /// Creates the controller for a newly started container.
     pub fn begin(_: &Place, _: Rng) -> Self {
         Self { nodes: Vec::new(), known: VecMap::new() }
     }
 
-    /// Looks whether other nodes are to be behind balancers than before.
+    /// Recomputes the backend nodes and, if they changed, enqueues every ensured Service.
     fn on_nodes(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
         let nodes = caches.all(Resource::NODES).iter().filter_map(|node| node.typed::<Node>());
         let nodes = nodes.filter(|node| {
@@ -90,14 +89,14 @@ impl Balancers {
         self.nodes.iter().map(|(name, _)| name.clone()).collect()
     }
 
-    /// Begins with what a Service needs now.
+    /// Starts the cloud operation that a Service needs, if any.
     fn sync(&mut self, key: &Key, service: Option<Typed<Service>>, work: &mut Work<'_>) {
         let names = self.names();
         let is_same = |known: &Known| {
             service.as_ref().is_some_and(|service| service.uid() == known.service.uid())
         };
         if let Some(known) = self.known.get_mut(key).filter(|known| !is_same(known)) {
-            // It was deleted without waiting for its balancer.
+            // The Service was deleted before its load balancer was.
             known.doing = Doing::Deleting;
             work.normal(known.service.object(), "DeletingLoadBalancer", "Deleting load balancer");
             return work.order(Order::Unbalance(known.service.uid()));
@@ -135,7 +134,7 @@ impl Balancers {
         work.order(order);
     }
 
-    /// The cloud has answered.
+    /// Handles the result of a cloud operation.
     fn on_delivery(&mut self, key: &Key, delivered: Result<Delivery, Str>, work: &mut Work<'_>) {
         let Some(known) = self.known.get_mut(key) else { return };
         let doing = std::mem::replace(&mut known.doing, Doing::Nothing);
@@ -176,7 +175,7 @@ impl Balancers {
                 self.known.remove(key);
                 work.normal(&about, "DeletedLoadBalancer", "Deleted load balancer");
                 let Some(service) = service else {
-                    // Another of its name may be there by now.
+                    // A new Service with the same name may exist by now.
                     return work.add(Resource::SERVICES, key.clone());
                 };
                 let is_going = service.meta().is_deleting();
@@ -205,7 +204,7 @@ impl Known {
         Self { service: service.clone(), is_ensured: false, doing, nodes, failures: 0 }
     }
 
-    /// How long to wait after one more failure.
+    /// Counts a failure and returns the delay before the retry.
     fn wait(&mut self) -> Duration {
         let wait = RETRY.0.saturating_mul(1 << self.failures.min(9)).min(RETRY.1);
         self.failures += 1;
@@ -275,7 +274,7 @@ impl Wishes {
     }
 }
 
-/// Whether a Service is to have a balancer of the cloud, and not one of another kind.
+/// Returns whether a Service is of type LoadBalancer and has no `loadBalancerClass`.
 fn wants_one(service: &Service) -> bool {
     let class = service.spec.other("loadBalancerClass").map(Value::text).unwrap_or_default();
     service.spec.kind == "LoadBalancer" && class.is_empty()
@@ -293,7 +292,7 @@ fn with_finalizer(service: &Object) -> Call {
     Call::Patch { resource: Resource::SERVICES, key: service.key(), part: Part::Main, patch }
 }
 
-/// Writes where a Service takes traffic in from outside.
+/// Returns the patch that sets a Service's `status.loadBalancer.ingress`.
 fn with_ingress(key: &Key, ingress: Value) -> Call {
     let balancer = Value::map([("ingress", ingress)]);
     let status = Value::map([("loadBalancer", balancer)]);
@@ -318,7 +317,7 @@ fn wanted(service: &Typed<Service>, nodes: &[Str]) -> Wanted {
     }
 }
 
-/// The names of nodes as an event has them: as many as there is room for.
+/// Formats node names for an event, truncated to `NAMES_MAX`.
 fn names_in_event(names: &[Str]) -> String {
     let mut text = String::new();
     for name in names {

@@ -1,5 +1,5 @@
-//! Tells nodes that are not ready because their machine is switched off from those whose machine
-//! is gone for good.
+//! The cloud node lifecycle controller: taints a not-ready node whose instance is shut down, and
+//! deletes one whose instance no longer exists.
 //!
 //! Models nodelifecycle/node_lifecycle_controller.go.
 
@@ -12,15 +12,14 @@ use orrery_client::Delta;
 use orrery_cloud::Delivery;
 use orrery_sim::{Duration, Rng};
 
-/// How often all nodes are gone over.
+/// Interval between checks of all nodes.
 const PERIOD: Duration = Duration::from_secs(5);
 
-/// The controller.
 #[derive(Clone, Debug)]
 pub struct Lifecycle;
 
 impl Lifecycle {
-    /// The controller in a container that has just started.
+    /// Creates the controller for a newly started container.
     pub fn begin(_: &Place, _: Rng) -> Self {
         Self
     }

@@ -1,8 +1,8 @@
-//! cloud-controller-manager: what a cluster learns of its cloud, and what it has done there.
+//! cloud-controller-manager and cluster-autoscaler: the controllers that connect a cluster to its
+//! cloud provider.
 //!
 //! Models staging/src/k8s.io/cloud-provider/controllers. Upstream's four controllers share one
-//! process; here each is a program of its own in the same container, under its own name. Beside
-//! them is cluster-autoscaler, which rents machines.
+//! process; here each is a separate program, with its own name, in the same container.
 
 mod autoscaler;
 mod balancers;
@@ -22,40 +22,39 @@ use orrery_api::types::{Node, Taint};
 use orrery_api::{Key, List, Resource, Typed};
 use orrery_cloud::Order;
 
-/// Keeps pods away from a node until the cloud has said what it is.
+/// Taint that keeps pods off a node until the cloud node controller has initialized it.
 const UNINITIALIZED: &str = "node.cloudprovider.kubernetes.io/uninitialized";
-/// Keeps pods away from a node whose machine is switched off.
+/// Taint that keeps pods off a node whose instance is shut down.
 const SHUTDOWN: &str = "node.cloudprovider.kubernetes.io/shutdown";
-/// Keeps pods and balancers away from a node that the autoscaler is about to remove.
+/// Taint that keeps pods and load balancers off a node that the autoscaler is about to remove.
 const LEAVING: &str = "ToBeDeletedByClusterAutoscaler";
 
-/// What a controller looks after that goes over everything now and then.
+/// Returns the sentinel work item that stands for a periodic pass over all nodes.
 fn everything() -> (Resource, Key) {
     (Resource::NODES, Key::default())
 }
 
-/// Asks the cloud for the machine of a node.
+/// Returns the cloud request that finds a node's instance.
 fn find(node: &Typed<Node>) -> Order {
     Order::Find { id: node.spec.provider_id.clone(), name: node.name().into() }
 }
 
-/// Whether a node has this taint.
 fn has_taint(node: &Node, key: &str) -> bool {
     node.spec.taints.iter().any(|taint| taint.key == key)
 }
 
-/// The taints of a node but this one.
+/// Returns a node's taints except those with this key.
 fn taints_without(node: &Node, key: &str) -> List<Taint> {
     node.spec.taints.iter().filter(|taint| taint.key != key).cloned().collect()
 }
 
-/// Replaces a node by one that has been changed.
+/// Returns the request that updates a node.
 fn update(node: Typed<Node>) -> Call {
     let (resource, key) = (Resource::NODES, node.key());
     Call::Update { resource, key, part: Part::Main, body: Payload::Object(node.object().clone()) }
 }
 
-/// A node with other taints.
+/// Returns a copy of a node with its taints replaced.
 fn with_taints(node: &Typed<Node>, taints: Vec<Taint>) -> Typed<Node> {
     node.with(|node| std::sync::Arc::make_mut(&mut node.spec).taints = taints.into())
 }

@@ -1,4 +1,5 @@
-//! Tells a node what its cloud knows of it: its number there, addresses, type, zone and region.
+//! The cloud node controller: sets a node's provider ID, addresses, instance type, zone and region
+//! from its instance.
 //!
 //! Models node_controller.go.
 
@@ -11,29 +12,28 @@ use orrery_client::Delta;
 use orrery_cloud::{Delivery, Instance, REGION};
 use orrery_sim::{Duration, Rng, VecSet};
 
-/// How often the addresses of a node are compared with those that the cloud has.
+/// Interval at which a node's addresses are synced with the cloud.
 const ADDRESSES: Duration = Duration::from_secs(300);
-/// Labels, and the names that they had before.
+/// Labels, each with its deprecated beta name.
 const LABELS: [(&str, &str); 3] = [
     ("node.kubernetes.io/instance-type", "beta.kubernetes.io/instance-type"),
     ("topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"),
     ("topology.kubernetes.io/region", "failure-domain.beta.kubernetes.io/region"),
 ];
 
-/// The controller.
 #[derive(Clone, Debug)]
 pub struct Nodes {
-    /// Nodes that have been told what they are, and may not have taken it in yet.
+    /// Nodes for which the initializing update was sent but is not in the cache yet.
     told: VecSet<Key>,
 }
 
 impl Nodes {
-    /// The controller in a container that has just started.
+    /// Creates the controller for a newly started container.
     pub fn begin(_: &Place, _: Rng) -> Self {
         Self { told: VecSet::new() }
     }
 
-    /// The cloud has said which machine a node is.
+    /// Initializes a node if needed, and syncs its addresses with its instance.
     fn on_instance(&mut self, node: &Typed<Node>, instance: &Instance, work: &mut Work<'_>) {
         if has_taint(node, UNINITIALIZED) {
             work.ask(update(initialized(node, instance)));
@@ -88,7 +88,7 @@ impl Program for Nodes {
             Some(Ok(Delivery::Instance(Some(instance)))) => {
                 self.on_instance(&node, &instance, work);
             }
-            // The cloud does not know it, and may do so later.
+            // The cloud has no such instance, but may have one later.
             Some(_) => work.again_after(ADDRESSES),
             None => {
                 if !has_taint(&node, UNINITIALIZED) && self.told.remove(key) {
@@ -104,7 +104,7 @@ impl Program for Nodes {
     }
 }
 
-/// A node that has been told what it is.
+/// Returns the node with its provider ID and labels set and the uninitialized taint removed.
 fn initialized(node: &Typed<Node>, instance: &Instance) -> Typed<Node> {
     let new = node.with(|node| {
         let mut spec = (*node.spec).clone();
@@ -124,7 +124,7 @@ fn initialized(node: &Typed<Node>, instance: &Instance) -> Typed<Node> {
     })
 }
 
-/// Labels, with those under their old names equal to those under their new ones.
+/// Returns the labels with each existing beta label set to the value of its GA counterpart.
 fn with_old_names(labels: &StrMap) -> StrMap {
     LABELS.iter().fold(labels.clone(), |labels, (name, old)| match labels.get(name).cloned() {
         Some(value) if labels.get(old).is_some_and(|known| *known != value) => {

@@ -1,4 +1,4 @@
-//! Sees to it that the network of the cloud leads to the pods of every node.
+//! The route controller: maintains a cloud route to the pod CIDR of every node.
 //!
 //! Models route/route_controller.go.
 
@@ -11,22 +11,21 @@ use orrery_client::Delta;
 use orrery_cloud::{Delivery, Order};
 use orrery_sim::{Duration, Rng, Time, VecMap};
 
-/// How often routes are compared with nodes.
+/// Interval at which routes are reconciled with nodes.
 const PERIOD: Duration = Duration::from_secs(10);
 
-/// The controller.
 #[derive(Clone, Debug)]
 pub struct Routes {
-    /// Whether it has been told to make routes.
+    /// Whether the flags enable cloud routes.
     is_on: bool,
-    /// The routes that there are, by the names of the machines that they lead to.
+    /// The destination CIDR of each existing route, by target node name.
     known: VecMap<Str, Str>,
-    /// Since when a route is being made.
+    /// The time at which creation of each node's route started.
     begun: VecMap<Key, Time>,
 }
 
 impl Routes {
-    /// The controller in a container that has just started.
+    /// Creates the controller for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         let says = |flag: &str| place.flag(flag).unwrap_or_default();
         Self {
@@ -37,7 +36,7 @@ impl Routes {
         }
     }
 
-    /// The cloud has said which routes there are.
+    /// Stores the routes listed by the cloud and enqueues the nodes that are out of sync.
     fn compare(&mut self, routes: Vec<(Str, Str)>, work: &mut Work<'_>) {
         self.known = routes.into_iter().collect();
         let nodes = work.caches.all(Resource::NODES);
@@ -55,7 +54,7 @@ impl Routes {
         self.known.get(node.name()).is_some_and(|range| *range == node.spec.pod_cidr)
     }
 
-    /// Has a route made for a node, or tells the node that there is one.
+    /// Requests a route for a node, or updates its condition if the route exists.
     fn make(&mut self, node: &Typed<Node>, work: &mut Work<'_>) {
         if self.has_route(node) {
             return tell(node, true, work);
@@ -121,13 +120,13 @@ impl Program for Routes {
     }
 }
 
-/// Whether a node knows that it has a route, or that it has none.
+/// Returns whether a node's NetworkUnavailable condition agrees with `has_route`.
 fn is_told(node: &Node, has_route: bool) -> bool {
     let status = if has_route { "False" } else { "True" };
     node.condition("NetworkUnavailable").is_some_and(|condition| condition.status == status)
 }
 
-/// Tells a node whether it has a route, unless it knows.
+/// Sets a node's NetworkUnavailable condition unless it is up to date.
 fn tell(node: &Typed<Node>, has_route: bool, work: &mut Work<'_>) {
     if is_told(node, has_route) {
         return;

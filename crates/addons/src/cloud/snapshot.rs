@@ -1,7 +1,7 @@
-//! The cluster as the autoscaler tries things out on it.
+//! The autoscaler's cluster snapshot, on which it simulates scheduling.
 //!
-//! Models cluster-autoscaler's ClusterSnapshot: as upstream does, it asks the filters of
-//! kube-scheduler whether a pod fits.
+//! Models cluster-autoscaler's ClusterSnapshot. Like upstream, it runs kube-scheduler's filter
+//! plugins to decide whether a pod fits.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use orrery_scheduler::node_info::HOSTNAME;
 use orrery_scheduler::plugins;
 use orrery_scheduler::pod::PodInfo;
 
-/// What the filters read.
+/// The resources that the filter plugins read.
 pub const WATCHED: [Resource; 7] = [
     Resource::NODES,
     Resource::PODS,
@@ -25,12 +25,12 @@ pub const WATCHED: [Resource; 7] = [
     Resource::STORAGECLASSES,
     Resource::CSINODES,
 ];
-/// What a kubelet keeps free of a machine's memory.
+/// Bytes of an instance's memory that the kubelet reserves.
 const RESERVED: i64 = 100 << 20;
-/// What pods may use of the disk of a rented machine.
+/// Allocatable ephemeral storage of an instance, in bytes.
 const DISK: i64 = 90 << 30;
 
-/// Nodes, and machines that would be nodes, with the pods that they have or would have.
+/// Existing and hypothetical nodes, with their actual and simulated pods.
 #[derive(Clone, Debug)]
 pub struct Snapshot<'a> {
     nodes: Cache,
@@ -38,7 +38,7 @@ pub struct Snapshot<'a> {
 }
 
 impl<'a> Snapshot<'a> {
-    /// The nodes that are ready.
+    /// Builds a snapshot of the ready nodes and their pods.
     pub fn of(caches: &'a Caches) -> Self {
         let mut nodes = Cache::default();
         let all = caches.all(Resource::NODES).iter().filter_map(|node| node.typed::<Node>());
@@ -50,7 +50,7 @@ impl<'a> Snapshot<'a> {
         Self { nodes, caches }
     }
 
-    /// Adds the node that a machine would be.
+    /// Adds the node that an instance would register as.
     pub fn add(&mut self, (name, machine): &(Str, Rented)) {
         let labels = StrMap::default()
             .with(HOSTNAME, name.clone())
@@ -72,11 +72,12 @@ impl<'a> Snapshot<'a> {
         self.nodes.arrange();
     }
 
-    /// Adds the first of some machines that takes a pod, with the pod on it, and says which.
+    /// Adds the first offered instance that fits a pod, schedules the pod on it, and returns its
+    /// index.
     ///
     /// # Errors
     ///
-    /// Why the first does not take it, or that there is none.
+    /// Returns the reason why the first offer does not fit, or that there are no offers.
     pub fn grow_for(&mut self, pod: &Typed<Pod>, offers: &[(Str, Rented)]) -> Result<usize, Str> {
         let mut why = None;
         for (at, offer) in offers.iter().enumerate() {
@@ -93,8 +94,8 @@ impl<'a> Snapshot<'a> {
         Err(why.unwrap_or("max node group size reached".into()))
     }
 
-    /// Takes a node out if its pods request less than half of its processors and of its memory,
-    /// and returns them.
+    /// Removes a node whose pods request less than half of both its CPU and its memory, and returns
+    /// those pods.
     pub fn remove_if_half_empty(&mut self, name: &str) -> Option<Vec<Typed<Pod>>> {
         let node = self.nodes.node(name)?;
         let (taken, has) = (&node.requested, &node.allocatable);
@@ -109,11 +110,11 @@ impl<'a> Snapshot<'a> {
         Some(pods)
     }
 
-    /// Puts a pod on the first node that takes it, or only on the one that is named.
+    /// Schedules a pod on the first node that fits, considering just the node `only` if given.
     ///
     /// # Errors
     ///
-    /// Why the last of them does not take it, in the scheduler's words.
+    /// Returns the scheduler's reason for rejecting the last node.
     pub fn place(&mut self, pod: &Typed<Pod>, only: Option<&str>) -> Result<(), Str> {
         let pod = PodInfo::new(pod.with(|it| Arc::make_mut(&mut it.spec).node_name = "".into()));
         let node = self.node_for(&pod, only)?;
@@ -130,7 +131,7 @@ impl<'a> Snapshot<'a> {
             volumes: all(Resource::PERSISTENTVOLUMES),
             classes: all(Resource::STORAGECLASSES),
             drivers: all(Resource::CSINODES),
-            // The others count for scores alone, and are not watched.
+            // The other listers are used only for scoring, and are not watched.
             ..Listers::of(all(Resource::SERVICES))
         };
         let (ctx, mut diagnosis) = (Ctx { pod, cache: &self.nodes, listers }, Diagnosis::of(0));
@@ -148,12 +149,13 @@ impl<'a> Snapshot<'a> {
     }
 }
 
-/// Whether a pod is there because its node is.
+/// Returns whether a pod is a DaemonSet pod or a mirror pod.
 pub fn stays_with_its_node(pod: &Typed<Pod>) -> bool {
     pod.meta().controller().is_some_and(|owner| owner.kind == "DaemonSet" || owner.kind == "Node")
 }
 
-/// Whether a pod may be evicted: somebody makes it anew, and nothing is lost with it.
+/// Returns whether a pod is safe to evict. Unless its annotation decides, it must have a
+/// controller, be outside `kube-system` and use no local storage.
 pub fn is_movable(pod: &Typed<Pod>) -> bool {
     let meta = pod.meta();
     if let Some(said) = meta.annotation("cluster-autoscaler.kubernetes.io/safe-to-evict") {

@@ -1,4 +1,4 @@
-//! Attaches disks to nodes, and takes them off.
+//! external-attacher: attaches volumes to nodes and detaches them.
 //!
 //! Models external-attacher's csi_handler.go.
 
@@ -12,16 +12,15 @@ use orrery_sim::Rng;
 
 const ATTACHMENTS: Resource = Resource::VOLUMEATTACHMENTS;
 
-/// The sidecar.
 #[derive(Clone, Debug)]
 pub struct Attacher {
     driver: Str,
-    /// By which an attachment waits for the driver before it goes.
+    /// Finalizer that holds a VolumeAttachment until the volume is detached.
     finalizer: Str,
 }
 
 impl Attacher {
-    /// The sidecar in a container that has just started.
+    /// Creates the sidecar for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         let driver = Driver::beside(place).name;
         let finalizer = format!("external-attacher/{}", driver.replace('.', "-"));

@@ -1,9 +1,8 @@
-//! Drivers of the Container Storage Interface and their sidecars: who makes disks, attaches and
-//! enlarges them.
+//! CSI drivers and their sidecars, which provision, attach and expand disks.
 //!
 //! Models external-provisioner 6.3, external-attacher 4.12, external-resizer 2.2 and
-//! node-driver-registrar 2.17. A sidecar asks its driver over a socket; here it reads the flags
-//! that the driver was started with. What is on a disk the cluster keeps.
+//! node-driver-registrar 2.17. A real sidecar queries its driver over a socket; here it reads the
+//! driver's flags. Disk contents are stored by the cluster.
 
 mod attacher;
 mod provisioner;
@@ -22,30 +21,31 @@ use orrery_api::types::Pod;
 use orrery_api::{Object, Str};
 use orrery_sim::Fingerprint;
 
-/// What a driver says of itself.
+/// The identity and limits of a CSI driver.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Driver {
-    /// Its name, such as `hostpath.csi.k8s.io`.
+    /// The driver name, such as `hostpath.csi.k8s.io`.
     pub name: Str,
-    /// The label of nodes that says which of them reach a disk; nothing if all do.
+    /// The topology key: the node label that determines which nodes can access a disk. `None` if
+    /// all can.
     pub topology: Option<Str>,
-    /// How many disks a node takes.
+    /// Maximum number of volumes per node.
     pub limit: Option<u32>,
-    /// How large a disk can be, in bytes.
+    /// Maximum volume size in bytes.
     pub largest: i64,
 }
 
-/// Drivers that have a name of their own, by the ends of their images.
+/// Default driver names, by a substring of the image.
 const NAMES: [(&str, &str); 3] = [
     ("hostpathplugin", "hostpath.csi.k8s.io"),
     ("nfsplugin", "nfs.csi.k8s.io"),
     ("smbplugin", "smb.csi.k8s.io"),
 ];
-/// What the host path driver makes at most.
+/// Default maximum volume size of the hostpath driver, in bytes.
 const LARGEST: i64 = 1 << 40;
 
 impl Driver {
-    /// The driver beside a sidecar, in the same pod.
+    /// Reads the configuration of the driver in a sidecar's pod.
     pub fn beside(place: &Place) -> Self {
         let spec = place.pod.get::<Pod>().map(|pod| pod.spec.clone()).unwrap_or_default();
         let flag = |names: &[&str]| {
@@ -73,7 +73,8 @@ impl Driver {
     }
 }
 
-/// The number by which a sidecar tells itself from others, as a UUID.
+/// Returns a UUID derived from an object's UID, used as a sidecar identity or as a volume or
+/// snapshot handle.
 fn identity(pod: &Object) -> String {
     let mut hash = Fingerprint::new();
     hash.str(&pod.uid().to_string());

@@ -1,4 +1,4 @@
-//! Makes volumes for claims, and deletes those that are given back.
+//! external-provisioner: provisions volumes for claims and deletes released ones.
 //!
 //! Models sig-storage-lib-external-provisioner and the provisioner of external-provisioner.
 
@@ -14,30 +14,29 @@ use orrery_sim::{Duration, Rng, VecMap, VecSet};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
-/// By which a volume waits for the driver before it goes.
+/// Finalizer that holds a PersistentVolume until its disk is deleted.
 const FINALIZER: &str = "external-provisioner.volume.kubernetes.io/finalizer";
-/// By which a volume says who has made it.
+/// Annotation that names the provisioner that created a volume.
 const MADE_BY: &str = "pv.kubernetes.io/provisioned-by";
-/// By which a claim says who is to make its volume.
+/// Annotation that names the provisioner responsible for a claim.
 const ASKED: &str = "volume.kubernetes.io/storage-provisioner";
-/// How long it waits after a failure: this doubles, up to the other.
+/// Initial and maximum delay of the exponential retry backoff.
 const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
 
-/// The sidecar.
 #[derive(Clone, Debug)]
 pub struct Provisioner {
     driver: Driver,
     source: Str,
-    /// Claims whose volume is being made.
+    /// Claims whose PersistentVolume is being created.
     making: VecSet<Key>,
-    /// How often it has failed for a claim.
+    /// Number of failed attempts per claim.
     failures: VecMap<Key, u32>,
-    /// The status of the snapshot that a claim begins with, or why the API does not tell it.
+    /// The status of each claim's source snapshot, or the error from fetching it.
     snapshots: VecMap<Key, Result<Value, Str>>,
 }
 
 impl Provisioner {
-    /// The sidecar in a container that has just started.
+    /// Creates the sidecar for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         let driver = Driver::beside(place);
         let source = format!("{}_{}_{}", driver.name, place.pod.name(), identity(&place.pod));
@@ -114,7 +113,7 @@ impl Provisioner {
         }
     }
 
-    /// The volume that a claim gets, and its disk; an error is what the driver says.
+    /// Returns the PersistentVolume and the disk to create for a claim, or the provisioning error.
     fn volume(
         &self,
         name: &Str,
@@ -157,7 +156,7 @@ impl Provisioner {
         Ok((volume, disk))
     }
 
-    /// The volume as it is wherever its disk lies.
+    /// Builds a claim's PersistentVolume, without node affinity and mount options.
     fn described(
         &self,
         name: &Str,
@@ -223,7 +222,8 @@ impl Provisioner {
         ])
     }
 
-    /// Where a disk is made: where the pod goes, or else where the first node is.
+    /// Returns the topology value for a new disk: that of the selected node, or else of the first
+    /// node with the label.
     fn place(&self, label: &str, node: Option<&str>, caches: &Caches) -> Result<Str, String> {
         let nodes = caches.all(Resource::NODES);
         let named = node.and_then(|name| nodes.get(&Key::new("", name)));
@@ -235,7 +235,7 @@ impl Provisioner {
         })
     }
 
-    /// The disk of the snapshot or of the other claim that a claim is to be a copy of.
+    /// Returns the disk of a claim's data source, which is a snapshot or another claim.
     fn original(
         &self,
         source: &Value,
@@ -289,7 +289,7 @@ impl Provisioner {
             value.at_path(&["spec", "source", "persistentVolumeName"]).text() == volume.name()
         });
         if attached {
-            // The driver refuses to delete a disk that a node has.
+            // The driver refuses to delete a disk that is still attached.
             return work.again_after(Duration::from_secs(1));
         }
         if work.delivered.is_none() {
@@ -305,7 +305,7 @@ impl Provisioner {
     }
 }
 
-/// The disk that holds a snapshot with this status, if a volume of this size can be made of it.
+/// Returns the disk of a snapshot with this status, if it can be restored to a volume of this size.
 fn restored(name: &str, status: &Result<Value, Str>, size: &Quantity) -> Result<Str, String> {
     let status = status
         .as_ref()
@@ -324,7 +324,7 @@ fn restored(name: &str, status: &Result<Value, Str>, size: &Quantity) -> Result<
     Ok(status.at("boundVolumeSnapshotContentName").text().into())
 }
 
-/// Takes a finalizer off an object, if it has it.
+/// Returns the patch that removes a finalizer from an object; `None` if it is absent.
 pub fn without_finalizer(object: &Object, finalizer: &str) -> Option<Call> {
     let meta = object.meta();
     if !meta.finalizers.iter().any(|known| known == finalizer) {

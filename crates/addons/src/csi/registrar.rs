@@ -1,6 +1,6 @@
-//! Tells the kubelet of its node that a driver is there.
+//! node-driver-registrar: registers a CSI driver with the node's kubelet.
 //!
-//! Models node-driver-registrar, whose socket the kubelet finds in its folder of plugins.
+//! Models node-driver-registrar, whose socket the kubelet discovers in its plugin directory.
 
 use super::Driver;
 use crate::{Caches, Place, Program, Subject, Tasks, Work};
@@ -9,7 +9,6 @@ use orrery_api::{Resource, Str, volumes};
 use orrery_client::Delta;
 use orrery_sim::Rng;
 
-/// The sidecar.
 #[derive(Clone, Debug)]
 pub struct Registrar {
     driver: Driver,
@@ -17,7 +16,7 @@ pub struct Registrar {
 }
 
 impl Registrar {
-    /// The sidecar in a container that has just started.
+    /// Creates the sidecar for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         Self { driver: Driver::beside(place), place: place.clone() }
     }

@@ -1,7 +1,7 @@
-//! Enlarges volumes whose claims have come to ask for more.
+//! external-resizer: expands a volume when its claim requests more storage.
 //!
-//! Models external-resizer's controller.go. The file system on a disk grows where it is mounted,
-//! which is the kubelet's part.
+//! Models external-resizer's controller.go. The kubelet expands the file system on the node that
+//! mounts it.
 
 use super::Driver;
 use crate::{Caches, Place, Program, Subject, Tasks, Work};
@@ -14,20 +14,19 @@ use orrery_sim::{Duration, Rng};
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
 
-/// The sidecar.
 #[derive(Clone, Debug)]
 pub struct Resizer {
     driver: Str,
 }
 
 impl Resizer {
-    /// The sidecar in a container that has just started.
+    /// Creates the sidecar for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         Self { driver: Driver::beside(place).name }
     }
 }
 
-/// A condition of a claim while it grows.
+/// Builds a resize condition for a claim.
 fn condition(kind: &str, message: &str, now: Timestamp) -> Value {
     let mut condition = Value::map([
         ("lastProbeTime", Value::Null),
@@ -41,7 +40,7 @@ fn condition(kind: &str, message: &str, now: Timestamp) -> Value {
     condition
 }
 
-/// The status of a claim while it grows: how far it is, and how much it is to have.
+/// Builds the status patch of a claim being resized: its resize state, target size and conditions.
 fn growing(state: &str, size: &Quantity, conditions: Vec<Value>) -> Value {
     let status = Value::map([
         ("allocatedResourceStatuses", Value::map([("storage", state.into())])),
@@ -104,7 +103,7 @@ impl Program for Resizer {
         let is_grown =
             amount(there.at_path(&["spec", "capacity", "storage"])).value() >= wanted.value();
         match (is_grown, has("Resizing"), has("FileSystemResizePending")) {
-            // The kubelet does the rest.
+            // The kubelet completes the resize.
             (_, _, true) => {}
             (false, false, _) => {
                 let message = format!("External resizer is resizing volume {}", volume.name());

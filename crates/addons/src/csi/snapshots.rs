@@ -1,8 +1,8 @@
-//! Snapshots of volumes: the controller that gives each VolumeSnapshot its content, and the sidecar
-//! that has the driver copy the disk.
+//! Volume snapshots: snapshot-controller, which creates the content of each VolumeSnapshot, and the
+//! csi-snapshotter sidecar, which has the driver copy the disk.
 //!
-//! Models kubernetes-csi/external-snapshotter 8. Snapshots that were taken outside the cluster and
-//! snapshots of groups are left out.
+//! Models kubernetes-csi/external-snapshotter 8. Pre-provisioned snapshots and group snapshots are
+//! omitted.
 
 use super::{Driver, without_finalizer};
 use crate::{Caches, Place, Program, Subject, Tasks, Work};
@@ -14,12 +14,12 @@ use orrery_sim::{Duration, Rng};
 
 const GROUP: (&str, &str) = ("snapshot.storage.k8s.io", "v1");
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
-/// By which a content waits for the driver before it goes.
+/// Finalizer that holds a VolumeSnapshotContent until the sidecar handles its deletion.
 const FINALIZER: &str = "snapshot.storage.kubernetes.io/volumesnapshotcontent-bound-protection";
-/// How long either waits after a failure.
+/// Retry delay after a failure to create the content.
 const RETRY: Duration = Duration::from_secs(10);
 
-/// The VolumeSnapshots.
+/// Returns the VolumeSnapshot resource.
 pub fn snapshots() -> Resource {
     Resource::custom(GROUP, ("VolumeSnapshot", "volumesnapshots"), true)
 }
@@ -41,12 +41,11 @@ fn is_ready(object: &Object) -> bool {
     object.part("status").at("readyToUse").as_bool() == Some(true)
 }
 
-/// snapshot-controller.
 #[derive(Clone, Debug)]
 pub struct Snapshots;
 
 impl Snapshots {
-    /// The controller in a container that has just started.
+    /// Creates the controller for a newly started container.
     pub fn begin(_: &Place, _: Rng) -> Self {
         Self
     }
@@ -112,7 +111,7 @@ impl Snapshots {
     }
 }
 
-/// The content that a snapshot gets, or why it gets none.
+/// Builds the VolumeSnapshotContent for a snapshot, or returns an error message.
 fn content_for(snapshot: &Object, name: &str, caches: &Caches) -> Result<Value, String> {
     let spec = snapshot.part("spec");
     let claim = spec.at_path(&["source", "persistentVolumeClaimName"]).text();
@@ -197,14 +196,14 @@ impl Program for Snapshots {
     }
 }
 
-/// The sidecar csi-snapshotter.
+/// The csi-snapshotter sidecar.
 #[derive(Clone, Debug)]
 pub struct Snapshotter {
     driver: Str,
 }
 
 impl Snapshotter {
-    /// The sidecar in a container that has just started.
+    /// Creates the sidecar for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         Self { driver: Driver::beside(place).name }
     }

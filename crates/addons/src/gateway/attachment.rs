@@ -1,7 +1,7 @@
-//! Which listeners of a Gateway take a route, or why none does.
+//! Route attachment: validates listeners and backend references, and finds the listeners that
+//! accept a route.
 //!
-//! Models internal/mode/static/state/graph (gateway_listener.go, route_common.go,
-//! backend_refs.go).
+//! Models internal/mode/static/state/graph (gateway_listener.go, route_common.go, backend_refs.go).
 
 use super::conditions::{Condition, plain};
 use super::grants;
@@ -10,7 +10,7 @@ use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, Service};
 use orrery_api::{Codec, Key, Object, Resource, Str, Value, quote};
 
-/// The Gateway that a reference of a route means.
+/// Returns the Gateway that a route's parentRef names; `None` for other kinds.
 pub fn parent(route: &Object, reference: &Value) -> Option<Key> {
     let kind = reference.at("kind").text();
     let namespace = reference.at("namespace").text();
@@ -18,7 +18,7 @@ pub fn parent(route: &Object, reference: &Value) -> Option<Key> {
     matches!(kind, "" | "Gateway").then(|| Key::new(namespace, reference.at("name").text()))
 }
 
-/// Why a listener is not served, if it is not.
+/// Returns the failure conditions of a listener; empty if it is valid.
 pub fn fault(gateway: &Object, at: usize, listener: &Value, caches: &Caches) -> Vec<Condition> {
     let refused = |reason, message: String| {
         let message = Str::from(message);
@@ -61,8 +61,8 @@ pub fn fault(gateway: &Object, at: usize, listener: &Value, caches: &Caches) -> 
     }
 }
 
-/// The names of the listeners that take a route by one of its references; an error is why none
-/// does.
+/// Returns the names of the listeners that a route attaches to through one parentRef, or the
+/// condition that explains why there are none.
 pub fn listeners(
     route: &Object,
     reference: &Value,
@@ -105,7 +105,7 @@ pub fn listeners(
     }
 }
 
-/// The hosts that a route is for; the empty one stands for all.
+/// Returns a route's hostnames; the empty string matches all hosts.
 pub fn hosts(route: &Object) -> Vec<Str> {
     match route.part("spec").at("hostnames").items() {
         [] => vec![Str::default()],
@@ -113,7 +113,7 @@ pub fn hosts(route: &Object) -> Vec<Str> {
     }
 }
 
-/// Whether there is a name that two hosts both stand for.
+/// Returns whether two hostnames, which may be wildcards, match a common name.
 pub fn overlap(a: &str, b: &str) -> bool {
     let covers = |wild: &str, name: &str| {
         wild.strip_prefix('*').is_some_and(|rest| name.trim_start_matches('*').ends_with(rest))
@@ -134,7 +134,7 @@ fn allows(listener: &Value, route: &Object, gateway: &Object, caches: &Caches) -
     }
 }
 
-/// The Service that a reference to a backend means, or why it may not be asked.
+/// Resolves a backendRef to a Service, or returns the failed ResolvedRefs condition.
 pub fn backend(
     route: &Object,
     (rule, at): (usize, usize),
@@ -174,7 +174,7 @@ pub fn backend(
     Ok(key)
 }
 
-/// Whether the namespace of a Service lets routes of another refer to it.
+/// Returns whether a ReferenceGrant in the Service's namespace permits the route to refer to it.
 fn is_granted(route: &Object, service: &Key, caches: &Caches) -> bool {
     caches.all(grants()).in_namespace(service.namespace()).any(|grant| {
         let spec = grant.part("spec");

@@ -1,15 +1,15 @@
-//! Conditions, as the controller says them.
+//! Status conditions of Gateway API objects.
 //!
-//! The words are those of internal/mode/static/state/conditions.
+//! Reasons and messages are those of internal/mode/static/state/conditions.
 
 use orrery_api::{Object, Str, Timestamp, Value};
 use orrery_sim::Time;
 
-/// A condition: its type, whether it holds, its reason and its message.
+/// A condition: type, status, reason and message.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Condition(pub &'static str, pub bool, pub &'static str, pub Str);
 
-/// A condition whose message is always the same.
+/// Creates a condition with a static message.
 pub const fn plain(
     kind: &'static str,
     holds: bool,
@@ -19,36 +19,36 @@ pub const fn plain(
     Condition(kind, holds, reason, Str::new_static(message))
 }
 
-/// What holds of a class that is accepted.
+/// Conditions of an accepted GatewayClass.
 pub const CLASS: [Condition; 2] = [
     plain("Accepted", true, "Accepted", "GatewayClass is accepted"),
     plain("SupportedVersion", true, "SupportedVersion", "Gateway API CRD versions are supported"),
 ];
-/// What holds of a Gateway that is served.
+/// Conditions of the Gateway that is served.
 pub const GATEWAY: [Condition; 2] = [
     plain("Accepted", true, "Accepted", "Gateway is accepted"),
     plain("Programmed", true, "Programmed", "Gateway is programmed"),
 ];
-/// Only one Gateway is served: what holds of the others.
+/// Conditions of every other Gateway, since only one is served.
 pub const CONFLICT: [Condition; 2] = [
     plain("Accepted", false, "GatewayConflict", IGNORED),
     plain("Programmed", false, "GatewayConflict", IGNORED),
 ];
 const IGNORED: &str = "The resource is ignored due to a conflicting Gateway resource";
-/// What holds of a listener that is served.
+/// Conditions of a valid listener.
 pub const LISTENER: [Condition; 4] = [
     plain("Accepted", true, "Accepted", "Listener is accepted"),
     plain("Programmed", true, "Programmed", "Listener is programmed"),
     plain("ResolvedRefs", true, "ResolvedRefs", "All references are resolved"),
     plain("Conflicted", false, "NoConflicts", "No conflicts"),
 ];
-/// What holds of a route that is served.
+/// Conditions of an accepted route.
 pub const ROUTE: [Condition; 2] = [
     plain("Accepted", true, "Accepted", "The route is accepted"),
     plain("ResolvedRefs", true, "ResolvedRefs", "All references are resolved"),
 ];
 
-/// These conditions with `others` in the place of those of their types.
+/// Merges `others` into `all`, replacing conditions of the same type.
 pub fn with(
     mut all: Vec<Condition>,
     others: impl IntoIterator<Item = Condition>,
@@ -62,7 +62,8 @@ pub fn with(
     all
 }
 
-/// Conditions as the status of an object has them; what held before has held since then.
+/// Serializes conditions for an object's status, keeping `lastTransitionTime` where the status is
+/// unchanged from `before`.
 pub fn written(all: &[Condition], object: &Object, before: &Value, now: Time) -> Value {
     let generation = object.meta().generation;
     let now = Value::from(Timestamp::at(now).to_string());

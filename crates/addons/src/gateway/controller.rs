@@ -1,4 +1,5 @@
-//! The controller: what classes, Gateways and routes are told of themselves, and who answers.
+//! The Gateway controller: writes the status of GatewayClasses, Gateways and HTTPRoutes, and routes
+//! requests.
 //!
 //! Models internal/mode/static.
 
@@ -15,30 +16,30 @@ use orrery_api::{HttpRequest, Key, Object, Resource, Str, Value};
 use orrery_client::Delta;
 use orrery_sim::{Map, Rng, Set, SharedSort};
 
-/// Where the nginx beside it serves without and with TLS.
+/// nginx's HTTP and HTTPS ports.
 const PORTS: [u16; 2] = [80, 443];
 
-/// The controller and the nginx beside it.
+/// The controller together with the nginx in its pod.
 #[derive(Clone, Debug)]
 pub struct Gateways {
     pod: Object,
-    /// What GatewayClasses call it.
+    /// The `controllerName` by which GatewayClasses refer to it.
     controller: Str,
-    /// The one class that it serves.
+    /// The name of the only GatewayClass that it serves.
     class: Str,
-    /// The Service whose address its Gateway is given.
+    /// The Service whose address is published in the Gateway's status.
     service: Option<Key>,
-    /// Routes by the hosts that they are for.
+    /// Routes by hostname.
     hosts: Hosts,
-    /// Routes by the Services that they refer to.
+    /// Routes by backend Service.
     referring: Map<Key, Set<Key>>,
-    /// Which endpoint of a Service comes next.
+    /// The round-robin counter of each Service.
     turns: Map<Key, usize>,
     rng: Rng,
 }
 
 impl Gateways {
-    /// The controller in a container that has just started.
+    /// Creates the controller for a newly started container.
     pub fn begin(place: &Place, rng: Rng) -> Self {
         let flag = |name: &str| place.flag(name).filter(|value| !value.is_empty());
         let own = "gateway.nginx.org/nginx-gateway-controller";
@@ -54,13 +55,13 @@ impl Gateways {
         }
     }
 
-    /// Its class, if that is there and names it.
+    /// Returns the controller's GatewayClass, if it exists and names this controller.
     fn class<'a>(&self, caches: &'a Caches) -> Option<&'a Object> {
         let class = caches.get(classes(), &Key::new("", &self.class))?;
         (class.part("spec").at("controllerName").text() == self.controller).then_some(class)
     }
 
-    /// The Gateways of its class, the one that is served first: the oldest.
+    /// Returns the Gateways of the class, oldest first. Only the first is served.
     fn gateways<'a>(&self, caches: &'a Caches) -> Vec<&'a Object> {
         if self.class(caches).is_none() {
             return Vec::new();
@@ -72,7 +73,7 @@ impl Gateways {
         all
     }
 
-    /// The references of a route to its Gateways, and what came of each.
+    /// Returns a route's parentRefs to Gateways of the class, each with its attachment result.
     fn parents<'a>(
         &self,
         route: &'a Object,
@@ -93,7 +94,7 @@ impl Gateways {
         found.collect()
     }
 
-    /// The addresses that its Gateway is reached at.
+    /// Returns the addresses for the Gateway's status.
     fn addresses(&self, caches: &Caches) -> Value {
         let address =
             |ip: &str| Value::map([("type", Value::from("IPAddress")), ("value", Value::from(ip))]);
@@ -106,7 +107,7 @@ impl Gateways {
         given.map(|it| address(it.at("ip").text())).collect::<Vec<_>>().into()
     }
 
-    /// Writes a status, unless the object has it.
+    /// Updates an object's status if it differs.
     fn write(object: &Object, status: Value, work: &mut Work<'_>) {
         if *object.part("status") == status {
             return;
@@ -177,7 +178,7 @@ impl Gateways {
         Self::write(gateway, status, work);
     }
 
-    /// The listeners that routes are attached to, one for each route.
+    /// Returns the name of each listener once per attached route.
     fn attached(&self, gateway: &Object, caches: &Caches) -> Vec<Str> {
         let mut names = Vec::new();
         for route in caches.all(routes()).iter() {
@@ -231,7 +232,7 @@ impl Gateways {
         }
     }
 
-    /// Takes in which hosts and Services a route is about, or that it is gone.
+    /// Adds a route to the host and Service indexes, or removes it if `is_present` is false.
     fn index(&mut self, route: &Object, is_there: bool) {
         let key = route.key();
         self.hosts.note(&key, hosts(route), is_there);
@@ -251,7 +252,7 @@ impl Gateways {
         }
     }
 
-    /// The routes for a host that a listener at a port takes, the oldest first.
+    /// Returns the routes for a host that are attached to a listener on `port`, oldest first.
     fn routes_at<'a>(&self, host: &str, port: u16, caches: &'a Caches) -> Vec<&'a Object> {
         let Some(gateway) = self.gateways(caches).into_iter().next() else { return Vec::new() };
         let all = gateway.part("spec").at("listeners").items().iter();

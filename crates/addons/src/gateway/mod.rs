@@ -1,8 +1,8 @@
-//! NGINX Gateway Fabric: answers for the HTTPRoutes that are attached to the Gateway of its class.
+//! NGINX Gateway Fabric: serves the HTTPRoutes attached to the Gateway of its class.
 //!
-//! Models nginx/nginx-gateway-fabric v1.6, in which one program serves one Gateway with the nginx
-//! beside it in its pod, and the rules of Gateway API v1.2 for which route a request falls to.
-//! Routes of other kinds and policies are left out.
+//! Models nginx/nginx-gateway-fabric v1.6, in which one controller serves one Gateway through the
+//! nginx in its pod, and the route matching rules of Gateway API v1.2. Other route kinds and
+//! policies are omitted.
 
 mod attachment;
 mod conditions;
@@ -15,22 +15,22 @@ use orrery_api::Resource;
 
 const GROUP: (&str, &str) = ("gateway.networking.k8s.io", "v1");
 
-/// The GatewayClasses.
+/// Returns the GatewayClass resource.
 fn classes() -> Resource {
     Resource::custom(GROUP, ("GatewayClass", "gatewayclasses"), false)
 }
 
-/// The Gateways.
+/// Returns the Gateway resource.
 fn gateways() -> Resource {
     Resource::custom(GROUP, ("Gateway", "gateways"), true)
 }
 
-/// The HTTPRoutes.
+/// Returns the HTTPRoute resource.
 fn routes() -> Resource {
     Resource::custom(GROUP, ("HTTPRoute", "httproutes"), true)
 }
 
-/// The ReferenceGrants.
+/// Returns the ReferenceGrant resource.
 fn grants() -> Resource {
     Resource::custom((GROUP.0, "v1beta1"), ("ReferenceGrant", "referencegrants"), true)
 }

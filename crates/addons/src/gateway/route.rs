@@ -1,28 +1,28 @@
-//! Which rule of the routes a request falls to, and what that does with it.
+//! HTTPRoute matching: selects the rule for a request and applies its filters and backend weights.
 //!
-//! Models the order of HTTPRouteMatch in the Gateway API: an exact path before a prefix, a longer
-//! one before a shorter, then a method, more headers, more parameters, the older route.
+//! Models the precedence of HTTPRouteMatch in the Gateway API: exact path before prefix, longer
+//! path before shorter, then a method, more headers, more query parameters, the older route.
 
 use crate::http::page;
 use crate::{Reply, Verdict};
 use orrery_api::{HttpRequest, HttpResponse, Object, Str, Value};
 
-/// How closely a match fits; what is greater is taken.
+/// The precedence of a match; the greatest wins.
 type Rank = (bool, usize, bool, usize, usize);
 
-/// A rule of a route that a request falls to.
+/// The route rule that a request matched.
 #[derive(Clone, Copy, Debug)]
 pub struct Found<'a> {
     pub route: &'a Object,
-    /// The number of the rule.
+    /// The index of the rule.
     pub at: usize,
     pub rule: &'a Value,
-    /// The prefix that the path has matched; all of it for an exact one.
+    /// The matched path prefix; the whole path for an exact match.
     prefix: &'a str,
 }
 
 impl<'a> Found<'a> {
-    /// The rule that a request falls to, of routes in the order of their age.
+    /// Returns the best matching rule for a request. `routes` must be sorted oldest first.
     pub fn find(routes: &[&'a Object], request: &HttpRequest) -> Option<Self> {
         let mut best: Option<(Rank, Self)> = None;
         for route in routes {
@@ -40,18 +40,18 @@ impl<'a> Found<'a> {
         best.map(|(_, found)| found)
     }
 
-    /// The route, as people speak of it.
+    /// Returns the route's display name.
     pub fn name(self) -> Str {
         format!("HTTPRoute {}", self.route.key()).into()
     }
 
-    /// The filters of the rule of this type, each as what it says.
+    /// Returns the configuration (`field`) of each of the rule's filters of type `kind`.
     fn filters(self, kind: &str, field: &str) -> impl Iterator<Item = &'a Value> {
         let all = self.rule.at("filters").items().iter();
         all.filter(move |it| it.at("type").text() == kind).map(move |it| it.at(field))
     }
 
-    /// Where the rule sends whoever asks, if it does so.
+    /// Returns the redirect response if the rule has a RequestRedirect filter.
     pub fn redirect(self, host: &str, port: u16, request: &HttpRequest) -> Option<Reply> {
         let filter = self.filters("RequestRedirect", "requestRedirect").next()?;
         let code = filter.at("statusCode").as_int().and_then(|code| u16::try_from(code).ok());
@@ -70,7 +70,7 @@ impl<'a> Found<'a> {
         Some(Reply::Answer(answer, Verdict::SendsOn(self.name(), location)))
     }
 
-    /// The request as the rule changes it.
+    /// Returns the request with URL rewrites and header modifiers applied.
     pub fn changed(self, request: &HttpRequest) -> HttpRequest {
         let mut changed = request.clone();
         for filter in self.filters("URLRewrite", "urlRewrite") {
@@ -94,7 +94,7 @@ impl<'a> Found<'a> {
         changed
     }
 
-    /// A path as a filter has it changed.
+    /// Applies a filter's path modifier.
     fn path(self, change: &Value, path: &str) -> Str {
         match change.at("type").text() {
             "ReplaceFullPath" => change.at("replaceFullPath").text().into(),
@@ -112,7 +112,8 @@ impl<'a> Found<'a> {
         }
     }
 
-    /// The backend that a number below the sum of all weights falls to, and that sum.
+    /// Picks a backendRef by weight and returns it with its index. `random_below` draws a number
+    /// below the total weight.
     pub fn backend(self, luck: impl FnOnce(u64) -> u64) -> Result<(usize, &'a Value), Verdict> {
         let all = self.rule.at("backendRefs").items();
         let weight =
@@ -137,7 +138,7 @@ fn set(request: &mut HttpRequest, name: &str, value: &str) {
     request.headers.push((name, value.into()));
 }
 
-/// How closely a request fits, and the path that it fits by; nothing if it does not.
+/// Returns the precedence and path value of a match; `None` if the request does not satisfy it.
 fn rank<'a>(one: &'a Value, request: &HttpRequest) -> Option<(Rank, &'a str)> {
     let path = one.at("path");
     let value = Some(path.at("value").text()).filter(|value| !value.is_empty()).unwrap_or("/");

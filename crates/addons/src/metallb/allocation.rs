@@ -1,7 +1,7 @@
-//! Who has which address, and who may share one.
+//! MetalLB's IP allocator: tracks assigned addresses and enforces the rules for sharing them.
 //!
-//! Models internal/allocator. Invariant: several Services have one address only if all of them say
-//! that they share it, by the same word, and no port is wanted twice.
+//! Models internal/allocator. Invariant: Services share an address only if all have the same
+//! non-empty sharing key and no port is used twice.
 
 use std::net::Ipv4Addr;
 
@@ -10,33 +10,32 @@ use orrery_api::types::Service;
 use orrery_api::{Key, Str, Typed};
 use orrery_sim::Map;
 
-/// What Services have been given.
+/// The addresses assigned to Services.
 #[derive(Clone, Default, Debug)]
 pub struct Allocations {
     by_service: Map<Key, Given>,
     by_address: Map<Ipv4Addr, Vec<Key>>,
 }
 
-/// What one Service has been given, and what it needs it for.
+/// The address and requirements of one Service.
 #[derive(Clone, Debug)]
 struct Given {
     ip: Ipv4Addr,
     needs: Needs,
 }
 
-/// What a Service needs an address for.
+/// The properties of a Service that determine whether it can share an address.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Needs {
     /// Protocols and ports.
     ports: Vec<(Str, i32)>,
-    /// The word that those say who share an address; empty for who does not.
+    /// The sharing key (`allow-shared-ip`); empty if the Service does not share.
     sharing: Str,
-    /// To whom it leads, which matters where traffic stays on the node that takes it in.
+    /// The backend key: the pod selector if `externalTrafficPolicy` is Local, otherwise empty.
     backend: Str,
 }
 
 impl Needs {
-    /// What a Service needs an address for.
     pub fn of(service: &Typed<Service>) -> Self {
         let ports = service.spec.ports.iter();
         let local =
@@ -50,7 +49,7 @@ impl Needs {
         }
     }
 
-    /// Why it cannot share with another, if it cannot.
+    /// Returns the reason why the two Services cannot share `ip`, if any.
     fn conflict(&self, other: &Self, ip: Ipv4Addr) -> Option<String> {
         if other.sharing.is_empty() {
             return Some("existing service does not allow sharing".into());
@@ -76,7 +75,8 @@ impl Needs {
 }
 
 impl Allocations {
-    /// Gives a Service this address, if it may have it; an error is why not.
+    /// Assigns a specific address to a Service and returns the pool's name, or the reason why it is
+    /// not allowed.
     pub fn assign(
         &mut self,
         key: &Key,
@@ -100,7 +100,7 @@ impl Allocations {
         Ok(pool.name.clone())
     }
 
-    /// Gives a Service the first address of a pool that it may have.
+    /// Assigns a Service the first address of a pool that it can use.
     pub fn assign_any(&mut self, key: &Key, needs: &Needs, pool: &Pool) -> Option<Ipv4Addr> {
         let pools = std::slice::from_ref(pool);
         let mut free = pool.addresses().filter(|ip| {
@@ -113,7 +113,7 @@ impl Allocations {
         Some(ip)
     }
 
-    /// A Service needs its address no longer; whether it had one.
+    /// Releases a Service's address. Returns whether it had one.
     pub fn release(&mut self, key: &Key) -> bool {
         let Some(Given { ip, .. }) = self.by_service.remove(key) else { return false };
         if let Some(holders) = self.by_address.get_mut(&ip) {
@@ -132,7 +132,7 @@ mod tests {
     use orrery_api::{Object, Resource};
     use orrery_testkit::document;
 
-    /// A Service with one port that may share its address by this word.
+    /// Builds a Service with one port and this sharing key.
     fn service(name: &str, port: u16, sharing: &str) -> Typed<Service> {
         let text = format!(
             "metadata: {{name: {name}, namespace: a, annotations: {{metallb.io/allow-shared-ip: \
@@ -151,9 +151,9 @@ mod tests {
             ip.map(|ip| ip.to_string()).unwrap_or_default()
         };
         assert_eq!(give(&service("web", 80, "x")), "10.0.0.1");
-        assert_eq!(give(&service("api", 81, "x")), "10.0.0.1", "another port of the same word");
+        assert_eq!(give(&service("api", 81, "x")), "10.0.0.1", "same sharing key, different port");
         assert_eq!(give(&service("old", 80, "x")), "10.0.0.2", "the port is taken");
-        assert_eq!(give(&service("own", 90, "")), "", "it shares with nobody");
+        assert_eq!(give(&service("own", 90, "")), "", "it has no sharing key");
         let (own, pools) = (service("own", 90, ""), std::slice::from_ref(&pool));
         let mut assign = |ip: &str| {
             let ip = ip.parse().expect("an address");

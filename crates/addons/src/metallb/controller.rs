@@ -1,7 +1,7 @@
-//! The controller: gives Services of type LoadBalancer addresses out of the pools.
+//! The MetalLB controller: assigns addresses from pools to Services of type LoadBalancer.
 //!
-//! Models controller/service.go and controller/main.go. What a Service has is what its status
-//! says; the memory is there to keep two from having the same.
+//! Models controller/service.go and controller/main.go. A Service's status is the source of truth;
+//! the in-memory allocations only prevent conflicts.
 
 use std::net::Ipv4Addr;
 
@@ -15,30 +15,28 @@ use orrery_api::{Key, Object, Resource, Str, Typed, Value, base64};
 use orrery_client::Delta;
 use orrery_sim::{Rng, Set, SharedSort};
 
-/// What speakers need to trust one another.
+/// Name of the Secret with which speakers authenticate each other.
 const MEMBERLIST: &str = "memberlist";
-/// The annotation that says out of which pool an address is.
+/// Annotation that names the pool of a Service's address.
 const FROM_POOL: &str = "metallb.io/ip-allocated-from-pool";
 
-/// The controller.
 #[derive(Clone, Debug)]
 pub struct Controller {
     pod: Object,
     pools: Vec<Pool>,
     allocations: Allocations,
-    /// Services for which there was no address.
+    /// Services whose allocation failed.
     waiting: Set<Key>,
 }
 
-/// What a person says of a Service in an annotation of this name, by its old prefix or its new
-/// one.
+/// Returns a MetalLB annotation of a Service, under the current or the legacy prefix.
 pub fn annotation(service: &Typed<Service>, name: &str) -> Str {
     let said = |prefix: &str| service.meta().annotation(&format!("{prefix}/{name}"));
     said("metallb.io").or_else(|| said("metallb.universe.tf")).unwrap_or_default().into()
 }
 
 impl Controller {
-    /// The controller in a container that has just started.
+    /// Creates the controller for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         Self {
             pod: place.pod.clone(),
@@ -48,7 +46,7 @@ impl Controller {
         }
     }
 
-    /// The address that a Service is to have, and its pool; an error is why there is none.
+    /// Allocates an address for a Service and returns it with its pool, or an error message.
     fn allocate(
         &mut self,
         service: &Typed<Service>,
@@ -84,8 +82,8 @@ impl Controller {
         found.ok_or_else(|| "no available IPs".to_owned())
     }
 
-    /// Whether a Service may keep the address that it has; an error is why not, if that is to be
-    /// told.
+    /// Returns the pool if a Service can keep its address, `None` if it now requests another
+    /// address or pool, or an error to report as an event.
     fn keeps(&mut self, service: &Typed<Service>, ip: Ipv4Addr) -> Result<Option<Str>, String> {
         let needs = Needs::of(service);
         let pool = self.allocations.assign(&service.key(), ip, needs, &self.pools)?;
@@ -149,7 +147,7 @@ impl Controller {
         }
     }
 
-    /// A Service needs no address any longer: others may have waited for it.
+    /// Releases a Service's address and requeues the Services that are waiting for one.
     fn release(&mut self, key: &Key, work: &mut Work<'_>) {
         self.waiting.remove(key);
         if self.allocations.release(key) {
@@ -189,7 +187,7 @@ impl Program for Controller {
         self.pools = Pool::all(caches);
         tasks.add(Resource::SECRETS, Key::new(self.pod.namespace(), MEMBERLIST));
         let services = caches.all(Resource::SERVICES);
-        // Who has an address keeps it: those that have none come after them.
+        // Services that have an address are processed first, so that they keep it.
         let has_one =
             |object: &&Object| object.get::<Service>().is_some_and(|it| given(it).is_some());
         let (first, others): (Vec<&Object>, Vec<&Object>) = services.iter().partition(has_one);
@@ -209,7 +207,7 @@ impl Program for Controller {
     }
 }
 
-/// The address that a Service asks for by name, if it does.
+/// Returns the specific address that a Service requests, if any.
 fn wanted(service: &Typed<Service>) -> Result<Option<Ipv4Addr>, String> {
     let said = annotation(service, "loadBalancerIPs");
     let field = service.spec.other("loadBalancerIP").map(Value::text).unwrap_or_default();
@@ -223,7 +221,7 @@ fn wanted(service: &Typed<Service>) -> Result<Option<Ipv4Addr>, String> {
     }
 }
 
-/// Writes the address of a Service and the pool it is out of, or that it has none.
+/// Returns the request that sets or clears a Service's address and pool annotation.
 fn update(service: &Typed<Service>, given: Option<(Ipv4Addr, Str)>) -> Call {
     let ingress = given
         .iter()
@@ -242,7 +240,7 @@ fn update(service: &Typed<Service>, given: Option<(Ipv4Addr, Str)>) -> Call {
     Call::Update { resource, key, part: Part::Status, body: Payload::Object(new.object().clone()) }
 }
 
-/// Makes the Secret by which speakers know one another.
+/// Returns the request that creates the memberlist Secret.
 fn secret(pod: &Object) -> Call {
     let key = base64::encode(pod.uid().to_string().as_bytes());
     let metadata = Value::map([

@@ -1,4 +1,5 @@
-//! Which node answers for an address: all speakers work it out by themselves and come to the same.
+//! Layer 2 leader election: every speaker independently computes the same announcing node for an
+//! address.
 //!
 //! Models speaker/layer2_controller.go.
 
@@ -13,7 +14,7 @@ use orrery_api::types::{EndpointSlice, Node, Pod, Service};
 use orrery_api::{Key, Object, Resource, Str, Typed, Uid};
 use orrery_sim::VecSet;
 
-/// An L2Advertisement: which pools are announced, from which nodes, for which Services.
+/// An L2Advertisement: the pools to announce, from which nodes and for which Services.
 #[derive(Clone, Debug)]
 pub struct Advertisement {
     pools: Vec<Str>,
@@ -23,7 +24,7 @@ pub struct Advertisement {
 }
 
 impl Advertisement {
-    /// All of them.
+    /// Parses all cached L2Advertisements.
     pub fn all(caches: &Caches) -> Vec<Self> {
         caches.all(super::advertisements()).iter().map(Self::read).collect()
     }
@@ -54,10 +55,11 @@ impl Advertisement {
     }
 }
 
-/// The nodes on which a speaker is ready: the pods that the owner `speakers` manages say so.
+/// Returns the nodes with a ready speaker, that is, a ready pod whose controller has the UID
+/// `speakers`.
 ///
-/// Departure: upstream's speakers gossip and miss one of them within seconds. Here they learn from
-/// the API that it is not ready.
+/// Departure: upstream's speakers gossip and detect a failed peer within seconds. Here they learn
+/// from the API that its pod is not ready.
 fn speakers(caches: &Caches, speakers: Uid) -> VecSet<Str> {
     let pods = caches.all(Resource::PODS).iter();
     let own = pods.filter(|pod| pod.meta().controller().is_some_and(|it| it.uid == speakers));
@@ -65,7 +67,7 @@ fn speakers(caches: &Caches, speakers: Uid) -> VecSet<Str> {
     ready.map(|pod| pod.spec.node_name.clone()).collect()
 }
 
-/// Whether connections may come in through a node.
+/// Returns whether a node can receive external traffic.
 fn takes_traffic(node: &Object) -> bool {
     const EXCLUDED: &str = "node.kubernetes.io/exclude-from-external-load-balancers";
     let conditions = node.get::<Node>().map(|node| &node.status.conditions[..]).unwrap_or_default();
@@ -73,7 +75,7 @@ fn takes_traffic(node: &Object) -> bool {
     !is_cut && !node.meta().labels.contains_key(EXCLUDED)
 }
 
-/// The nodes that have somebody behind a Service who can answer.
+/// Returns the nodes that have a serving endpoint of a Service.
 fn nodes_behind(caches: &Caches, service: &Key) -> Vec<Str> {
     let endpoints = |slice: &'_ EndpointSlice| slice.body.endpoints.to_vec();
     let all = caches.slices(service).flat_map(endpoints);
@@ -81,7 +83,7 @@ fn nodes_behind(caches: &Caches, service: &Key) -> Vec<Str> {
     serve.map(|endpoint| endpoint.node_name.unwrap_or_default()).collect()
 }
 
-/// The node that answers for the address of a Service, if one does.
+/// Returns the node that announces a Service's address, if any.
 pub fn elected(
     (service, ip): (&Typed<Service>, Ipv4Addr),
     (pools, advertisements): (&[Pool], &[Advertisement]),

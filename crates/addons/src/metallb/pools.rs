@@ -1,4 +1,4 @@
-//! Pools of addresses, as their objects say.
+//! IPAddressPools, parsed from their objects.
 //!
 //! Models internal/config.
 
@@ -9,19 +9,19 @@ use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, Service};
 use orrery_api::{Codec, Key, Object, Resource, Str, StrMap, Typed, Value};
 
-/// A pool of addresses.
+/// An IPAddressPool.
 #[derive(Clone, Debug)]
 pub struct Pool {
     pub name: Str,
     pub labels: StrMap,
-    /// The first and the last address of each range.
+    /// The first and last address of each range.
     ranges: Vec<(u32, u32)>,
     avoids_buggy: bool,
     is_automatic: bool,
     for_whom: Option<ForWhom>,
 }
 
-/// For which Services a pool is kept.
+/// `spec.serviceAllocation`: the Services that a pool is reserved for.
 #[derive(Clone, Debug)]
 struct ForWhom {
     priority: i64,
@@ -30,25 +30,25 @@ struct ForWhom {
     of_services: Vec<Selector>,
 }
 
-/// Reads a list of label selectors.
+/// Parses a list of label selectors.
 pub fn selectors(value: &Value) -> Vec<Selector> {
     value.items().iter().map(|one| Selector::from(&LabelSelector::load(one))).collect()
 }
 
 impl Pool {
-    /// All pools, in the order of their names.
+    /// Parses all cached pools, in name order.
     pub fn all(caches: &Caches) -> Vec<Self> {
         caches.all(super::pools()).iter().map(Self::read).collect()
     }
 
-    /// The pool that an object describes.
+    /// Parses an IPAddressPool object.
     pub fn read(object: &Object) -> Self {
         let value = object.to_value();
         let spec = value.at("spec");
         let ranges = spec.at("addresses").items().iter().filter_map(|it| range(it.text()));
         let whom = spec.at("serviceAllocation");
         let for_whom = ForWhom {
-            // Without a priority it comes after all that have one.
+            // A pool without a priority sorts after all that have one.
             priority: whom.at("priority").as_int().filter(|at| *at > 0).unwrap_or(i64::MAX),
             namespaces: whom.at("namespaces").items().iter().map(|it| it.text().into()).collect(),
             of_namespaces: selectors(whom.at("namespaceSelectors")),
@@ -64,21 +64,21 @@ impl Pool {
         }
     }
 
-    /// Whether an address is one of it.
+    /// Returns whether an address belongs to the pool.
     pub fn has(&self, ip: Ipv4Addr) -> bool {
         let number = ip.to_bits();
         let is_buggy = self.avoids_buggy && matches!(number & 0xff, 0 | 0xff);
         !is_buggy && self.ranges.iter().any(|(first, last)| (*first..=*last).contains(&number))
     }
 
-    /// Its addresses in order.
+    /// Returns the pool's addresses in order.
     pub fn addresses(&self) -> impl Iterator<Item = Ipv4Addr> {
         let all = self.ranges.iter().flat_map(|(first, last)| *first..=*last);
         all.map(Ipv4Addr::from_bits).filter(|ip| self.has(*ip))
     }
 
-    /// Whether a Service that names no pool may have an address of it, and how soon it is asked;
-    /// pools that are kept for some come first.
+    /// Returns the pool's priority for a Service that names no pool, lowest first; `None` if the
+    /// Service cannot use it. Reserved pools come before unrestricted ones.
     pub fn turn(&self, service: &Typed<Service>, caches: &Caches) -> Option<i64> {
         if !self.is_automatic {
             return None;
@@ -98,7 +98,7 @@ impl Pool {
     }
 }
 
-/// The first and last address of `a-b` or `a/n`; nothing if it is neither.
+/// Parses `a-b` or `a/n` into its first and last address.
 fn range(text: &str) -> Option<(u32, u32)> {
     let number = |text: &str| text.trim().parse().ok().map(Ipv4Addr::to_bits);
     if let Some((first, last)) = text.split_once('-') {

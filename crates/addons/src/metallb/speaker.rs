@@ -1,7 +1,7 @@
-//! The speaker of a node: answers for the addresses that fall to it.
+//! The MetalLB speaker: announces the addresses for which its node is elected.
 //!
-//! Models speaker/main.go and internal/layer2: who has the address is told by ARP, which the
-//! network of the machines takes for a claim.
+//! Models speaker/main.go and internal/layer2. Upstream announces by ARP, which the node network
+//! simulates as a claim on the address.
 
 use std::net::Ipv4Addr;
 
@@ -15,21 +15,20 @@ use orrery_api::{Key, Object, Resource, Str, Uid};
 use orrery_client::Delta;
 use orrery_sim::{Map, Rng};
 
-/// The speaker of a node.
 #[derive(Clone, Debug)]
 pub struct Speaker {
     pod: Object,
     node: Str,
-    /// Who made its pod, and those of the other speakers.
+    /// UID of the controller that owns all speaker pods.
     owner: Uid,
     pools: Vec<Pool>,
     advertisements: Vec<Advertisement>,
-    /// Services that have an address, and which of these this node answers for.
+    /// Services that have an address, with that address if this node announces it.
     balanced: Map<Key, Option<Ipv4Addr>>,
 }
 
 impl Speaker {
-    /// The speaker in a container that has just started.
+    /// Creates the speaker for a newly started container.
     pub fn begin(place: &Place, _: Rng) -> Self {
         Self {
             pod: place.pod.clone(),
@@ -41,7 +40,7 @@ impl Speaker {
         }
     }
 
-    /// Somebody else may have to answer from now on.
+    /// Enqueues all Services with an address, since another node may now be elected.
     fn look_at_all(&self, tasks: &mut Tasks<'_>) {
         self.balanced.keys().for_each(|key| tasks.add(Resource::SERVICES, key.clone()));
     }
@@ -126,7 +125,7 @@ impl Program for Speaker {
     }
 }
 
-/// Whether something that matters of an object has changed, or its labels have.
+/// Returns whether an object's labels or the value selected by `field` changed.
 fn matters<T: PartialEq>(delta: &Delta, what: impl Fn(&Object) -> T) -> bool {
     let of = |object: &Option<Object>| {
         object.as_ref().map(|object| (object.meta().labels.clone(), what(object)))
@@ -134,7 +133,7 @@ fn matters<T: PartialEq>(delta: &Delta, what: impl Fn(&Object) -> T) -> bool {
     of(&delta.before) != of(&delta.after)
 }
 
-/// Whether the network of a node is there, as its conditions have it.
+/// Returns whether a node does not have the condition NetworkUnavailable=True.
 fn reachable(node: &Node) -> bool {
     let cut = |kind: &str, status: &str| kind == "NetworkUnavailable" && status == "True";
     !node.status.conditions.iter().any(|it| cut(&it.kind, &it.status))

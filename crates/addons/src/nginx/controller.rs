@@ -1,4 +1,5 @@
-//! The controller: which Ingresses are its own, what their status says, and who answers a request.
+//! The ingress-nginx controller: selects Ingresses by class, updates their status and routes
+//! requests.
 //!
 //! Models internal/ingress/{controller,status} and controller/store.
 
@@ -15,33 +16,33 @@ use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, Typed, V
 use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng, SharedSort, Time};
 
-/// How often addresses are filled in. Models status.go UpdateInterval.
+/// Interval between status updates. Models status.go UpdateInterval.
 const PERIOD: Duration = Duration::from_secs(60);
-/// Where it serves without and with TLS.
+/// nginx's HTTP and HTTPS ports.
 const PORTS: [u16; 2] = [80, 443];
 
-/// The controller and the nginx beside it.
+/// The controller together with the nginx in its pod.
 #[derive(Clone, Debug)]
 pub struct Ingress {
     node: Str,
-    /// What IngressClasses and annotations call it.
+    /// The name by which IngressClasses refer to it; `class` is the one for the class annotation.
     controller: Str,
     class: Str,
     takes_classless: bool,
-    /// The Service whose address Ingresses are given; that of the node if there is none.
+    /// The Service whose address is published in Ingresses; `None` publishes the node's address.
     publish: Option<Key>,
-    /// Its own Ingresses by the hosts that they have rules for.
+    /// The controller's Ingresses by host.
     hosts: Hosts,
-    /// The revision at which each Ingress was last taken in.
+    /// The last synced revision of each Ingress.
     seen: Map<Key, u64>,
-    /// Which endpoint of a Service comes next.
+    /// The round-robin counter of each Service.
     turns: Map<Key, usize>,
     began: Option<Time>,
     rng: Rng,
 }
 
 impl Ingress {
-    /// The controller in a container that has just started.
+    /// Creates the controller for a newly started container.
     pub fn begin(place: &Place, rng: Rng) -> Self {
         let flag = |name: &str| place.flag(name).filter(|value| !value.is_empty());
         Self {
@@ -58,7 +59,7 @@ impl Ingress {
         }
     }
 
-    /// Whether an Ingress is one of its own. Models store GetIngressClass.
+    /// Returns whether an Ingress belongs to this controller. Models store GetIngressClass.
     fn is_ours(&self, ingress: &Object, caches: &Caches) -> bool {
         let named = ingress.part("spec").at("ingressClassName").text();
         let said = ingress.meta().annotation("kubernetes.io/ingress.class").unwrap_or_default();
@@ -72,7 +73,7 @@ impl Ingress {
         }
     }
 
-    /// The addresses that Ingresses are to have. Models runningAddresses.
+    /// Returns the addresses to publish in Ingress status. Models runningAddresses.
     fn addresses(&self, caches: &Caches) -> Vec<Value> {
         let ip = |ip: &str| Value::map([("ip", Value::from(ip))]);
         let Some(key) = &self.publish else {
@@ -95,7 +96,7 @@ impl Ingress {
         }
     }
 
-    /// Fills in the addresses of an Ingress when it is time.
+    /// Updates the addresses of an Ingress, or requeues it for the next update interval.
     fn publish(&self, ingress: &Object, work: &mut Work<'_>) {
         let addresses = Value::List(self.addresses(work.caches).into());
         let current = ingress.part("status").at_path(&["loadBalancer", "ingress"]);
@@ -113,7 +114,7 @@ impl Ingress {
         work.ask(Call::Update { resource, key, part: Part::Status, body: Payload::Text(value) });
     }
 
-    /// Its Ingresses that have rules for a host, the oldest first.
+    /// Returns the controller's Ingresses that have rules for a host, oldest first.
     fn of_host<'a>(&self, host: &str, caches: &'a Caches) -> Vec<&'a Object> {
         let keys = self.hosts.keys(host);
         let mut all: Vec<_> = keys.filter_map(|key| caches.get(Resource::INGRESSES, key)).collect();
@@ -121,7 +122,7 @@ impl Ingress {
         all
     }
 
-    /// Whether a request goes to a canary, as its annotations say.
+    /// Returns whether a canary's annotations select a request.
     fn takes_canary(&mut self, canary: &Object, request: &HttpRequest) -> bool {
         let header = annotation(canary, "canary-by-header").to_ascii_lowercase();
         if !header.is_empty() {
@@ -139,7 +140,7 @@ impl Ingress {
         self.rng.below(total) < number("canary-weight").unwrap_or(0)
     }
 
-    /// Hands a request on to who is behind a location.
+    /// Proxies a request to an endpoint of a location's Service.
     fn pass(&mut self, location: &Location, request: &HttpRequest, caches: &Caches) -> Reply {
         let service = &location.service;
         let rule = Str::from(format!("Ingress {}", location.ingress));
@@ -160,7 +161,7 @@ impl Ingress {
     }
 }
 
-/// Who is ready behind a port of a Service, which is given by name or number.
+/// Returns the ready endpoints of a Service port given by name or number.
 pub fn endpoints(service: &Typed<Service>, port: &Value, caches: &Caches) -> Vec<(Ipv4Addr, u16)> {
     let (name, number) = (port.at("name").text(), port.at("number").as_int());
     let is_it = |port: &&orrery_api::types::ServicePort| match name {
@@ -171,7 +172,7 @@ pub fn endpoints(service: &Typed<Service>, port: &Value, caches: &Caches) -> Vec
     port.map(|port| caches.endpoints(&service.key(), port)).unwrap_or_default()
 }
 
-/// Whether nginx has a certificate of its own for a host.
+/// Returns whether an Ingress names an existing TLS Secret for a host.
 fn has_certificate(host: &str, ingresses: &[&Object], caches: &Caches) -> bool {
     ingresses.iter().any(|ingress| {
         let mut named = ingress.part("spec").at("tls").items().iter();

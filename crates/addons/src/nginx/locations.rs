@@ -1,35 +1,35 @@
-//! Which location of nginx a path falls into, and where that leads.
+//! nginx location matching: maps a request path to an Ingress backend and rewrites it.
 //!
-//! Models internal/ingress/controller (createServers, updateServerLocations) and the template of
-//! its nginx.conf: exact paths before prefixes and longer ones before shorter, unless some path of
-//! the host is an expression; then all are, and the longest that fits is taken.
+//! Models internal/ingress/controller (createServers, updateServerLocations) and its nginx.conf
+//! template: exact paths win over prefixes and longer over shorter. If any path of the host is a
+//! regular expression, all are treated as such and the longest that matches wins.
 
 use regex_lite::Regex;
 
 use orrery_api::{Key, Object, Str, Value};
 
-/// A path of a host, and where it leads.
+/// A path of a host, with its backend.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Location {
-    /// The Ingress that has it.
+    /// The Ingress that defines it.
     pub ingress: Key,
     path: Str,
     kind: Str,
     target: Str,
     is_regex: bool,
-    /// The Service.
+    /// The backend Service.
     pub service: Key,
-    /// Its port, by name or number.
+    /// The Service port, by name or number.
     pub port: Value,
 }
 
-/// What an annotation of ingress-nginx says.
+/// Returns an ingress-nginx annotation; empty if absent.
 pub fn annotation<'a>(ingress: &'a Object, name: &str) -> &'a str {
     let name = format!("nginx.ingress.kubernetes.io/{name}");
     ingress.meta().annotation(&name).unwrap_or_default()
 }
 
-/// The hosts for which an Ingress has rules; the empty one stands for all others.
+/// Returns the hosts in an Ingress's rules; the empty string is the default server.
 pub fn hosts(ingress: &Object) -> Vec<Str> {
     let rules = ingress.part("spec").at("rules").items();
     match rules {
@@ -39,7 +39,7 @@ pub fn hosts(ingress: &Object) -> Vec<Str> {
 }
 
 impl Location {
-    /// The locations that an Ingress adds to a host.
+    /// Returns the locations that an Ingress adds to a host.
     pub fn of(ingress: &Object, host: &str) -> Vec<Self> {
         let spec = ingress.part("spec");
         let target = Str::from(annotation(ingress, "rewrite-target"));
@@ -65,18 +65,18 @@ impl Location {
                 location(path.at("path").text(), path.at("pathType").text(), path.at("backend"))
             })
             .collect();
-        // What no path fits goes to the backend that the Ingress has for that.
+        // Requests that match no path go to the Ingress's default backend.
         if !all.iter().any(|it| it.path == "/") {
             all.extend(location("/", "Default", spec.at("defaultBackend")));
         }
         all
     }
 
-    /// The location of a host that a path falls into.
+    /// Returns the location that best matches a path.
     pub fn find(all: Vec<Self>, path: &str) -> Option<Self> {
         let enforces = all.iter().any(|location| location.is_regex);
         let fitting = all.into_iter().filter(|location| location.fits(path, enforces));
-        // Of equal ones the first counts: the Ingress that is older.
+        // On a tie the first location wins, which belongs to the older Ingress.
         let rank = |it: &Self| (!enforces && it.kind == "Exact", it.path.len());
         fitting.reduce(|best, other| if rank(&other) > rank(&best) { other } else { best })
     }
@@ -94,12 +94,11 @@ impl Location {
         }
     }
 
-    /// Whether it is for the same path as another.
     pub fn is_beside(&self, other: &Self) -> bool {
         self.path == other.path
     }
 
-    /// The path that the Service is asked for.
+    /// Returns the path to send to the backend, after `rewrite-target`.
     pub fn rewritten(&self, path: &str) -> Str {
         let is_asked = !self.target.is_empty() && self.target != self.path;
         let regex = if is_asked { regex(&self.path) } else { None };
@@ -112,12 +111,13 @@ impl Location {
     }
 }
 
-/// Paths are compared without regard to capitals. One that makes no sense fits nothing.
+/// Compiles a case-insensitive regular expression. An invalid one yields `None` and matches
+/// nothing.
 fn regex(text: &str) -> Option<Regex> {
     Regex::new(&format!("(?i){text}")).ok()
 }
 
-/// `$1` as `${1}`, so that what follows is not taken for a part of the name.
+/// Rewrites `$1` as `${1}`, so that following characters are not parsed as part of the group name.
 fn braced(target: &str) -> String {
     let mut out = String::new();
     let mut letters = target.chars().peekable();
@@ -137,7 +137,7 @@ mod tests {
     use orrery_api::Resource;
     use orrery_api::types::ObjectMeta;
 
-    /// An Ingress with these paths (path, type, Service) for `a.b`, and a target.
+    /// Builds an Ingress for `a.b` with these paths (path, type, Service) and a rewrite target.
     fn ingress(paths: &[(&str, &str, &str)], target: &str) -> Object {
         let path = |(path, kind, service): &(&str, &str, &str)| {
             let port = Value::map([("number", Value::Int(80))]);

@@ -1,8 +1,8 @@
-//! ingress-nginx: answers for the hosts and paths of Ingresses, and fills in their addresses.
+//! ingress-nginx: serves the hosts and paths of Ingresses and publishes their addresses.
 //!
-//! Models kubernetes/ingress-nginx v1.14: its classes, the locations that its nginx has, and the
-//! annotations that people learn with: `rewrite-target`, `use-regex`, `ssl-redirect` and canaries.
-//! What its nginx serves is worked out of the caches for each request.
+//! Models kubernetes/ingress-nginx v1.14: ingress classes, nginx locations, and the annotations
+//! common in tutorials: `rewrite-target`, `use-regex`, `ssl-redirect` and canaries. Routing is
+//! computed from the caches on each request.
 
 mod controller;
 mod locations;

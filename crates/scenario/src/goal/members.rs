@@ -1,20 +1,19 @@
-//! Goals about members of etcd. One that does not run is not there.
+//! Goals on etcd members. A member that is not running never matches.
 //!
 //! ```text
 //! goal etcd/master-2 role is leader            or follower, candidate, pre-candidate
-//! goal etcd/master-1 leader is master-2        whom it follows; its own name if it leads
+//! goal etcd/master-1 leader is master-2        its leader; its own name if it is the leader
 //! goal 2 etcd term is 3
-//! goal etcd/m4 learner is true                 it has no vote
-//! goal etcd/m1 votes[from=m3].granted is false how somebody answered when it stood for election
+//! goal etcd/m4 learner is true                 a non-voting member
+//! goal etcd/m1 votes[from=m3].granted is false a vote that it received as a candidate
 //! goal etcd/m1 log.last is 12                  the index of its last entry; also log.committed
-//! goal 3 etcd log[key=seat].stored is true     an entry, by key=, value= or term=: the last such
-//!                                              one. It is on the disk, or known to be committed
-//! goal etcd/m1 log[term=3].copies is 2         on how many disks a leader knows it to be
-//! goal etcd/m1 sends is MsgSnap                a message from it is under way
+//! goal 3 etcd log[key=seat].stored is true     the last entry with this key=, value= or term=
+//!                                              is on disk (stored) or committed
+//! goal etcd/m1 log[term=3].copies is 2         members that the leader knows to have the entry
+//! goal etcd/m1 sends is MsgSnap                a message from it is in flight
 //! ```
 //!
-//! Invariant: nothing here reads more than the end of a log, so that it can be asked after every
-//! event.
+//! Invariant: only the tail of a log is read, so that a goal can be checked after every event.
 
 use super::take_is;
 use crate::Problem;
@@ -28,19 +27,18 @@ use orrery_etcd::{self as etcd, Command, Disk, Proposal};
 
 type Member = etcd::Member<Stored>;
 
-/// Entries in which one is looked for, from the end of a log.
+/// Maximum number of entries searched, from the end of a log.
 const ENTRIES_MAX: u64 = 200;
 
-/// Which members.
+/// A filter on etcd members.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Members {
-    /// On which master, counted from 0; any where nothing is said.
+    /// The 0-based index of the master; `None` matches any.
     master: Option<u8>,
-    /// What must be so.
     state: Option<State>,
 }
 
-/// What a member can be like. Others are named by the numbers of their masters.
+/// A condition on a member. Other members are identified by master index.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum State {
     Role(Role),
@@ -54,7 +52,7 @@ enum State {
     Sends(MessageType),
 }
 
-/// How an entry is found.
+/// A selector for a log entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum By {
     Key(Str),
@@ -62,7 +60,7 @@ enum By {
     Term(u64),
 }
 
-/// How an entry stands in the log of a member.
+/// A condition on a log entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Standing {
     Stored(bool),
@@ -71,7 +69,7 @@ enum Standing {
 }
 
 impl Members {
-    /// Reads `etcd/MASTER FIELD is VALUE`, of which the first word is taken.
+    /// Parses `etcd/MASTER FIELD is VALUE`, whose first token is `token`.
     pub fn read(word: Word<'_>, words: &mut Words<'_>, places: &Places) -> Result<Self, Problem> {
         let name = word.text.strip_prefix("etcd/");
         let master = name.map(|name| master(name, word, places)).transpose()?;
@@ -79,7 +77,7 @@ impl Members {
         Ok(Self { master, state })
     }
 
-    /// How many there are.
+    /// Counts the running members that match.
     pub fn count(&self, cluster: &Cluster) -> usize {
         let masters = match self.master {
             Some(master) => master..master + 1,
@@ -93,13 +91,13 @@ impl Members {
 }
 
 impl State {
-    /// Reads `FIELD is VALUE`, of which the field is taken.
+    /// Parses `FIELD is VALUE`, whose first token is `field`.
     fn read(field: Word<'_>, words: &mut Words<'_>, places: &Places) -> Result<Self, Problem> {
         let (path, part) = field.text.rsplit_once('.').unwrap_or((field.text, ""));
         let (list, chosen) = path.split_once('[').unwrap_or((path, ""));
         let chosen = chosen.strip_suffix(']').and_then(|chosen| chosen.split_once('='));
         take_is(words)?;
-        let value = words.need("what must be in it")?;
+        let value = words.need("a value")?;
         Ok(match (list, chosen, part) {
             ("role", None, "") => Self::Role(role(value)?),
             ("leader", None, "") => Self::Leader(master(value.text, value, places)?),
@@ -162,7 +160,7 @@ impl By {
             "key" => Self::Key(wanted.into()),
             "value" => Self::Value(wanted.into()),
             "term" => Self::Term(Word { text: wanted, ..field }.number()?),
-            _ => return Err(field.problem("an entry is found by key=, value= or term=")),
+            _ => return Err(field.problem("select an entry by key=, value= or term=")),
         })
     }
 
@@ -186,7 +184,7 @@ impl Standing {
             "stored" => Self::Stored(truth(value)?),
             "committed" => Self::Committed(truth(value)?),
             "copies" => Self::Copies(value.number()?),
-            _ => return Err(field.problem("of an entry there is stored, committed and copies")),
+            _ => return Err(field.problem("expected stored, committed or copies")),
         })
     }
 
@@ -203,14 +201,14 @@ impl Standing {
     }
 }
 
-/// The number of the master of this name, which stands in `word`.
+/// Returns the index of the master called `name`; errors point at `token`.
 fn master(name: &str, word: Word<'_>, places: &Places) -> Result<u8, Problem> {
     let host = places.host(&escape::plain(name)).filter(|host| places.is_master(*host));
     let at = host.and_then(|host| u8::try_from(host.0).ok());
     at.ok_or_else(|| word.problem("there is no such master"))
 }
 
-/// By what number members know the one on a master, running or not.
+/// Returns the ID of the member on a master, running or not.
 fn id_of(cluster: &Cluster, at: u8) -> Option<u64> {
     let running = cluster.etcd(at).map(|member| member.node().id());
     running.or_else(|| cluster.etcd_disk(at).map(Disk::id))
@@ -228,7 +226,7 @@ fn role(value: Word<'_>) -> Result<Role, Problem> {
     })
 }
 
-/// What members send each other.
+/// The Raft message types that `sends` accepts.
 const MESSAGES: [MessageType; 10] = [
     MessageType::MsgPreVote,
     MessageType::MsgPreVoteResp,
@@ -251,5 +249,5 @@ fn message(value: Word<'_>) -> Result<MessageType, Problem> {
 }
 
 fn truth(value: Word<'_>) -> Result<bool, Problem> {
-    value.text.parse().map_err(|_| value.problem("this is true or false"))
+    value.text.parse().map_err(|_| value.problem("expected true or false"))
 }

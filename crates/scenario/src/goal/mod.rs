@@ -1,15 +1,15 @@
-//! What a beat comes to: a state of the cluster, whoever brings it about.
+//! Lesson goals: conditions on the cluster state that complete a lesson step.
 //!
 //! ```text
-//! goal pod/default/web                                       it is there
-//! goal no pod/default/web                                    it is not
-//! goal 3 pod/default status.phase is Running                 so many are so
+//! goal pod/default/web                                       the pod exists
+//! goal no pod/default/web                                    the pod does not exist
+//! goal 3 pod/default status.phase is Running                 exactly three match
 //! goal node/node-2 status.conditions[type=Ready].status is Unknown
-//! goal etcd/master-2 role is leader                          a member of etcd
+//! goal etcd/master-2 role is leader                          an etcd member
 //! ```
 //!
-//! `objects` are those of Kubernetes, `members` those of etcd. Invariant: whether a goal is met
-//! depends on the cluster alone, and never on what was typed.
+//! `objects` handles Kubernetes objects and `members` etcd members. Invariant: whether a goal is
+//! met depends only on the cluster state, never on the commands typed.
 
 mod members;
 mod objects;
@@ -22,15 +22,15 @@ use orrery_cluster::{Cluster, Places};
 
 pub use objects::resource;
 
-/// A state of the cluster.
+/// A condition on the cluster state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Goal {
-    /// How many there must be; at least one where nothing is said.
+    /// The exact number of matches required; `None` means at least one.
     count: Option<usize>,
     of: Of,
 }
 
-/// What is counted.
+/// The objects or members that a goal counts.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Of {
     Objects(Objects),
@@ -38,7 +38,7 @@ enum Of {
 }
 
 impl Goal {
-    /// Reads a goal of a cluster with these hosts, of which the word `goal` is taken.
+    /// Parses the arguments of `goal` for a cluster with this topology.
     pub fn read(words: &mut Words<'_>, places: &Places) -> Result<Self, Problem> {
         const OBJECT: &str = "an object, such as pod/default/web,";
         let mut word = words.need(OBJECT)?;
@@ -58,7 +58,6 @@ impl Goal {
         Ok(Self { count, of })
     }
 
-    /// Whether it has come about.
     pub fn is_met(&self, cluster: &Cluster) -> bool {
         let found = match &self.of {
             Of::Objects(objects) => objects.count(cluster),
@@ -67,19 +66,19 @@ impl Goal {
         found.is_some_and(|found| self.count.map_or(found > 0, |count| found == count))
     }
 
-    /// Whether it is about members of etcd. These are quickly looked at, and what is to be seen of
-    /// them may be over with the next message.
+    /// Returns whether the goal is about etcd members. Such goals are cheap to check and may hold
+    /// only until the next message.
     pub fn is_of_members(&self) -> bool {
         matches!(self.of, Of::Members(_))
     }
 }
 
-/// Takes the word `is` behind a field.
+/// Consumes the keyword `is` after a field.
 fn take_is(words: &mut Words<'_>) -> Result<(), Problem> {
     let is = words.need("is")?;
     match is.text {
         "is" => Ok(()),
-        _ => Err(is.problem("a field is followed by `is` and what must be in it")),
+        _ => Err(is.problem("a field must be followed by `is` and a value")),
     }
 }
 
@@ -96,7 +95,7 @@ mod tests {
             assert!(problem.contains(expected), "{text}: {problem}");
         };
         check("", "1:1: an object");
-        check("pood/default/web", "1:1: \"pood/default/web\": there is no such kind");
+        check("pood/default/web", "1:1: \"pood/default/web\": unknown kind");
         check("pod/a/b status.phase = Running", "followed by `is`");
         check("3", "is missing here");
         check("etcd/master-9", "1:1: \"etcd/master-9\": there is no such master");
@@ -104,9 +103,9 @@ mod tests {
         check("etcd roll is leader", "1:6: \"roll\": a member of etcd has role,");
         check("2 etcd role is boss", "1:16: \"boss\": a role is leader,");
         check("etcd leader is x", "1:16: \"x\": there is no such master");
-        check("etcd log[key=a].stored is yes", "1:27: \"yes\": this is true or false");
-        check("etcd log[name=a].stored is true", "an entry is found by key=,");
-        check("etcd log[key=a].gone is true", "of an entry there is stored,");
+        check("etcd log[key=a].stored is yes", "1:27: \"yes\": expected true or false");
+        check("etcd log[name=a].stored is true", "select an entry by key=,");
+        check("etcd log[key=a].gone is true", "expected stored,");
         check("etcd term is x", "not a number");
         check("etcd sends is MsgSnapp", "members send MsgPreVote,");
     }

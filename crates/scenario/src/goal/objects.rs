@@ -1,5 +1,4 @@
-//! Goals about objects of Kubernetes: of one kind, in a namespace, of a name, with something in a
-//! field.
+//! Goals on Kubernetes objects, selected by kind, namespace, name and field value.
 
 use super::take_is;
 use crate::Problem;
@@ -7,19 +6,19 @@ use crate::words::{Word, Words};
 use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
 
-/// Which objects.
+/// A filter on objects.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Objects {
     resource: Resource,
     namespace: String,
-    /// Which of them; any where it is empty.
+    /// The object name; empty matches any.
     name: String,
-    /// A field, and what must be in it.
+    /// A field path and its required value.
     field: Option<(String, String)>,
 }
 
 impl Objects {
-    /// Reads `KIND/NAMESPACE/NAME FIELD is VALUE`, of which the first word is taken.
+    /// Parses `KIND/NAMESPACE/NAME FIELD is VALUE`, whose first token is `token`.
     pub fn read(word: Word<'_>, words: &mut Words<'_>) -> Result<Self, Problem> {
         let mut parts = word.text.splitn(3, '/');
         let resource = resource(word, parts.next().unwrap_or_default())?;
@@ -32,13 +31,14 @@ impl Objects {
             None => None,
             Some(path) => {
                 take_is(words)?;
-                Some((path.text.to_owned(), words.rest("what must be in it")?.to_owned()))
+                Some((path.text.to_owned(), words.rest("a value")?.to_owned()))
             }
         };
         Ok(Self { resource, namespace: namespace.to_owned(), name: name.to_owned(), field })
     }
 
-    /// How many there are, if anybody can say.
+    /// Counts the matching objects; `None` if no running apiserver has a collection of this
+    /// resource.
     pub fn count(&self, cluster: &Cluster) -> Option<usize> {
         let objects = cluster.collection(self.resource)?;
         let is_named = |object: &&Object| self.name.is_empty() || object.meta().name == *self.name;
@@ -50,13 +50,13 @@ impl Objects {
     }
 }
 
-/// The resource of a kind as a person writes it.
+/// Returns the resource for a kind, ignoring case.
 pub fn resource(word: Word<'_>, kind: &str) -> Result<Resource, Problem> {
     let found = Resource::all().find(|resource| resource.info().kind.eq_ignore_ascii_case(kind));
-    found.ok_or_else(|| word.problem("there is no such kind; one is deployment, another pod"))
+    found.ok_or_else(|| word.problem("unknown kind; use one such as deployment or pod"))
 }
 
-/// The value at a path such as `status.conditions[type=Ready].status`.
+/// Returns the value at a path such as `status.conditions[type=Ready].status`.
 fn find<'v>(object: &'v Value, path: &str) -> &'v Value {
     path.split('.').fold(object, |value, part| {
         let (name, wanted) = part.split_once('[').unwrap_or((part, ""));

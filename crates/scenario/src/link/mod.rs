@@ -1,12 +1,12 @@
-//! Scripts as the hash of an address, so that a link holds all there is to see.
+//! Share links: encodes a script as a URL fragment, so that a link is self-contained.
 //!
-//! `s1.` and then, in the alphabet of base64url without padding, the script as UTF-8, compressed as
-//! RFC 1951 has it (raw deflate) behind the text of `dictionary.txt`: what the compressed data
-//! points back to before its own start is the end of that text. Links with a manifest in plain
-//! sight are `yaml=` and the manifest as in an address, or `example=` and the name of an example.
+//! The format is `s1.` followed by unpadded base64url of the UTF-8 script, compressed with raw
+//! deflate (RFC 1951) and `dictionary.txt` as a preset dictionary: back-references before the start
+//! of the data point into the end of that file. Human-readable links use `yaml=` with a
+//! percent-encoded manifest, or `example=` with the name of an example.
 //!
-//! Invariant: a link is read by every later version. So the dictionary never changes; another one
-//! would be another form, `s2.`.
+//! Invariant: every later version can read a link. The dictionary therefore never changes; a new
+//! one needs a new format, `s2.`.
 
 use miniz_oxide::deflate::core::{
     CompressorOxide, TDEFLFlush, TDEFLStatus, compress_to_output, create_comp_flags_from_zip_params,
@@ -17,38 +17,38 @@ use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 
 use orrery_api::base64;
 
-/// Texts that most scripts have something of, the likeliest last.
+/// The preset dictionary: text common in scripts, with the most frequent last.
 const DICTIONARY: &[u8] = include_bytes!("dictionary.txt");
-/// The form that is written.
+/// The prefix of the current format.
 const FORM: &str = "s1.";
-/// How long a script may be that comes out of a link.
+/// Maximum size of a decoded script, in bytes.
 pub const TEXT_MAX: usize = 8 << 20;
-/// Up to this length no effort is spared: the shorter of two ways to compress is looked for.
+/// Size in bytes below which two compression strategies are tried and the shorter result is kept.
 const SHORT: usize = 16 << 10;
-/// Beyond this length it must be quick.
+/// Size in bytes above which a faster compression level is used.
 const LONG: usize = 128 << 10;
 
-/// What was read of a link.
+/// A decoded link.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Read {
-    /// The script, as far as it is there.
+    /// The script, or as much of it as could be decoded.
     pub text: String,
-    /// Whether that is all of it.
+    /// Whether the script is complete.
     pub is_whole: bool,
 }
 
-/// Why a link cannot be read.
+/// An error in decoding a link.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Unreadable {
-    /// It is in a form that only newer versions know, of this name.
+    /// The link has this format, which only newer versions support.
     Newer(String),
-    /// It is no link, or nothing can be made out.
+    /// The text is not a link, or nothing could be decoded.
     Damaged,
-    /// There is more in it than a script may have.
+    /// The script exceeds [`TEXT_MAX`].
     TooLong,
 }
 
-/// Writes a script as the hash of an address, without `#`.
+/// Encodes a script as a URL fragment, without `#`.
 pub fn write(script: &str) -> String {
     const USUAL: i32 = 0;
     const FIXED: i32 = 4;
@@ -58,7 +58,7 @@ pub fn write(script: &str) -> String {
     FORM.to_owned() + &base64::encode_url(&shorter)
 }
 
-/// Reads the hash of an address.
+/// Decodes a URL fragment.
 pub fn read(hash: &str) -> Result<Read, Unreadable> {
     let hash = hash.trim().trim_start_matches('#');
     let Some(data) = hash.strip_prefix(FORM) else {
@@ -80,8 +80,8 @@ pub fn read(hash: &str) -> Result<Read, Unreadable> {
     }
 }
 
-/// Compresses `data` behind the dictionary: the dictionary goes first, and what it comes to is left
-/// away.
+/// Compresses `data` with the preset dictionary, by compressing the dictionary first and discarding
+/// that output.
 fn deflated(data: &[u8], strategy: i32) -> Vec<u8> {
     const RAW: i32 = -15;
     let level = if data.len() > LONG { 3 } else { 9 };
@@ -97,7 +97,7 @@ fn deflated(data: &[u8], strategy: i32) -> Vec<u8> {
     out
 }
 
-/// What `data` holds, as far as it can be read, and whether that is all.
+/// Decompresses as much of `data` as possible, and returns whether the stream was complete.
 fn inflated(data: &[u8]) -> Result<(Vec<u8>, bool), Unreadable> {
     let mut state = DecompressorOxide::new();
     let mut out = DICTIONARY.to_vec();
@@ -118,13 +118,13 @@ fn inflated(data: &[u8]) -> Result<(Vec<u8>, bool), Unreadable> {
     }
 }
 
-/// The bytes of a text up to the first character that has no place in it, and whether there is
-/// none.
+/// Decodes base64url up to the first invalid character, and returns whether all of the text was
+/// used.
 fn decoded(text: &str) -> (Vec<u8>, bool) {
     let text = text.trim_end_matches('=');
     let is_letter = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
     let end = text.find(|c| !is_letter(c)).unwrap_or(text.len());
-    // A single letter of a group says nothing.
+    // A single trailing character does not encode a byte.
     let whole = if end % 4 == 1 { end - 1 } else { end };
     (base64::decode_url(&text[..whole]).unwrap_or_default(), whole == text.len())
 }

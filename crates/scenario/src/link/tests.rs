@@ -1,13 +1,13 @@
-//! Links are read for ever.
+//! Tests of link encoding and its backward compatibility.
 
 use sha2::{Digest, Sha256};
 
 use super::*;
 
-/// Links that were once written, with their scripts.
+/// Links written by earlier versions, with their scripts.
 const SAMPLES: &str = include_str!("../../../../tests/recordings/links.txt");
 
-/// The samples: each link, and the lines of its script behind `| `.
+/// Parses the samples: each is a link, followed by its script's lines prefixed with `| `.
 fn samples() -> Vec<(&'static str, String)> {
     let samples = SAMPLES.split("\n\n").map(str::trim).filter(|it| it.starts_with("s1."));
     let read = |sample: &'static str| {
@@ -45,7 +45,7 @@ fn of_a_link_that_was_cut_the_beginning_is_read() {
     for (link, script) in samples() {
         let mut before = 0;
         for length in (FORM.len()..link.len()).step_by(7) {
-            // Some who cut a link say so.
+            // Some applications append an ellipsis when they truncate a link.
             let Ok(found) = read(&format!("{}…", &link[..length])) else { continue };
             assert!(!found.is_whole && script.starts_with(&found.text), "{found:?}");
             assert!(found.text.len() >= before);
@@ -69,7 +69,7 @@ fn no_hash_does_harm() {
     for seed in 0..2000_u32 {
         let noise = Sha256::digest(seed.to_be_bytes());
         let found = read(&format!("{FORM}{}", base64::encode_url(&noise)));
-        // Whatever comes of it, it comes at once and is a text.
+        // Random data must decode promptly to valid text, or be rejected as damaged.
         assert!(found.is_ok() || found == Err(Unreadable::Damaged), "{found:?}");
     }
 }

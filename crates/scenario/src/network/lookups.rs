@@ -1,4 +1,4 @@
-//! Lookups in CoreDNS, and what programs print of them.
+//! Compares CoreDNS responses and the output of DNS tools with recordings.
 
 use std::net::Ipv4Addr;
 
@@ -10,7 +10,7 @@ use orrery_controllers as controllers;
 use orrery_dns::{Answer, Corefile, KUBEADM, Kind, Question, Resolver, Server, View, tools};
 use orrery_sim::SharedSort;
 
-/// What the cluster of the recordings held beside the objects that were applied.
+/// The objects that the recorded cluster had in addition to the applied ones.
 const CLUSTER: &str = "
 apiVersion: v1
 kind: Service
@@ -36,8 +36,7 @@ spec:
 ---
 {apiVersion: v1, kind: Namespace, metadata: {name: kube-node-lease}}
 ";
-/// What the pods of the recordings were given: their manifests do not say it. The second says
-/// whether the pod was ready.
+/// The name, IP and readiness of the recorded pods, which their manifests do not include.
 const PODS: [(&str, [u8; 4], bool); 7] = [
     ("web-0", [10, 244, 1, 5], true),
     ("web-1", [10, 244, 1, 6], true),
@@ -52,20 +51,20 @@ nameserver 10.96.0.10
 options ndots:5
 ";
 
-/// How many of the recorded texts ours are equal to.
+/// The result of comparing a DNS recording with the simulation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Lookups {
-    /// How many lookups there are.
+    /// Number of lookups compared.
     pub lookups: usize,
-    /// How many commands with what they printed.
+    /// Number of commands compared.
     pub commands: usize,
     /// The lookups that differ.
     pub wrong_lookups: Vec<Difference>,
-    /// The commands.
+    /// The commands whose output differs.
     pub wrong_commands: Vec<Difference>,
 }
 
-/// Compares recorded lookups with ours.
+/// Compares recorded lookups and commands with simulated ones.
 pub fn lookups(files: Files) -> Result<Lookups, String> {
     let recorded = files("answers.txt").ok_or("there is no answers.txt")?;
     let corefile = files("Corefile").unwrap_or_else(|| KUBEADM.to_owned());
@@ -117,7 +116,7 @@ impl Cluster {
         self.server.answer(question, View { services, slices, namespaces, own, serial: 0 })
     }
 
-    /// Runs a recorded command line; `None` if it is none that asks for names.
+    /// Runs a recorded command line; `None` if it is not a DNS tool.
     fn run(&self, line: &str) -> Option<String> {
         let resolver = Resolver::parse(RESOLV_CONF);
         let mut words = line.split_whitespace();
@@ -141,7 +140,7 @@ impl Cluster {
     }
 }
 
-/// A pod as it ran.
+/// Returns a pod with its recorded IP and readiness in its status.
 fn run(pod: &Object) -> Object {
     let known = PODS.iter().find(|(name, ..)| *name == pod.name());
     let mut value = pod.to_value();
@@ -158,7 +157,7 @@ fn run(pod: &Object) -> Object {
     Object::load(pod.resource(), &value)
 }
 
-/// The slices that the controller makes for a Service: of the pods that it selects.
+/// Returns the EndpointSlices that the controller would create for a Service's pods.
 fn slices(service: &Object, pods: &[Object]) -> Vec<Object> {
     let Some(service) = service.typed::<Service>() else { return Vec::new() };
     let selector = Selector::from_map(&service.spec.selector);
@@ -171,8 +170,8 @@ fn slices(service: &Object, pods: &[Object]) -> Vec<Object> {
     controllers::slices(&service, &pods.iter().filter(is_selected).collect::<Vec<_>>())
 }
 
-/// The lines of an answer with one space between words, the records of a section sorted, and what
-/// differs each time left out: the number of the question and the serial of the cluster's zone.
+/// Normalizes a DNS response: collapses whitespace, sorts the records of each section, and masks
+/// the query ID and the cluster zone's serial.
 fn sections(text: &str) -> Vec<String> {
     let line = |line: &str| {
         let mut words: Vec<&str> = line.split_whitespace().collect();
@@ -191,7 +190,7 @@ fn sections(text: &str) -> Vec<String> {
     lines
 }
 
-/// The commands of a transcript, each with what it printed.
+/// Splits a transcript into commands and their outputs.
 fn commands(text: &str) -> Vec<(String, String)> {
     let blocks = text.split("$ ").skip(1);
     let command = |block: &str| {
@@ -201,7 +200,7 @@ fn commands(text: &str) -> Vec<(String, String)> {
     blocks.map(command).collect()
 }
 
-/// The lines of an output in an order of their own: answers come as they come.
+/// Returns an output's lines sorted, since responses arrive in arbitrary order.
 fn sorted(text: &str) -> Vec<String> {
     let end = text.find("(exit ").map_or(text.len(), |at| at + text[at..].find(')').unwrap_or(0));
     let mut lines: Vec<String> =

@@ -1,7 +1,8 @@
-//! What the real kube-proxy and CoreDNS wrote and answered, compared with ours.
+//! Conformance checks of kube-proxy and CoreDNS: compares simulated rules and DNS responses with
+//! real recordings.
 //!
-//! A recording is a folder; who has it hands in how its files are read, so that nothing here
-//! touches a disk. Order that is chance in the real programs is left out of a comparison.
+//! A recording is a directory. The caller supplies a function that reads its files, so this module
+//! does no I/O. Order that is nondeterministic in the real programs is ignored.
 
 mod lookups;
 mod rules;
@@ -13,17 +14,17 @@ use orrery_validation::defaults;
 pub use lookups::{Lookups, lookups};
 pub use rules::rules;
 
-/// Reads a file of a recording; `None` if there is none of that name.
+/// A function that reads a file of a recording; `None` if it does not exist.
 pub type Files<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// A recorded text that ours differs from.
+/// A mismatch between a recording and the simulation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Difference {
-    /// What was recorded, such as the name of its file.
+    /// A label for the recorded item, such as its file name.
     pub what: String,
-    /// The first line that only the recording has.
+    /// The recorded line at the first mismatch.
     pub expected: Option<String>,
-    /// The first that only ours has.
+    /// The simulated line at the first mismatch.
     pub found: Option<String>,
 }
 
@@ -35,7 +36,7 @@ impl std::fmt::Display for Difference {
     }
 }
 
-/// Compares two texts, of which the lines are in an order that both have.
+/// Returns the first difference between two identically ordered lists of lines.
 fn compare(what: &str, expected: &[String], found: &[String]) -> Option<Difference> {
     let lines = expected.len().max(found.len());
     let at = (0..lines).find(|at| expected.get(*at) != found.get(*at))?;
@@ -43,7 +44,7 @@ fn compare(what: &str, expected: &[String], found: &[String]) -> Option<Differen
     Some(Difference { what: what.to_owned(), expected: of(expected), found: of(found) })
 }
 
-/// The objects of a manifest as a server stores them, as far as their defaults go.
+/// Parses the objects of a manifest and applies the apiserver's defaults.
 fn objects(text: &str) -> Vec<Object> {
     let (documents, _) = manifest::read(text);
     documents.into_iter().filter_map(|document| object(document.value)).collect()

@@ -1,4 +1,4 @@
-//! The rules of kube-proxy in both modes.
+//! Compares kube-proxy's iptables and nftables rules with recordings.
 
 use super::{Difference, Files, compare, objects};
 use orrery_api::{Object, Value};
@@ -7,7 +7,7 @@ use orrery_network::Cidr;
 use orrery_proxy::{Node, Portal, iptables, nftables};
 use orrery_sim::SharedSort;
 
-/// The Service that every cluster has, whose endpoint is a master.
+/// The `kubernetes` Service, whose endpoint is a master.
 const KUBERNETES: &str = "
 apiVersion: v1
 kind: Service
@@ -26,12 +26,12 @@ endpoints: [{addresses: [192.168.1.11], conditions: {ready: true}}]
 ports: [{name: https, port: 6443, protocol: TCP}]
 ";
 const SERVICE_NAME: &str = "kubernetes.io/service-name";
-/// Chains of `nat` in which each Service has its rules, and none comes before another. In `filter`
-/// that is so everywhere.
+/// The `nat` chains that hold per-Service rules in arbitrary order. In `filter`, all chains are
+/// unordered.
 const UNORDERED: [&str; 2] = ["KUBE-SERVICES", "KUBE-NODEPORTS"];
 
-/// Compares the rules of a recorded case with ours, file by file; an error says why the case cannot
-/// be read.
+/// Compares the rules of a recorded case with the simulated ones, file by file. Fails if the case
+/// cannot be read.
 pub fn rules(files: Files) -> Result<Vec<Difference>, String> {
     let json = |name: &str| match files(name) {
         Some(text) => parse_json(&text).map_err(|error| format!("{name}: {error}")),
@@ -94,8 +94,8 @@ fn portals(manifests: &str, statuses: &Value, node: &Node) -> Vec<Portal> {
     all.iter().flat_map(portals).collect()
 }
 
-/// The lines of `iptables-save` or `iptables -L` without counters; where their order is chance,
-/// sorted.
+/// Returns the lines of `iptables-save` or `iptables -L` without counters, sorted where their order
+/// is arbitrary.
 fn sorted_chains(text: &str) -> Vec<String> {
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     let line = |line: &str| match line.starts_with(':') {
@@ -110,7 +110,7 @@ fn sorted_chains(text: &str) -> Vec<String> {
         if let ("-A" | "Chain", Some(name)) = (words.next().unwrap_or_default(), words.next()) {
             name.clone_into(&mut chain);
         }
-        // The rule for node ports is the last of its chain, as it says itself.
+        // The node port rule must stay last in its chain, as its comment states.
         let is_free = (is_filter && line.starts_with('-') || UNORDERED.contains(&chain.as_str()))
             && !line.contains("this must be the last rule")
             && !line.starts_with("Chain ")
@@ -123,7 +123,8 @@ fn sorted_chains(text: &str) -> Vec<String> {
     keyed.into_iter().map(|(_, _, line)| line).collect()
 }
 
-/// The table of nftables, each set and chain with its elements, in the order of their names.
+/// Returns the lines of an nftables table, with sets and chains sorted by name and their elements
+/// sorted.
 fn sorted_table(text: &str) -> Vec<String> {
     let text = text.replace(",\n\t\t\t     ", ", ");
     let mut blocks: Vec<Vec<String>> = vec![Vec::new()];
@@ -132,7 +133,7 @@ fn sorted_table(text: &str) -> Vec<String> {
             blocks.push(Vec::new());
         }
         let elements = line.trim_start().strip_prefix("elements = { ");
-        let block = blocks.last_mut().expect("there is one at least");
+        let block = blocks.last_mut().expect("blocks is never empty");
         match elements.and_then(|elements| elements.strip_suffix(" }")) {
             Some(elements) => {
                 let mut elements: Vec<String> = elements.split(", ").map(str::to_owned).collect();
