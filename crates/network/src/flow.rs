@@ -1,24 +1,21 @@
-//! What a program sends to an address and port, and the ranges addresses lie in.
+//! IP flows, transport protocols and CIDR ranges.
 //!
-//! Models the headers that firewalls and routers read. The pod network of the simulation is IPv4.
+//! Models the packet headers that firewalls and routers read. The simulated pod network is IPv4.
 
 use std::fmt;
 use std::net::Ipv4Addr;
 
-/// A protocol above IP.
+/// A transport protocol.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub enum Protocol {
-    /// A stream of bytes.
     #[default]
     Tcp,
-    /// Single messages.
     Udp,
-    /// Messages of several streams.
     Sctp,
 }
 
 impl Protocol {
-    /// The protocol that the API calls `name`; TCP when it is left out.
+    /// Parses a Kubernetes API protocol name. Empty and unknown names yield TCP.
     pub fn parse(name: &str) -> Self {
         match name {
             "UDP" => Self::Udp,
@@ -27,7 +24,7 @@ impl Protocol {
         }
     }
 
-    /// Its name in the API.
+    /// Returns the name used in the Kubernetes API.
     pub fn name(self) -> &'static str {
         match self {
             Self::Tcp => "TCP",
@@ -36,7 +33,7 @@ impl Protocol {
         }
     }
 
-    /// Its number in the header of a packet.
+    /// Returns the IP protocol number.
     pub fn number(self) -> u8 {
         match self {
             Self::Tcp => 6,
@@ -46,7 +43,7 @@ impl Protocol {
     }
 }
 
-/// Its name on the command line of a firewall.
+/// Formats the lowercase name used in firewall rules.
 impl fmt::Display for Protocol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(match self {
@@ -57,20 +54,19 @@ impl fmt::Display for Protocol {
     }
 }
 
-/// The first packet of a connection, as far as firewalls look at it.
+/// The header fields of a connection's first packet that firewalls match on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Flow {
-    /// Who sends it.
+    /// The source address.
     pub from: Ipv4Addr,
-    /// To whom.
+    /// The destination address.
     pub to: Ipv4Addr,
-    /// Over what.
     pub protocol: Protocol,
-    /// At which port.
+    /// The destination port.
     pub port: u16,
 }
 
-/// All addresses that have their first bits in common, as in `10.244.0.0/16`.
+/// An IPv4 CIDR range, such as `10.244.0.0/16`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Cidr {
     first: u32,
@@ -78,44 +74,43 @@ pub struct Cidr {
 }
 
 impl Cidr {
-    /// Every address.
+    /// The range `0.0.0.0/0`.
     pub const ALL: Self = Self { first: 0, bits: 0 };
 
-    /// The range that shares the first `bits` bits of `address`.
+    /// Creates the range that contains `address` and has prefix length `bits`, capped at 32.
     pub const fn new(address: Ipv4Addr, bits: u8) -> Self {
         let bits = if bits > 32 { 32 } else { bits };
         Self { first: address.to_bits() & mask(bits), bits }
     }
 
-    /// The range that `text` says; `None` if it says none of IPv4.
+    /// Parses CIDR notation. Returns `None` unless `text` is a valid IPv4 range.
     pub fn parse(text: &str) -> Option<Self> {
         let (address, bits) = text.trim().split_once('/')?;
         let bits = bits.parse().ok().filter(|bits| *bits <= 32)?;
         Some(Self::new(address.parse().ok()?, bits))
     }
 
-    /// Whether an address lies in the range.
     pub fn contains(self, address: Ipv4Addr) -> bool {
         address.to_bits() & mask(self.bits) == self.first
     }
 
-    /// Whether it is a single address.
+    /// Returns whether the range is a single address (`/32`).
     pub fn is_one(self) -> bool {
         self.bits == 32
     }
 
-    /// The first and the last address, as numbers.
+    /// Returns the first and last address as integers.
     pub fn ends(self) -> (u32, u32) {
         (self.first, self.first | !mask(self.bits))
     }
 
-    /// The first address.
+    /// Returns the network address.
     pub fn address(self) -> Ipv4Addr {
         Ipv4Addr::from_bits(self.first)
     }
 }
 
-/// One address.
+/// Converts an address to a `/32` range.
 impl From<Ipv4Addr> for Cidr {
     fn from(address: Ipv4Addr) -> Self {
         Self::new(address, 32)

@@ -1,10 +1,11 @@
-//! The wires between hosts: what a packet meets on its way.
+//! The simulated network between hosts: latency, packet loss and partitions.
 //!
-//! Models no particular network, only what matters to those who use one: delay, order within a
-//! connection, refusal, loss, and cables that can be cut. The network has no clock and no queue; it
-//! is asked once when a packet leaves and once when it arrives, and answers with a verdict.
+//! Models no particular network, only what applications observe: delay, in-order delivery per
+//! connection, refused connections, loss and cut links. The network has no clock or event queue.
+//! The caller consults it once when a packet is sent and once when it arrives, and acts on the
+//! verdict.
 //!
-//! Invariant: packets of one stream arrive in the order in which they left, or not at all.
+//! Invariant: the packets of one stream arrive in the order they were sent, or not at all.
 
 mod flow;
 mod packet;
@@ -18,20 +19,20 @@ pub use flow::{Cidr, Flow, Protocol};
 pub use packet::{Packet, Transport};
 pub use rule::{Action, Ends, Rule, RuleId};
 
-/// How long wires take, before any rule makes it worse.
+/// Baseline latencies and timeouts, before fault rules apply.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Costs {
-    /// Between processes of one host.
+    /// The latency between processes on one host.
     pub loopback: Duration,
-    /// Between hosts, one way. A tenth of a millisecond or two within a rack, up to about one
-    /// between zones of a cloud region.
+    /// The one-way latency between hosts: typically 0.1 to 0.2 ms within a rack, and up to about 1
+    /// ms between zones of a cloud region.
     pub link: Duration,
-    /// How much later than that a packet may be.
+    /// The maximum random delay added to `link`.
     pub link_jitter: Duration,
-    /// How long a lost packet of a stream takes to be sent again (TCP's least timeout on Linux).
+    /// The delay before a lost stream packet is retransmitted (the minimum TCP RTO on Linux).
     pub retransmission: Duration,
-    /// How long a stream may be stuck before both ends give it up: HTTP/2's idle time and ping
-    /// timeout as client-go sets them (30 s and 15 s) come to about this.
+    /// The time a stream may stall before both ends drop it. Approximates client-go's HTTP/2 read
+    /// idle timeout (30 s) and ping timeout (15 s).
     pub stream_timeout: Duration,
 }
 
@@ -47,52 +48,52 @@ impl Default for Costs {
     }
 }
 
-/// What becomes of a packet that leaves.
+/// The outcome of sending a packet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// It arrives then.
+    /// The packet arrives at the given time.
     Deliver(Time),
-    /// Nobody listens there; the sender learns it then.
+    /// The port is closed or the peer has restarted. The sender gets a reset at the given time.
     Refused(Time),
-    /// It is lost.
     Lost,
-    /// Its stream is stuck. Both ends give up at the time given, which is set only by the first
-    /// packet that gets stuck.
+    /// The stream is stalled, and both ends time out at the given time. Only the first stalled
+    /// packet gets `Some`.
     Stuck(Option<Time>),
 }
 
-/// What a packet finds where it arrives.
+/// The outcome of a packet's arrival.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Arrival {
-    /// Somebody who listens.
+    /// A process is listening on the port.
     Accepted,
-    /// Nobody, or somebody who knows nothing of its stream; the sender is to learn that.
+    /// No process is listening on the port. The sender must be notified.
     Refused,
-    /// Nothing: the host is down, or the cable was cut while it was on its way.
+    /// The host is down, or the link was cut while the packet was in flight.
     Lost,
-    /// As [`Verdict::Stuck`].
+    /// The stream is stalled, as in [`Verdict::Stuck`].
     Stuck(Option<Time>),
 }
 
-/// Two ends between which a stream broke.
+/// A notification that a stream has broken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Broken {
-    /// Who is told.
+    /// The endpoint to notify.
     pub end: Address,
-    /// With whom the stream was.
+    /// The other endpoint of the stream.
     pub peer: Address,
 }
 
-/// How one end of a stream learns that the other has gone.
+/// The way an endpoint learns that its peer has closed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Closed {
-    /// It is told.
+    /// The endpoint is notified explicitly, as by a FIN or RST.
     Told(Broken),
-    /// It hears nothing any more from the second, and gives up if that is still so by then.
+    /// The first endpoint receives nothing more from the second, and times out unless the stream is
+    /// replaced first.
     Silent(Address, Address),
 }
 
-/// All hosts and the wires between them, with packets of payload `P` that are stuck.
+/// The hosts, the links between them, and stalled packets with payload `P`.
 #[derive(Clone, Debug)]
 pub struct Network<P> {
     costs: Arc<Costs>,
@@ -100,7 +101,7 @@ pub struct Network<P> {
     rules: Vec<(RuleId, Rule)>,
     next_rule: u32,
     stuck: Vec<Packet<P>>,
-    /// Ends that still hold a stream, each with the end that has gone without a word.
+    /// Half-open streams, as (surviving endpoint, endpoint that vanished without closing).
     abandoned: Vec<(Address, Address)>,
 }
 
@@ -108,9 +109,9 @@ pub struct Network<P> {
 struct Host {
     up: bool,
     rng: Rng,
-    /// Open ports, sorted, each with how often it has been opened.
+    /// Port states, sorted by port number.
     ports: Vec<(u16, Port)>,
-    /// Streams that lead away from here, sorted by (own port, peer).
+    /// Outgoing streams, sorted by (local port, peer).
     streams: Vec<((u16, Address), Stream)>,
 }
 
@@ -123,36 +124,37 @@ struct Port {
 #[derive(Clone, Copy, Debug)]
 struct Stream {
     last_arrival: Time,
-    /// The incarnation of the peer that the stream was opened with.
+    /// The peer port's incarnation (the number of times it was opened) when the stream was
+    /// established.
     peer_incarnation: u16,
-    /// Whether packets of it are stuck.
+    /// True while the stream has stalled packets.
     stuck: bool,
 }
 
 impl<P> Network<P> {
-    /// A network without hosts.
+    /// Creates a network without hosts.
     pub fn new(costs: Costs) -> Self {
         let costs = Arc::new(costs);
         let (hosts, rules) = (Vec::new(), Vec::new());
         Self { costs, hosts, rules, next_rule: 1, stuck: Vec::new(), abandoned: Vec::new() }
     }
 
-    /// Adds a host that is up and listens nowhere. Hosts are numbered in the order of adding.
+    /// Adds a powered-on host with no open ports. Host IDs are assigned sequentially.
     pub fn add_host(&mut self, rng: Rng) -> HostId {
         let host = Host { up: true, rng, ports: Vec::new(), streams: Vec::new() };
         self.hosts.push(Arc::new(host));
         HostId(u16::try_from(self.hosts.len() - 1).expect("there are fewer than 65,536 hosts"))
     }
 
-    /// A process starts to listen at `address`.
+    /// Starts listening on `address`.
     pub fn open(&mut self, address: Address) {
         let port = self.host_mut(address.host).port_mut(address.port);
         port.open = true;
         port.incarnation = port.incarnation.wrapping_add(1);
     }
 
-    /// The process at `address` ends. The kernel closes its streams; the other ends are returned,
-    /// with how and when they learn it. Those it cannot tell notice the silence.
+    /// Closes `address` and its streams, as the kernel does when a process exits. Returns when and
+    /// how each peer finds out; unreachable peers time out.
     pub fn close(&mut self, now: Time, address: Address) -> Vec<(Time, Closed)> {
         self.host_mut(address.host).port_mut(address.port).open = false;
         let is_up = self.is_up(address.host);
@@ -163,7 +165,7 @@ impl<P> Network<P> {
                 let at = now + self.base_latency(address.host, peer.host);
                 return (at, Closed::Told(Broken { end: peer, peer: address }));
             }
-            // As far as the other end can tell, the stream is still there.
+            // The peer was not notified, so its side of the stream stays half-open.
             let incarnation =
                 self.hosts[usize::from(address.host.0)].port(address.port).incarnation;
             self.host_mut(peer.host).stream_mut(peer.port, address, incarnation);
@@ -173,28 +175,28 @@ impl<P> Network<P> {
         closed.collect()
     }
 
-    /// Whether a process listens at `address`.
+    /// Returns whether a process is listening on `address`.
     pub fn is_open(&self, address: Address) -> bool {
         let host = &self.hosts[usize::from(address.host.0)];
         host.up && host.port(address.port).open
     }
 
-    /// Whether a stream leads from one end to the other.
+    /// Returns whether a stream from `from` to `to` exists.
     pub fn is_connected(&self, from: Address, to: Address) -> bool {
         self.hosts[usize::from(from.host.0)].streams.iter().any(|(key, _)| *key == (from.port, to))
     }
 
-    /// Whether `host` has power.
+    /// Returns whether `host` is powered on.
     pub fn is_up(&self, host: HostId) -> bool {
         self.hosts[usize::from(host.0)].up
     }
 
-    /// Gives a host power or takes it away. Its processes are not asked: close them.
+    /// Powers a host on or off. The caller must close the host's ports separately.
     pub fn set_up(&mut self, host: HostId, up: bool) {
         self.host_mut(host).up = up;
     }
 
-    /// Puts a rule in force.
+    /// Activates a fault rule.
     pub fn add_rule(&mut self, rule: Rule) -> RuleId {
         let id = RuleId(self.next_rule);
         self.next_rule += 1;
@@ -202,8 +204,8 @@ impl<P> Network<P> {
         id
     }
 
-    /// Lifts the rules for which `lift` says so. Packets that were stuck and are not any longer are
-    /// returned, to be sent on.
+    /// Removes the rules that match `lift`. Returns the stalled packets that now have a path, for
+    /// the caller to resend.
     pub fn lift_rules(&mut self, lift: impl Fn(RuleId, &Rule) -> bool) -> Vec<Packet<P>> {
         self.rules.retain(|(id, rule)| !lift(*id, rule));
         let stuck = std::mem::take(&mut self.stuck);
@@ -213,12 +215,13 @@ impl<P> Network<P> {
         free
     }
 
-    /// The rules in force.
+    /// Returns the active rules.
     pub fn rules(&self) -> &[(RuleId, Rule)] {
         &self.rules
     }
 
-    /// Whether the way from `from` to `to`, past `through`, is open as far as cables and power go.
+    /// Returns whether `to` is reachable from `from` via `through`, considering only cut links and
+    /// power.
     pub fn is_open_way(&self, from: HostId, through: Option<HostId>, to: HostId) -> bool {
         let hop = |from, to| self.is_up(to) && self.passes(from, to);
         match through {
@@ -227,12 +230,12 @@ impl<P> Network<P> {
         }
     }
 
-    /// Whether packets from `from` to `to` get through.
+    /// Returns whether no rule cuts the link from `from` to `to`.
     pub fn passes(&self, from: HostId, to: HostId) -> bool {
         !self.rules.iter().any(|(_, rule)| rule.action == Action::Cut && rule.ends.covers(from, to))
     }
 
-    /// What becomes of `packet`, which leaves at `depart`.
+    /// Decides the outcome of sending `packet` at `depart`.
     pub fn send(&mut self, depart: Time, packet: &Packet<P>) -> Verdict {
         let (from, to, through) = (packet.from, packet.to, packet.through);
         let lossy = packet.via == Transport::Messages;
@@ -255,7 +258,7 @@ impl<P> Network<P> {
         let host = Arc::make_mut(&mut self.hosts[usize::from(from.host.0)]);
         let stream = host.stream_mut(from.port, to, port.incarnation);
         if stream.peer_incarnation != port.incarnation {
-            // The peer was restarted in between: it answers with a reset.
+            // The peer has restarted since the stream was opened, so it responds with a reset.
             stream.peer_incarnation = port.incarnation;
             self.abandoned.retain(|pair| *pair != (from, to));
             if !lossy {
@@ -266,11 +269,11 @@ impl<P> Network<P> {
         Verdict::Deliver(stream.last_arrival)
     }
 
-    /// Ends what the receiver of a packet still holds of an earlier stream, when the sender had
-    /// gone without a word and now begins anew. Says whether there was any.
+    /// Drops the receiver's half-open stream when the vanished sender reconnects with `packet`.
+    /// Returns whether there was such a stream.
     pub fn supersede(&mut self, packet: &Packet<P>) -> bool {
         let (end, gone) = (packet.to, packet.from);
-        // A packet may have left before its sender went.
+        // The packet may have been sent before its sender vanished.
         let is_new = packet.via == Transport::Stream && self.is_open(gone);
         let abandoned = self.abandoned.iter().position(|pair| is_new && *pair == (end, gone));
         let Some(at) = abandoned else { return false };
@@ -280,7 +283,7 @@ impl<P> Network<P> {
         true
     }
 
-    /// What `packet` finds where it arrives at `now`.
+    /// Decides the outcome of `packet` arriving at `now`.
     pub fn arrive(&mut self, now: Time, packet: &Packet<P>) -> Arrival {
         let (from, to) = (packet.from, packet.to);
         if self.rules.is_empty() && self.is_open(to) {
@@ -295,18 +298,18 @@ impl<P> Network<P> {
         if self.is_open(to) { Arrival::Accepted } else { Arrival::Refused }
     }
 
-    /// Keeps a packet whose stream is stuck.
+    /// Buffers a packet of a stalled stream.
     pub fn keep(&mut self, packet: Packet<P>) {
         self.stuck.push(packet);
     }
 
-    /// Packets that are stuck.
+    /// Returns the stalled packets.
     pub fn stuck(&self) -> &[Packet<P>] {
         &self.stuck
     }
 
-    /// Ends the stream from `from` to `to` if it is still stuck or silent, and says who is to be
-    /// told.
+    /// Times out the stream from `from` to `to` if it is still stalled or half-open. Returns the
+    /// endpoints to notify.
     pub fn give_up(&mut self, from: Address, to: Address) -> Vec<Broken> {
         let is_stuck = self.stuck.iter().any(|packet| (packet.from, packet.to) == (from, to));
         let is_abandoned = self.abandoned.contains(&(from, to));
@@ -321,7 +324,7 @@ impl<P> Network<P> {
         vec![Broken { end: from, peer: to }, Broken { end: to, peer: from }]
     }
 
-    /// Says that what was stuck between two ends moves again.
+    /// Marks the stream from `from` to `to` as no longer stalled.
     pub fn unstick(&mut self, from: Address, to: Address) {
         if let Some(stream) = self.host_mut(from.host).find_stream(from.port, to) {
             stream.stuck = false;
@@ -335,7 +338,7 @@ impl<P> Network<P> {
         (!std::mem::replace(&mut stream.stuck, true)).then_some(give_up)
     }
 
-    /// Forgets every stream that begins or ends at `address` and returns the other ends.
+    /// Removes every stream from or to `address` and returns the peers.
     fn drop_streams(&mut self, address: Address) -> Vec<Address> {
         let mut peers: Vec<Address> = Vec::new();
         for at in 0..self.hosts.len() {
@@ -367,7 +370,7 @@ impl<P> Network<P> {
         if from == to { self.costs.loopback } else { self.costs.link }
     }
 
-    /// How long a packet takes; `None` when a rule loses it.
+    /// Samples a packet's latency. Returns `None` if a rule drops the packet.
     fn latency(&mut self, from: HostId, through: Option<HostId>, to: HostId) -> Option<Duration> {
         match through {
             Some(middle) => Some(self.hop(from, middle)? + self.hop(middle, to)?),
@@ -447,7 +450,7 @@ mod tests {
         Packet { from, to, via, through: None, sent: Time::default(), cause, payload: () }
     }
 
-    /// Whoever only waits for an answer learns of it as well.
+    /// An endpoint that is only waiting for a response also detects a vanished peer.
     #[test]
     fn silence_is_noticed_in_the_end() {
         let (mut network, a, b) = two_hosts();
@@ -461,14 +464,14 @@ mod tests {
         assert_eq!(closed, [(after, Closed::Silent(a, b))]);
         assert_eq!(network.give_up(a, b).first(), Some(&Broken { end: a, peer: b }));
         assert_eq!(network.give_up(a, b), [], "once");
-        // One that has been opened anew meanwhile is another.
+        // The old timeout does not affect a stream that was reopened in the meantime.
         network.set_up(b.host, true);
         network.open(b);
         assert!(matches!(send(&mut network), Verdict::Deliver(_)));
         assert_eq!(network.give_up(a, b), []);
     }
 
-    /// Whoever comes back before its silence was noticed is heard, and answered.
+    /// A peer that restarts before the timeout can send and receive on a new stream.
     #[test]
     fn a_new_stream_ends_the_old_one() {
         let (mut network, a, b) = two_hosts();
@@ -476,7 +479,7 @@ mod tests {
         network.send(Time::default(), &there);
         network.set_up(b.host, false);
         network.close(Time::default(), b);
-        assert!(!network.supersede(&back), "it left before");
+        assert!(!network.supersede(&back), "the packet predates the shutdown");
         network.set_up(b.host, true);
         network.open(b);
         assert!(network.supersede(&back));
@@ -493,7 +496,7 @@ mod tests {
             for micros in 0..1000 {
                 let sent = Time::from_micros(micros);
                 let Verdict::Deliver(at) = network.send(sent, &packet(a, b, via)) else {
-                    panic!("a healthy wire delivers")
+                    panic!("a healthy link delivers packets")
                 };
                 assert!(at >= last);
                 last = at;

@@ -1,32 +1,28 @@
-//! A packet on its way.
+//! Packets and their delivery guarantees.
 
 use orrery_sim::{Address, HostId, RecordId, Time};
 
-/// A typed message on its way from one address to another.
+/// A typed message in flight between two addresses.
 #[derive(Clone, Debug)]
 pub struct Packet<P> {
-    /// The sender.
     pub from: Address,
-    /// The receiver.
     pub to: Address,
-    /// How it travels.
     pub via: Transport,
-    /// A host it passes on its way, which must be up and reachable too: a load balancer.
+    /// An intermediate host (a load balancer), which must also be up and reachable.
     pub through: Option<HostId>,
-    /// When it left.
+    /// The time at which the packet was sent.
     pub sent: Time,
-    /// The record of what made the sender send it.
+    /// The record that caused the packet to be sent.
     pub cause: RecordId,
-    /// What it carries.
     pub payload: P,
 }
 
-/// How a packet travels.
+/// The delivery guarantees of a packet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Transport {
-    /// In order, and sent again when it is lost, as over TCP.
+    /// Ordered and retransmitted on loss, like TCP.
     Stream,
-    /// In order, but not sent again: how etcd's members talk, whose transport drops what it cannot
-    /// send at once (`server/etcdserver/api/rafthttp/peer.go`).
+    /// Ordered but never retransmitted, like etcd's peer transport, which drops messages that it
+    /// cannot send immediately (`server/etcdserver/api/rafthttp/peer.go`).
     Messages,
 }

@@ -1,56 +1,54 @@
-//! Rules that make wires worse.
+//! Network fault injection: partitions, packet loss and delay.
 //!
-//! Faults are data, not closures, so that a checkpoint can hold them.
+//! Faults are data rather than closures, so that a checkpoint can store them.
 
 use serde::{Deserialize, Serialize};
 
 use orrery_sim::{Duration, HostId};
 
-/// The number of a rule in force.
+/// The ID of an active rule.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct RuleId(pub u32);
 
-/// What happens to packets between certain hosts.
+/// A fault applied to packets between certain hosts.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Rule {
-    /// Between whom.
     pub ends: Ends,
-    /// What happens.
     pub action: Action,
 }
 
-/// The hosts a rule is about.
+/// The links that a rule applies to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Ends {
-    /// From the first to the second.
+    /// Traffic from the first host to the second.
     OneWay(HostId, HostId),
-    /// Between both, either way.
+    /// Traffic between two hosts, in both directions.
     Between(HostId, HostId),
-    /// Between one and everyone else.
+    /// All traffic between this host and any other.
     Around(HostId),
 }
 
-/// What a rule does.
+/// The effect of a rule on matching packets.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Action {
-    /// Nothing gets through.
+    /// A partition, which blocks all packets.
     Cut,
-    /// Each packet is lost with this chance.
+    /// Random packet loss.
     Lose {
-        /// In a million.
+        /// The loss probability per packet, in parts per million.
         per_million: u32,
     },
-    /// Packets take longer.
+    /// Added latency.
     Delay {
-        /// At least this much.
+        /// The minimum added delay.
         by: Duration,
-        /// And up to this much more.
+        /// The maximum random delay on top of `by`.
         jitter: Duration,
     },
 }
 
 impl Ends {
-    /// Whether packets from `from` to `to` are meant. A host's talk with itself never is.
+    /// Returns whether packets from `from` to `to` match. Loopback traffic never does.
     pub fn covers(self, from: HostId, to: HostId) -> bool {
         if from == to {
             return false;

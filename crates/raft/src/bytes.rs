@@ -1,4 +1,4 @@
-//! Plain bytes as entry data: what the reference scripts and small tests propose.
+//! Raw bytes as entry data, used by the conformance scripts and unit tests.
 //!
 //! Models the `[]byte` of etcd-io/raft and Go's `strconv.Quote`.
 
@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::entry::EntryData;
 use orrery_sim::Fingerprint;
 
-/// Bytes, shared by their clones. The machine they are applied to keeps no state of its own.
+/// Reference-counted bytes. Their state machine is stateless, so snapshots carry no data.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Bytes(Arc<[u8]>);
 

@@ -1,7 +1,7 @@
-//! What a candidate does with a message.
+//! stepCandidate: message handling for candidates and pre-candidates.
 //!
-//! Models etcd-io/raft `raft.go` stepCandidate. Invariant: a candidate that hears from a leader of
-//! its term follows it.
+//! Models etcd-io/raft `raft.go` stepCandidate. Invariant: a candidate that receives a message from
+//! the leader of its term becomes a follower.
 
 use super::election::Campaign;
 use super::entry::EntryData;
@@ -11,7 +11,8 @@ use super::message::{Message, MessageType, NONE};
 use super::quorum::VoteResult;
 
 impl<D: EntryData> Raft<D> {
-    /// Shared by candidates and pre-candidates, which differ in what answers they wait for.
+    /// Handles a message as a candidate or pre-candidate. The two expect different vote response
+    /// types.
     pub fn step_candidate(&mut self, message: Message<D>) -> Result<(), StepError> {
         use MessageType::*;
         let awaited = match self.role {

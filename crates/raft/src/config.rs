@@ -1,6 +1,6 @@
-//! How a node is set up.
+//! Raft node configuration.
 //!
-//! Models etcd-io/raft `raft.go` Config; the defaults are those of the etcd server v3.6.
+//! Models etcd-io/raft `raft.go` Config, with the defaults of the etcd server v3.6.
 
 use std::fmt;
 
@@ -9,86 +9,86 @@ use super::message::{NONE, is_storage};
 use super::read_only::ReadOnlyOption;
 use super::tracker::Limits;
 
-/// No limit.
+/// The value that disables a size limit.
 pub const UNLIMITED: u64 = u64::MAX;
 
-/// How a node is set up. Sizes are in bytes, times in ticks.
+/// The parameters of a node. Sizes are in bytes and times in ticks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Config {
-    /// Who the node is; not 0.
+    /// The node ID, which must not be 0.
     pub id: u64,
-    /// How long a follower waits for its leader, at least; at most one tick less than twice this.
+    /// The minimum election timeout. By default, the randomized timeout is at most
+    /// `2 * election_tick - 1`.
     pub election_tick: u64,
-    /// How often a leader shows that it leads.
+    /// The interval between a leader's heartbeats.
     pub heartbeat_tick: u64,
-    /// Up to how many ticks more a node waits, by luck; as many as `election_tick` if nothing else
-    /// is said, which is all that etcd-io/raft knows.
+    /// The exclusive upper bound of the random ticks added to `election_tick`. `None` means
+    /// `election_tick`, which is the only behavior in etcd-io/raft.
     pub election_spread: Option<u64>,
-    /// Up to where the log was applied when the node stopped. What follows is handed out again.
+    /// The last applied index before a restart. Later entries are returned for applying again.
     pub applied: u64,
-    /// Whether storing and applying are asked for by messages, which may overlap, instead of by
+    /// True to request appends and applies through messages, which may overlap, instead of through
     /// `Ready` and `advance`.
     pub async_storage_writes: bool,
-    /// The size of the entries in one append message; one always fits.
+    /// Maximum size of the entries in one `MsgApp`. At least one entry is always sent.
     pub size_per_msg_max: u64,
-    /// The size of the entries handed out to be applied and not applied yet; one always fits.
+    /// Maximum size of the committed entries being applied at once. At least one entry is always
+    /// returned.
     pub committed_size_per_ready_max: u64,
-    /// The size of the payloads in a leader's log that are not committed, beyond which proposals
-    /// are dropped.
+    /// Maximum payload size of a leader's uncommitted entries. Proposals beyond it are dropped.
     pub uncommitted_size_max: u64,
-    /// How much may be on its way to one follower.
+    /// The in-flight limits per follower.
     pub limits: Limits,
-    /// Whether a leader that is not heard by a quorum steps down, and followers that hear their
-    /// leader do not vote for others.
+    /// CheckQuorum: a leader steps down when it loses contact with a quorum, and followers with an
+    /// active leader ignore vote requests.
     pub check_quorum: bool,
-    /// Whether a node asks if it would be elected before it disturbs others by standing.
+    /// PreVote: a node checks that it could win before starting a disruptive election.
     pub pre_vote: bool,
-    /// How a leader makes sure that it still leads before it answers a read.
+    /// The way a leader confirms its leadership before serving a read.
     pub read_only: ReadOnlyOption,
-    /// Whether followers drop proposals instead of passing them on.
+    /// True if followers drop proposals instead of forwarding them to the leader.
     pub disable_proposal_forwarding: bool,
-    /// Whether a leader appends changes of configuration without looking whether they fit.
+    /// True if a leader appends configuration changes without validating them.
     pub disable_conf_change_validation: bool,
-    /// Whether a leader that is no longer a voter steps down.
+    /// True if a leader steps down when it is no longer a voter.
     pub step_down_on_removal: bool,
-    /// How much the node says.
+    /// The minimum level of logged lines.
     pub log_level: Level,
 }
 
-/// What is wrong with a configuration, or with what is stored.
+/// An error in a node's configuration or persisted state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ConfigError {
-    /// The id is nobody's.
+    /// The ID is 0.
     IdIsNone,
-    /// The id is that of a node's storage.
+    /// The ID is reserved for a storage thread.
     IdIsStorage,
-    /// Leaders would not send heartbeats.
+    /// `heartbeat_tick` is 0.
     HeartbeatTick,
-    /// Followers would not wait for a heartbeat.
+    /// `election_tick` is not greater than `heartbeat_tick`.
     ElectionTick,
-    /// Nothing could be sent.
+    /// The in-flight message limit is 0.
     InflightMsgs,
-    /// A full message could not be sent.
+    /// The in-flight byte limit is below the maximum message size.
     InflightBytes,
-    /// A lease means nothing when leaders do not step down.
+    /// Lease-based reads are enabled without `check_quorum`, which they rely on.
     LeaseWithoutCheckQuorum,
-    /// More is committed than is stored, or less than was compacted away.
+    /// The stored commit index is beyond the last entry or below the compacted index.
     CommitOutOfRange {
-        /// Who cannot start.
+        /// The node ID.
         id: u64,
-        /// The commit index stored.
+        /// The stored commit index.
         commit: u64,
-        /// What it must at least be.
         min: u64,
-        /// What it may at most be.
         max: u64,
     },
-    /// The configuration stored cannot be.
+    /// The stored `ConfState` is inconsistent.
     ConfState,
 }
 
 impl Config {
-    /// A member of an etcd cluster: ticks of 100 ms, pre-votes, quorum checks, read index.
+    /// Returns etcd's defaults, which assume 100 ms ticks: PreVote, CheckQuorum and ReadIndex
+    /// reads.
     pub const fn new(id: u64) -> Self {
         Self {
             id,
@@ -111,7 +111,7 @@ impl Config {
         }
     }
 
-    /// Whether a node can be set up like this.
+    /// Validates the configuration.
     pub const fn check(&self) -> Result<(), ConfigError> {
         let bytes_max = self.limits.inflight_bytes_max;
         if self.id == NONE {

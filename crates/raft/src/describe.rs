@@ -1,7 +1,7 @@
-//! Nodes' affairs in the words of the reference output.
+//! DescribeReady, DescribeMessage and related formatters for upstream's test output.
 //!
-//! Models etcd-io/raft `util.go` Describe…. Invariant: equal to it byte for byte, but for reads,
-//! whose requests are numbers here and bytes there.
+//! Models etcd-io/raft `util.go` Describe…. Invariant: the output matches upstream byte for byte,
+//! except for read requests, which are numbers here and bytes upstream.
 
 use std::fmt::{self, Display, Formatter, Write};
 
@@ -11,7 +11,7 @@ use super::message::{APPEND_THREAD, APPLY_THREAD, Message, NONE};
 use super::ready::{Ready, SoftState};
 use super::storage::{HardState, Snapshot};
 
-/// Entries, one a line.
+/// Entries formatted one per line.
 struct Listed<'a, D: EntryData>(&'a [Entry<D>]);
 struct Target(u64);
 struct List<'a>(&'a [u64]);

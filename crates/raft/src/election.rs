@@ -1,8 +1,8 @@
-//! Terms, votes and roles: how a leader comes and goes.
+//! Leader election: terms, votes and role transitions.
 //!
-//! Models etcd-io/raft `raft.go`: tickElection, hup, campaign, poll, become…, and the parts of
-//! Step that deal with terms and requests for votes. Invariant: at most one vote a term, and it is
-//! sent only when it is stored.
+//! Models etcd-io/raft `raft.go`: tickElection, hup, campaign, poll, become…, and the parts of Step
+//! that handle terms and vote requests. Invariant: a node casts at most one vote per term, and
+//! sends it only after persisting it.
 
 use super::entry::{Entry, EntryData, EntryId, Payload};
 use super::log_line::{Election, Store, VoteRequest};
@@ -10,19 +10,19 @@ use super::machine::{Raft, Role};
 use super::message::{Context, Message, MessageType, NONE};
 use super::tracker::Tally;
 
-/// Why a node stands for election.
+/// The type of a campaign.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Campaign {
-    /// To find out whether it would be elected.
+    /// The PreVote phase, which checks whether the node could win.
     PreElection,
-    /// To be elected.
+    /// A normal election.
     Election,
-    /// Because the leader told it to.
+    /// An election requested by the leader for a leadership transfer.
     Transfer,
 }
 
 impl<D: EntryData> Raft<D> {
-    /// One tick of a node that does not lead.
+    /// Advances the election timer of a non-leader by one tick.
     pub fn tick_election(&mut self) {
         self.election_elapsed += 1;
         let is_due = self.election_elapsed >= self.randomized_election_timeout;
@@ -32,12 +32,12 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Stands for election, by way of a pre-vote if that is configured.
+    /// Handles `MsgHup` by campaigning, starting with PreVote if it is enabled.
     pub fn on_hup(&mut self) {
         self.hup(if self.config.pre_vote { Campaign::PreElection } else { Campaign::Election });
     }
 
-    /// Stands for election, if the node may.
+    /// Starts a campaign if the node is eligible.
     pub fn hup(&mut self, campaign: Campaign) {
         let term = self.term;
         if self.role == Role::Leader {
@@ -58,11 +58,11 @@ impl<D: EntryData> Raft<D> {
         unapplied.any(|entry| entry.payload.is_conf_change())
     }
 
-    /// Asks all voters for their votes, itself included: its own vote counts once it is stored.
+    /// Requests votes from all voters. The node's own vote counts only once it is persisted.
     pub fn campaign(&mut self, campaign: Campaign) {
         let (kind, response, term) = if campaign == Campaign::PreElection {
             self.become_pre_candidate();
-            // The term that is asked for has not begun, and will not without a majority.
+            // A pre-vote is requested for the next term, without incrementing the current one.
             let next = self.term + 1;
             (MessageType::MsgPreVote, MessageType::MsgPreVoteResp, next)
         } else {
@@ -90,7 +90,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Follows `lead`, or nobody yet.
+    /// Becomes a follower of `lead`, which is `NONE` if the leader is unknown.
     pub fn become_follower(&mut self, term: u64, lead: u64) {
         self.reset(term);
         self.lead = lead;
@@ -99,16 +99,16 @@ impl<D: EntryData> Raft<D> {
     }
 
     fn become_candidate(&mut self) {
-        assert_ne!(self.role, Role::Leader, "a leader does not stand for election");
+        assert_ne!(self.role, Role::Leader, "a leader cannot campaign");
         self.reset(self.term + 1);
         self.vote = self.config.id;
         self.role = Role::Candidate;
         self.lines.say(Election::BecameCandidate { term: self.term });
     }
 
-    /// Changes neither term nor vote: nobody is disturbed by a pre-vote.
+    /// Becomes a pre-candidate. The term and vote stay unchanged, so a pre-vote is not disruptive.
     fn become_pre_candidate(&mut self) {
-        assert_ne!(self.role, Role::Leader, "a leader does not stand for election");
+        assert_ne!(self.role, Role::Leader, "a leader cannot campaign");
         self.tracker.votes.clear();
         self.lead = NONE;
         self.role = Role::PreCandidate;
@@ -116,7 +116,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     pub fn become_leader(&mut self) {
-        assert_ne!(self.role, Role::Follower, "a follower stands for election first");
+        assert_ne!(self.role, Role::Follower, "a follower must campaign first");
         self.reset(self.term);
         self.lead = self.config.id;
         self.role = Role::Leader;
@@ -124,16 +124,16 @@ impl<D: EntryData> Raft<D> {
             own.become_replicate();
             own.recent_active = true;
         }
-        // There may be a change of configuration among the entries not applied yet. To wait for
-        // all of them is safe, and cheaper than to look.
+        // The unapplied entries may include a configuration change. Waiting for all of them is safe
+        // and cheaper than scanning the log.
         self.pending_conf_index = self.log.last_index();
-        // Entries of former terms are committed by committing one of this.
+        // Committing an entry of this term also commits the entries of earlier terms.
         let appended = self.append_entries(Entry::proposed(Payload::Empty).into());
-        assert!(appended, "an entry without payload is never refused");
+        assert!(appended, "an empty entry is never dropped");
         self.lines.say(Election::BecameLeader { term: self.term });
     }
 
-    /// Counts one vote.
+    /// Records one vote and returns the tally.
     pub fn poll(&mut self, from: u64, kind: MessageType, granted: bool) -> Tally {
         self.lines.say(Election::Received { kind, from, term: self.term, granted });
         self.tracker.record_vote(from, granted);
@@ -146,8 +146,8 @@ impl<D: EntryData> Raft<D> {
         tally
     }
 
-    /// Deals with a message of another term: joins a later one, answers or drops what is of an
-    /// earlier one. Says whether the message itself is still to be dealt with.
+    /// Handles a message from a different term: adopts a higher term, and responds to or drops a
+    /// message from a lower one. Returns whether the caller should continue processing the message.
     pub fn admit_other_term(&mut self, message: &Message<D>) -> bool {
         if message.term < self.term {
             self.on_lower_term(message);
@@ -164,8 +164,8 @@ impl<D: EntryData> Raft<D> {
             self.lines.say(Election::InLease { request, remaining });
             return false;
         }
-        // A pre-vote asks and answers in a term that has not begun. Only its refusal comes from
-        // the term in which the one who refuses is.
+        // Pre-vote requests and grants carry a future term, which must not be adopted. Only a
+        // rejection carries the sender's actual term.
         if kind == MsgPreVote || (kind == MsgPreVoteResp && !message.reject) {
             return true;
         }
@@ -185,20 +185,20 @@ impl<D: EntryData> Raft<D> {
         let (kind, from, theirs, term) = (message.kind, message.from, message.term, self.term);
         let leaders_wait = self.config.check_quorum || self.config.pre_vote;
         match kind {
-            // Nobody answers this node's requests for votes while a leader of an earlier term is
-            // heard. That leader must learn that its term is over, or the node stays shut out.
+            // Other nodes ignore this node's vote requests while they have a leader in a lower
+            // term. This response makes that leader step down, so that the node can rejoin.
             MsgHeartbeat | MsgApp if leaders_wait => {
                 self.send(Message { to: from, ..Message::new(MsgAppResp) })
             }
-            // A candidate of an earlier term must learn of this one, or it waits for ever: it
-            // takes its term from refusals alone.
+            // A pre-candidate learns of higher terms from rejections, so dropping its request could
+            // leave it waiting forever.
             MsgPreVote => {
                 let request = self.vote_request(message);
                 self.lines.say(Election::Rejected(request));
                 self.refuse_vote(message);
             }
             MsgStorageAppendResp => {
-                // Other entries may have taken their place, and be on their way to storage.
+                // A later append may be overwriting these entries, so they are not marked stable.
                 if message.index != 0 {
                     self.lines.say(Store::StoredInLowerTerm { term, kind, theirs });
                 }
@@ -208,10 +208,10 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Votes for a candidate, if the vote is free and its log is not behind.
+    /// Grants a vote if this node can still vote and the candidate's log is up to date.
     ///
-    /// Learners vote too: a candidate that asks one knows of its promotion, even if the learner
-    /// does not know yet, and may need its vote.
+    /// Learners vote too: the candidate may know of a promotion that the learner has not seen yet,
+    /// and may need its vote.
     pub fn on_vote_request(&mut self, message: &Message<D>) {
         let is_pre_vote = message.kind == MessageType::MsgPreVote;
         let can_vote = self.vote == message.from
@@ -224,8 +224,8 @@ impl<D: EntryData> Raft<D> {
             return;
         }
         self.lines.say(Election::Cast(request));
-        // The answer to a pre-vote is of the term that was asked for: one of this term would be
-        // ignored there.
+        // The response uses the request's term, because a pre-candidate would ignore a response
+        // with an older one.
         self.send(Message {
             to: message.from,
             term: message.term,

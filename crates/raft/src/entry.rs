@@ -1,7 +1,8 @@
-//! Log entries and what they carry.
+//! Raft log entries and their payloads.
 //!
-//! Models raftpb `Entry` and the size rules of etcd-io/raft `util.go`. Invariant: an entry never
-//! changes once it is in a log, so its payload is shared and a clone costs a reference count.
+//! Models raftpb `Entry` and the size rules of etcd-io/raft `util.go`. Invariant: an entry is
+//! immutable once it is in a log, so its payload is shared and cloning only bumps a reference
+//! count.
 
 use std::fmt;
 use std::ops::Deref;
@@ -10,56 +11,55 @@ use std::sync::Arc;
 use super::confchange::{ConfChange, ConfChangeV2};
 use orrery_sim::Fingerprint;
 
-/// What an owner proposes: the data of an ordinary entry. Clones must be cheap.
+/// The application data in a normal entry. Clones must be cheap.
 pub trait EntryData: Clone + fmt::Debug {
-    /// The state of the owner's machine as a snapshot carries it. Clones must be cheap.
+    /// The state machine data in a snapshot. Clones must be cheap.
     type Snapshot: Clone + fmt::Debug;
 
-    /// How many bytes the data would take in an entry, for the limits counted in bytes.
+    /// Returns the encoded size in bytes, which counts toward the size limits.
     fn encoded_len(&self) -> u64;
 
-    /// Writes the data as Go's `%q` would: what the reference output shows of an entry.
+    /// Writes the data like Go's `%q`, as upstream's test output does.
     fn quote(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
 
-    /// Adds the data to a hash that tells different data apart.
+    /// Adds the data to `hash`, so that different data hashes differently.
     fn fingerprint(&self, hash: &mut Fingerprint);
 }
 
-/// The term and index of an entry, which together name it: no two entries of a cluster share both.
+/// The term and index of an entry, which identify it uniquely within a cluster.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct EntryId {
-    /// The term in which a leader created the entry. Logs compare by this first.
+    /// The term in which a leader created the entry. IDs are ordered by term first.
     pub term: u64,
-    /// Its place in the log, counted from 1.
+    /// The 1-based log index.
     pub index: u64,
 }
 
-/// One entry of the log.
 #[derive(Clone, Debug)]
 pub struct Entry<D> {
-    /// The term in which a leader created it; 0 while it is only proposed.
+    /// The term in which a leader created the entry, or 0 in a proposal.
     pub term: u64,
-    /// Its place in the log, counted from 1; 0 while it is only proposed.
+    /// The 1-based log index, or 0 in a proposal.
     pub index: u64,
-    /// What it carries.
     pub payload: Payload<D>,
 }
 
-/// What an entry carries.
+/// The content of an entry.
 #[derive(Clone, Debug)]
 pub enum Payload<D> {
-    /// Nothing: what a new leader appends first, and what a refused change is replaced by.
+    /// A no-op, which a new leader appends first and which replaces a rejected configuration
+    /// change.
     Empty,
-    /// What an owner proposed.
+    /// Data proposed by the application.
     Data(D),
-    /// A change of one member, in the older form (`EntryConfChange`), which etcd uses.
+    /// A single-member change in the V1 format (`EntryConfChange`), which etcd uses.
     ConfChange(Arc<ConfChange<D>>),
-    /// A change of any number of members (`EntryConfChangeV2`). `None` is the change without
-    /// content by which a leader leaves a joint configuration of its own accord.
+    /// A change of any number of members (`EntryConfChangeV2`). `None` is the empty change that a
+    /// leader proposes to leave a joint configuration automatically.
     ConfChangeV2(Option<Arc<ConfChangeV2<D>>>),
 }
 
-/// A run of consecutive entries, cheap to clone. The commonest run, of one entry, is held inline.
+/// Consecutive entries, cheap to clone. The most common case, a single entry, is stored inline.
 #[derive(Clone, Debug)]
 pub struct Entries<D>(Run<D>);
 
@@ -71,17 +71,16 @@ enum Run<D> {
 }
 
 impl<D: EntryData> Entry<D> {
-    /// An entry to be proposed: its leader gives it a term and an index.
+    /// Creates an entry to propose. The leader assigns its term and index.
     pub const fn proposed(payload: Payload<D>) -> Self {
         Self { term: 0, index: 0, payload }
     }
 
-    /// What names this entry.
     pub const fn id(&self) -> EntryId {
         EntryId { term: self.term, index: self.index }
     }
 
-    /// Its size in bytes as a protocol buffer.
+    /// Returns the protobuf-encoded size in bytes.
     pub fn encoded_len(&self) -> u64 {
         let data = match self.payload {
             Payload::Empty | Payload::ConfChangeV2(None) => 0,
@@ -92,8 +91,8 @@ impl<D: EntryData> Entry<D> {
 }
 
 impl<D: EntryData> Payload<D> {
-    /// The size of the payload alone, in bytes. Empty ones count nothing, so that the entries
-    /// which raft itself appends are never refused for their size.
+    /// Returns the payload size in bytes. Empty payloads count as 0, so entries that Raft appends
+    /// itself are never dropped for their size.
     pub fn len(&self) -> u64 {
         match self {
             Self::Empty | Self::ConfChangeV2(None) => 0,
@@ -103,17 +102,15 @@ impl<D: EntryData> Payload<D> {
         }
     }
 
-    /// Whether [`Payload::len`] is 0.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Whether this changes the configuration.
     pub const fn is_conf_change(&self) -> bool {
         matches!(self, Self::ConfChange(_) | Self::ConfChangeV2(_))
     }
 
-    /// The change of configuration in here, in its newer form.
+    /// Returns the configuration change, if any, converted to the V2 format.
     pub fn conf_change(&self) -> Option<ConfChangeV2<D>> {
         match self {
             Self::Empty | Self::Data(_) => None,
@@ -124,7 +121,7 @@ impl<D: EntryData> Payload<D> {
         }
     }
 
-    /// A hash of the content.
+    /// Returns a hash of the content.
     pub fn fingerprint(&self) -> u64 {
         let mut hash = Fingerprint::new();
         match self {
@@ -149,12 +146,11 @@ impl<D: EntryData> Payload<D> {
 }
 
 impl<D> Entries<D> {
-    /// No entries.
     pub const fn new() -> Self {
         Self(Run::None)
     }
 
-    /// Changes every entry, given its position in the run.
+    /// Maps each entry, passing its 0-based offset in the batch.
     pub fn map(self, mut change: impl FnMut(usize, Entry<D>) -> Entry<D>) -> Self
     where
         D: Clone,
@@ -206,18 +202,18 @@ impl<D> Deref for Entries<D> {
     }
 }
 
-/// The size of `entries` in bytes as protocol buffers.
+/// Returns the protobuf-encoded size of `entries` in bytes.
 pub(super) fn encoded_len<D: EntryData>(entries: &[Entry<D>]) -> u64 {
     entries.iter().map(Entry::encoded_len).sum()
 }
 
-/// The size of the payloads of `entries` in bytes.
+/// Returns the total payload size of `entries` in bytes.
 pub(super) fn payload_len<D: EntryData>(entries: &[Entry<D>]) -> u64 {
     entries.iter().map(|entry| entry.payload.len()).sum()
 }
 
-/// As many of `entries`, from the first on, as fit into `size_max` bytes: always one, if there is
-/// one.
+/// Returns the longest prefix of `entries` that fits in `size_max` bytes. The first entry is always
+/// included.
 pub(super) fn fitting<'a, D: EntryData + 'a>(
     entries: impl Iterator<Item = &'a Entry<D>>,
     size_max: u64,
@@ -230,12 +226,12 @@ pub(super) fn fitting<'a, D: EntryData + 'a>(
     })
 }
 
-/// The size of a field holding `value`, in bytes: a tag and a variable-length integer.
+/// Returns the encoded size of a protobuf integer field: a tag and a varint.
 pub(super) const fn uint_len(value: u64) -> u64 {
     1 + varint_len(value)
 }
 
-/// The size of a field holding `len` bytes, in bytes: a tag, the length, the bytes.
+/// Returns the encoded size of a protobuf bytes field: a tag, the length and `len` bytes.
 pub(super) const fn bytes_len(len: u64) -> u64 {
     1 + varint_len(len) + len
 }
@@ -253,7 +249,7 @@ mod tests {
         Entry { term: 1, index, payload: Payload::Data(Bytes::from(data)) }
     }
 
-    /// Sizes as `Entry.Size()` of raftpb gives them.
+    /// The expected sizes are those of raftpb's `Entry.Size()`.
     #[test]
     fn sizes_are_those_of_protocol_buffers() {
         let check = |entry: Entry<Bytes>, size, payload| {

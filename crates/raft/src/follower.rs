@@ -1,7 +1,8 @@
-//! What a follower does with a message.
+//! stepFollower: message handling for followers.
 //!
 //! Models etcd-io/raft `raft.go` stepFollower, handleAppendEntries, handleHeartbeat. Invariant:
-//! only entries that continue the log are taken in, and they are acknowledged only when stored.
+//! entries are accepted only if their predecessor matches the log, and acknowledged only once
+//! persisted.
 
 use super::election::Campaign;
 use super::entry::{EntryData, EntryId};
@@ -39,7 +40,7 @@ impl<D: EntryData> Raft<D> {
             MsgForgetLeader => self.forget_leader(),
             MsgTimeoutNow => {
                 self.lines.say(Request::TimeoutNow { term, from });
-                // The leader itself wants this: nobody has to be asked first.
+                // The leader requested this election, so PreVote is skipped.
                 self.hup(Campaign::Transfer);
             }
             MsgReadIndexResp => match message.context {
@@ -53,15 +54,15 @@ impl<D: EntryData> Raft<D> {
         Ok(())
     }
 
-    /// Passes a request on to the leader. It keeps its sender, who gets the answer.
+    /// Forwards a request to the leader, preserving the sender so that it gets the response.
     fn pass_on(&mut self, message: Message<D>) {
         self.send(Message { to: self.lead, ..message });
     }
 
-    /// Forgets who leads, and thereby becomes free to vote.
+    /// Forgets the current leader, which lets this node grant votes immediately.
     fn forget_leader(&mut self) {
         if self.config.read_only == ReadOnlyOption::LeaseBased {
-            // The leader relies on this follower not voting for another.
+            // The leader's lease relies on this follower not voting for another node.
             self.lines.say(Request::NotForgettingLeader);
         } else if self.lead != NONE {
             let (leader, term) = (self.lead, self.term);
@@ -70,7 +71,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Takes in what the leader of this term sends.
+    /// Handles a `MsgApp`, `MsgHeartbeat` or `MsgSnap` from the current leader.
     pub fn on_leader_message(&mut self, message: &Message<D>) {
         match message.kind {
             MessageType::MsgApp => self.on_append(message),
@@ -93,8 +94,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Refuses entries, and suggests where to go on: at the last entry that can be in both logs,
-    /// as far as that can be told from here.
+    /// Rejects a `MsgApp`, with a hint at the last entry at which the two logs could match.
     fn refuse_append(&mut self, from: u64, previous: EntryId) {
         self.lines.say(Store::RejectedAppend {
             term: self.log.term(previous.index).unwrap_or(0),
@@ -115,7 +115,8 @@ impl<D: EntryData> Raft<D> {
         });
     }
 
-    /// Tells `to` that the log equals its own up to `index`; sent once that is stored.
+    /// Acknowledges to `to` that the logs match up to `index`. The response is sent after
+    /// persisting.
     pub fn acknowledge(&mut self, to: u64, index: u64) {
         self.send(Message { to, index, ..Message::new(MessageType::MsgAppResp) });
     }

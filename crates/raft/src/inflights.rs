@@ -1,12 +1,11 @@
-//! The append messages on their way to one follower.
+//! Inflights: flow control for the append messages sent to one follower.
 //!
-//! Models etcd-io/raft `tracker/inflights.go`. Invariant: the indexes rise, and the bytes counted
-//! are those of the messages kept.
+//! Models etcd-io/raft `tracker/inflights.go`. Invariant: indexes are increasing, and `bytes` is
+//! the total of the tracked messages.
 
 use std::collections::VecDeque;
 
-/// A sliding window over the append messages sent and not yet acknowledged, limited in number and
-/// in bytes.
+/// A sliding window of unacknowledged append messages, limited by count and by bytes.
 #[derive(Clone, Debug)]
 pub struct Inflights {
     count_max: u64,
@@ -17,20 +16,20 @@ pub struct Inflights {
 }
 
 impl Inflights {
-    /// Nothing in flight yet. No more than `count_max` messages may be, and none beyond the one
-    /// that reaches `bytes_max`; 0 bytes is no limit.
+    /// Creates an empty window that is full at `count_max` messages or once `bytes_max` is reached.
+    /// A `bytes_max` of 0 means no byte limit.
     pub const fn new(count_max: u64, bytes_max: u64) -> Self {
         Self { count_max, bytes_max, bytes: 0, sent: VecDeque::new() }
     }
 
-    /// Notes a message whose last entry is at `index`, with `bytes` of payload.
+    /// Tracks a message whose last entry is at `index`, with `bytes` of payload.
     pub fn add(&mut self, index: u64, bytes: u64) {
         assert!(!self.is_full(), "a message was sent beyond the window");
         self.bytes += bytes;
         self.sent.push_back((index, bytes));
     }
 
-    /// Forgets the messages up to and including the one whose last entry is at `index`.
+    /// Frees the messages whose last entry is at or before `index`.
     pub fn free_to(&mut self, index: u64) {
         while let Some(&(last, bytes)) = self.sent.front() {
             if last > index {
@@ -41,19 +40,17 @@ impl Inflights {
         }
     }
 
-    /// Forgets all messages.
     pub fn clear(&mut self) {
         self.sent.clear();
         self.bytes = 0;
     }
 
-    /// Whether no message may be added.
     pub fn is_full(&self) -> bool {
         let by_bytes = self.bytes_max != 0 && self.bytes >= self.bytes_max;
         self.count() >= self.count_max || by_bytes
     }
 
-    /// How many messages are in flight.
+    /// Returns the number of messages in flight.
     pub fn count(&self) -> u64 {
         self.sent.len() as u64
     }

@@ -1,7 +1,7 @@
-//! What a leader does with a message.
+//! stepLeader: message handling for leaders.
 //!
-//! Models etcd-io/raft `raft.go` stepLeader and tickHeartbeat. Invariant: a leader never changes
-//! or removes an entry of its own log, and commits entries of its own term only.
+//! Models etcd-io/raft `raft.go` stepLeader and tickHeartbeat. Invariant: a leader never overwrites
+//! or removes entries in its log, and directly commits only entries of its own term.
 
 use super::confchange::ConfChangeV2;
 use super::entry::{Entry, EntryData, Payload};
@@ -14,7 +14,7 @@ use super::progress::ProgressState;
 use super::read_only::{PendingRead, ReadOnlyOption, ReadState};
 
 impl<D: EntryData> Raft<D> {
-    /// One tick of a leader.
+    /// Advances a leader's heartbeat and election timers by one tick.
     pub fn tick_heartbeat(&mut self) {
         self.heartbeat_elapsed += 1;
         self.election_elapsed += 1;
@@ -23,7 +23,7 @@ impl<D: EntryData> Raft<D> {
             if self.config.check_quorum {
                 self.on_check_quorum();
             }
-            // A transfer that has not succeeded by now will not: take proposals again.
+            // A transfer is aborted after one election timeout, so proposals are accepted again.
             self.lead_transferee = NONE;
         }
         if self.role == Role::Leader && self.heartbeat_elapsed >= self.config.heartbeat_tick {
@@ -59,7 +59,7 @@ impl<D: EntryData> Raft<D> {
         Ok(())
     }
 
-    /// Steps down if a quorum was not heard from, and starts listening anew.
+    /// Steps down unless a quorum was recently active, then marks all peers inactive.
     fn on_check_quorum(&mut self) {
         if !self.tracker.is_quorum_active() {
             self.lines.say(Election::QuorumInactive);
@@ -71,8 +71,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     fn on_proposal(&mut self, message: Message<D>) -> Result<(), StepError> {
-        // A leader that was removed goes on leading until another is elected, but appends
-        // nothing more.
+        // A removed leader stays leader until another is elected, but drops proposals.
         let is_member = self.tracker.progress.contains_key(&self.config.id);
         if !is_member || message.entries.is_empty() {
             return Err(StepError::ProposalDropped);
@@ -94,8 +93,8 @@ impl<D: EntryData> Raft<D> {
         Ok(())
     }
 
-    /// Replaces a change of configuration that does not fit by nothing. `index` is where it would
-    /// go.
+    /// Replaces an invalid configuration change with an empty payload. `index` is the entry's
+    /// future log index.
     fn check_conf_change(&mut self, payload: Payload<D>, index: u64) -> Payload<D> {
         let Some(change) = payload.conf_change() else {
             return payload;
@@ -118,8 +117,9 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Why a change does not fit the configuration in force. That need not be the one the change
-    /// will meet, so this can err both ways; what counts is decided when it is applied.
+    /// Returns why `change` is invalid for the current configuration, if it is. The configuration
+    /// may differ by the time the change is applied, so this check can err either way; the one at
+    /// apply time is authoritative.
     fn refusal(&self, change: &ConfChangeV2<D>) -> Option<ChangeRefusalReason> {
         let is_joint = self.tracker.config.voters.is_joint();
         let leaves_joint = change.changes.is_empty();
@@ -135,7 +135,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Proposes the change without content by which a joint configuration is left.
+    /// Proposes the empty change that leaves a joint configuration.
     pub fn propose_leaving_joint(&mut self) -> Result<(), StepError> {
         self.step(Message {
             entries: Entry::proposed(Payload::ConfChangeV2(None)).into(),
@@ -149,8 +149,8 @@ impl<D: EntryData> Raft<D> {
         let progress = self.progress_mut(from);
         progress.recent_active = true;
         progress.flow_paused = false;
-        // When everything in a full window was lost, an empty message finds that out. When a
-        // follower has everything and is probed, an empty message ends that.
+        // An empty `MsgApp` detects that a full window of messages was lost. It also moves a
+        // caught-up follower out of the probe state.
         if progress.matched < last_index || progress.state == ProgressState::Probe {
             self.send_append(from);
         }
@@ -172,14 +172,14 @@ impl<D: EntryData> Raft<D> {
         if self.has_committed_in_term() {
             self.start_read(read);
         } else {
-            // Until then this leader does not know how far the log is committed. That is so for an
-            // only voter too, whom etcd lets answer at once: the leader before it may have been
-            // another, and even its own commit index may have been lost when it stopped.
+            // The leader's commit index may be stale until it commits an entry in its term. etcd
+            // skips this wait for a single voter, but that voter may have succeeded another leader,
+            // or lost its own commit index in a restart.
             self.pending_reads.push(read);
         }
     }
 
-    /// Starts the reads that waited for this leader's first commit.
+    /// Starts the reads that were waiting for this leader's first commit.
     pub fn release_pending_reads(&mut self) {
         for read in std::mem::take(&mut self.pending_reads) {
             self.start_read(PendingRead { index: self.log.committed, ..read });
@@ -187,8 +187,8 @@ impl<D: EntryData> Raft<D> {
     }
 
     fn start_read(&mut self, read: PendingRead) {
-        // etcd asks only whether there is one voter. A leader that was removed, and has not
-        // noticed that another was elected, is not it.
+        // etcd only checks that there is one voter. That voter must be this node, because a removed
+        // leader may not have noticed its successor.
         let is_only_voter = self.tracker.config.is_singleton_of(self.config.id);
         match self.read_only.option {
             ReadOnlyOption::Safe if !is_only_voter => {
@@ -219,7 +219,7 @@ impl<D: EntryData> Raft<D> {
         self.log.term(self.log.committed) == Ok(self.term)
     }
 
-    /// Hands leadership over to `to`: at once if it has the whole log, else as soon as it has.
+    /// Transfers leadership to `to`, as soon as its log is up to date.
     fn on_transfer(&mut self, to: u64) {
         let term = self.term;
         let progress = &self.tracker.progress[&to];
@@ -238,7 +238,7 @@ impl<D: EntryData> Raft<D> {
             return self.lines.say(Request::TransferToSelf);
         }
         self.lines.say(Request::TransferStarted { term, to });
-        // It should be done within one election timeout.
+        // The transfer must finish within one election timeout.
         self.election_elapsed = 0;
         self.lead_transferee = to;
         if matched == self.log.last_index() {
@@ -249,7 +249,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Tells the one to lead that it may stand, if it has caught up.
+    /// Sends `MsgTimeoutNow` to `to` if it is the transferee and has caught up.
     pub fn go_on_with_transfer(&mut self, to: u64) {
         let matched = self.tracker.progress[&to].matched;
         if to == self.lead_transferee && matched == self.log.last_index() {

@@ -1,60 +1,63 @@
-//! Raft: how the members of etcd agree on one log.
+//! The Raft consensus algorithm, which replicates etcd's log.
 //!
-//! Models etcd-io/raft v3.7, whose names, messages and log sentences it keeps; the reference's own
-//! scripts are replayed byte for byte by [`conform`].
+//! Models etcd-io/raft v3.7 and keeps its names, message types and log output. [`conform`] replays
+//! upstream's data-driven tests byte for byte.
 //!
-//! # How to use it
+//! # Usage
 //!
-//! A member is a [`RawNode`], made from a [`Config`], its [`Storage`] and a generator of luck. It
-//! does no I/O and reads no clock: whoever owns it lets time pass with [`RawNode::tick`], hands it
-//! what arrives with [`RawNode::step`], asks for things with [`RawNode::propose`] and its
-//! neighbours, and then does what it wants done:
+//! A member is a [`RawNode`], created from a [`Config`], its [`Storage`] and a random number
+//! generator. It does no I/O and reads no clock. The application advances time with
+//! [`RawNode::tick`], delivers messages with [`RawNode::step`], submits requests with
+//! [`RawNode::propose`] and related methods, and then processes each [`Ready`]:
 //!
 //! ```text
 //! while node.has_ready() {
 //!     let ready = node.ready();
-//!     // 1. Persist: snapshot, entries and hard state into node.storage_mut(), durably if
-//!     //    ready.must_sync. Only what is stored there survives a stop.
-//!     // 2. Send: ready.messages. Not before 1: they promise that it is done.
-//!     // 3. Apply: the snapshot, then ready.committed_entries. Entries that change the
-//!     //    configuration go to node.apply_conf_change.
+//!     // 1. Persist the snapshot, entries and hard state to node.storage_mut(), durably if
+//!     //    ready.must_sync. Only persisted state survives a restart.
+//!     // 2. Send ready.messages. They assume that step 1 has completed.
+//!     // 3. Apply the snapshot, then ready.committed_entries. Pass configuration changes to
+//!     //    node.apply_conf_change.
 //!     node.advance();
 //! }
 //! ```
 //!
-//! Each of the three may take simulated time; the node takes in ticks and messages meanwhile. An
-//! owner that stops the node between them drops everything but [`RawNode::into_storage`] and
-//! starts a new node from that.
+//! Each of the three steps may take simulated time, during which the node still accepts ticks and
+//! messages. To stop a node between steps, keep only [`RawNode::into_storage`] and create a new
+//! node from it.
 //!
-//! An owner that sends a snapshot must say what became of it, with [`RawNode::report_snapshot`]:
-//! until then its leader sends that follower nothing else.
+//! After sending a snapshot, the application must report the result with
+//! [`RawNode::report_snapshot`]. Until then, the leader pauses replication to that follower.
 //!
-//! With [`Config::async_storage_writes`] there is no `advance`: `Ready` carries messages to
-//! [`APPEND_THREAD`] and [`APPLY_THREAD`], each with responses to be delivered when its work is
-//! done. Work for one of them is done in order; the two may overlap, and so may several `Ready`.
-//! Entries that a snapshot has overtaken on the way to be applied are in it, and must be skipped.
+//! With [`Config::async_storage_writes`] there is no `advance`. Instead, `Ready` carries messages
+//! to [`APPEND_THREAD`] and [`APPLY_THREAD`], each with responses to deliver once its work is done.
+//! Each thread processes its messages in order. The two threads may overlap, and so may several
+//! `Ready` batches. Entries superseded by a snapshot while waiting to be applied must be skipped.
 //!
-//! What each message is for stands at [`MessageType`]. What a node says while it works is read
-//! with [`RawNode::drain_lines`]; what it knows, with the methods of `status.rs`.
+//! [`MessageType`] documents each message. [`RawNode::drain_lines`] returns the node's log output,
+//! and the methods in `status.rs` expose its state.
 //!
 //! # Invariants
 //!
-//! * Pure: the same calls in the same order give the same node, everywhere. Luck is handed in.
-//! * A node is plain data, and cloning one is cheap: log and entries are shared.
-//! * Nothing that arrives makes it panic. A contradiction between what a leader says and what the
-//!   node has stored, for which etcd ends its process, makes it halt: see [`RawNode::halted`].
-//! * What the paper and the TLA+ specification promise is checked by [`invariants`].
-//! * It knows nothing but `sim`: entries carry any [`EntryData`].
+//! * The node is deterministic: the same calls in the same order give the same state on every
+//!   platform. Randomness is injected.
+//! * A node is plain data and cheap to clone, because the log and its entries are shared.
+//! * No incoming message causes a panic. If a leader's message contradicts the persisted state,
+//!   where etcd would exit, the node halts: see [`RawNode::halted`].
+//! * [`invariants`] checks the safety properties of the Raft paper and the TLA+ specification.
+//! * The crate depends only on `sim`. Entries carry any [`EntryData`].
 //!
-//! # Departures from etcd-io/raft
+//! # Differences from etcd-io/raft
 //!
-//! * Requests to read are numbers, in the context of their messages; etcd sends bytes, as entries.
-//! * A leader that is the only voter answers reads only once it has committed an entry of its
-//!   term, and one that is no voter never answers them alone. etcd's may be old in both cases.
-//! * Changes of configuration that a snapshot has overtaken on the way to be applied do nothing.
-//! * The newest snapshot is sent, be it offered or stored, and a stored one keeps the stored
-//!   commit index from falling behind it.
-//! * Invalid changes of configuration are errors, and contradictions halt the node: no panics.
+//! * Read requests are identified by a number in the message context. etcd sends bytes in an entry.
+//! * A leader that is the only voter serves reads only after committing an entry in its term, and a
+//!   leader that is not a voter never serves them on its own. etcd may return stale reads in both
+//!   cases.
+//! * Configuration changes superseded by a snapshot while waiting to be applied are ignored.
+//! * The leader sends the newer of the offered and the stored snapshot, and the stored commit index
+//!   never falls behind the stored snapshot.
+//! * Invalid configuration changes return errors and contradictions halt the node, instead of
+//!   panicking.
 
 mod bytes;
 mod candidate;

@@ -1,7 +1,7 @@
-//! The log: what is stored and what is not yet, and how far it is committed and applied.
+//! raftLog: the stable and unstable entries, with the commit and applied indexes.
 //!
 //! Models etcd-io/raft `log.go` raftLog. Invariant: applied ≤ applying ≤ committed ≤ last index,
-//! and what is committed never changes.
+//! and committed entries never change.
 
 use std::sync::Arc;
 
@@ -10,38 +10,36 @@ use super::log_line::{Lines, LogView, Store};
 use super::storage::{Snapshot, Storage, StorageError};
 use super::unstable::Unstable;
 
-/// What a leader sends to a follower that lacks the beginning of the log.
+/// The source of the snapshot that a leader sends to a follower that needs compacted entries.
 #[derive(Clone, Debug)]
 pub enum SnapshotSource<D: EntryData> {
-    /// The snapshot that is stored.
+    /// The snapshot in storage.
     Stored,
-    /// A newer one that the owner has at hand.
+    /// A snapshot supplied by the application, used unless the stored one is newer.
     Offered(Arc<Snapshot<D>>),
-    /// None: the owner is still making one.
+    /// No snapshot, because the application is still creating one.
     InTheMaking,
 }
 
-/// The log of one node.
 #[derive(Clone, Debug)]
 pub struct RaftLog<D: EntryData> {
-    /// What is stored.
+    /// The persisted entries and snapshot.
     pub storage: Storage<D>,
-    /// What is not known to be.
+    /// The entries and snapshot not yet known to be persisted.
     pub unstable: Unstable<D>,
-    /// What is sent to a follower that lacks the beginning.
     pub snapshot_source: SnapshotSource<D>,
-    /// Up to where a quorum has it.
+    /// The highest index known to be persisted on a quorum.
     pub committed: u64,
     applying: u64,
     applied: u64,
-    /// How many bytes of entries may be handed out to be applied and not be applied yet.
+    /// Maximum size in bytes of the entries returned for applying but not yet applied.
     applying_size_max: u64,
     applying_size: u64,
     applying_paused: bool,
 }
 
 impl<D: EntryData> RaftLog<D> {
-    /// The log that `storage` holds, applied and committed as far as its entries were compacted.
+    /// Creates a log from `storage`, with the commit and applied indexes at its compacted index.
     pub fn new(storage: Storage<D>, applying_size_max: u64) -> Self {
         let compacted = storage.first_index() - 1;
         Self {
@@ -57,17 +55,17 @@ impl<D: EntryData> RaftLog<D> {
         }
     }
 
-    /// Up to where it was applied.
+    /// Returns the highest applied index.
     pub const fn applied(&self) -> u64 {
         self.applied
     }
 
-    /// Up to where it was handed out to be applied.
+    /// Returns the highest index passed to the application for applying.
     pub const fn applying(&self) -> u64 {
         self.applying
     }
 
-    /// The first index that can be read.
+    /// Returns the first readable index.
     pub fn first_index(&self) -> u64 {
         match self.unstable.snapshot() {
             Some(snapshot) => snapshot.last.index + 1,
@@ -75,20 +73,19 @@ impl<D: EntryData> RaftLog<D> {
         }
     }
 
-    /// The last index.
     pub fn last_index(&self) -> u64 {
         let unstable = self.unstable.last_index();
         unstable.unwrap_or_else(|| self.storage.last_index())
     }
 
-    /// What names the last entry.
+    /// Returns the term and index of the last entry.
     pub fn last_id(&self) -> EntryId {
         let index = self.last_index();
         let term = self.term(index);
         EntryId { term: term.expect("the term of the last entry is always known"), index }
     }
 
-    /// The term of the entry at `index`, also of the one before the first.
+    /// Returns the term of the entry at `index`, which may be `first_index() - 1`.
     pub fn term(&self, index: u64) -> Result<u64, StorageError> {
         if let Some(term) = self.unstable.term(index) {
             return Ok(term);
@@ -102,17 +99,17 @@ impl<D: EntryData> RaftLog<D> {
         self.storage.term(index)
     }
 
-    /// Whether this is an entry of the log.
+    /// Returns whether the log has an entry with this term and index.
     pub fn matches(&self, id: EntryId) -> bool {
         self.term(id.index) == Ok(id.term)
     }
 
-    /// Whether a log that ends with `last` has everything this one could have committed.
+    /// Returns whether a log that ends with `last` is at least as up to date as this one.
     pub fn is_up_to_date(&self, last: EntryId) -> bool {
         last >= self.last_id()
     }
 
-    /// The entry at `index`, if it can be read.
+    /// Returns the entry at `index`, if it is available.
     pub fn entry(&self, index: u64) -> Option<&Entry<D>> {
         if index < self.first_index() {
             None
@@ -123,14 +120,14 @@ impl<D: EntryData> RaftLog<D> {
         }
     }
 
-    /// The entries from `from` up to and not including `to`, as far as they can be read.
+    /// Iterates over the available entries in `from..to`.
     pub fn range(&self, from: u64, to: u64) -> impl Iterator<Item = &Entry<D>> {
         let from = from.max(self.first_index());
         let stored = self.storage.range(from..to.min(self.unstable.offset()));
         stored.chain(self.unstable.range(from..to))
     }
 
-    /// The entries from `from` on, as many as fit into `size_max` bytes.
+    /// Returns the entries starting at `from`, limited to `size_max` bytes.
     pub fn entries_from(&self, from: u64, size_max: u64) -> Result<Entries<D>, StorageError> {
         let end = self.last_index() + 1;
         if from >= end {
@@ -146,7 +143,7 @@ impl<D: EntryData> RaftLog<D> {
         fitting(self.range(from, to), size_max).cloned().collect()
     }
 
-    /// What is sent to a follower that lacks the beginning: the newest there is.
+    /// Returns the newest available snapshot, for a follower that needs compacted entries.
     pub fn snapshot(&self) -> Result<Arc<Snapshot<D>>, StorageError> {
         let stored = self.unstable.snapshot().or(self.storage.snapshot());
         let newest = match &self.snapshot_source {
@@ -161,8 +158,8 @@ impl<D: EntryData> RaftLog<D> {
         newest.ok_or(StorageError::SnapshotTemporarilyUnavailable)
     }
 
-    /// Takes in a leader's entries, if they continue this log, and how far they are committed.
-    /// Gives the index of the last of them, or the reason why the node cannot go on.
+    /// Appends a leader's entries and advances the commit index if `previous` matches the log.
+    /// Returns the last new index, `None` on a mismatch, or a fatal error.
     pub fn maybe_append(
         &mut self,
         previous: EntryId,
@@ -186,7 +183,7 @@ impl<D: EntryData> RaftLog<D> {
         Ok(Some(last))
     }
 
-    /// Puts `entries` in place of what there is from the first of them on.
+    /// Appends `entries`, first truncating the log at the index of the first one.
     pub fn append(&mut self, entries: &[Entry<D>], lines: &mut Lines) {
         if let Some(first) = entries.first() {
             assert!(first.index > self.committed, "committed entries would change");
@@ -194,7 +191,7 @@ impl<D: EntryData> RaftLog<D> {
         }
     }
 
-    /// The position of the first of `entries` that is not in the log.
+    /// Returns the offset of the first of `entries` that is not in the log.
     fn find_conflict(&self, entries: &[Entry<D>], lines: &mut Lines) -> Option<usize> {
         let at = entries.iter().position(|entry| !self.matches(entry.id()))?;
         let Entry { term, index, .. } = entries[at];
@@ -208,10 +205,9 @@ impl<D: EntryData> RaftLog<D> {
         Some(at)
     }
 
-    /// A guess at where this log parts from another of which one entry is known: the greatest
-    /// index up to `id.index` whose term is not above `id.term`, with that term, or with 0 where
-    /// the term is not known. Lets leader and follower skip whole terms instead of trying index
-    /// by index.
+    /// Estimates where this log diverges from one that contains `id`. Returns the greatest index up
+    /// to `id.index` whose term is at most `id.term`, with that term, or with 0 if the term is
+    /// unknown. This lets the leader and follower skip whole terms instead of probing each index.
     pub fn find_conflict_by_term(&self, id: EntryId) -> EntryId {
         let mut index = id.index;
         while index > 0 {
@@ -224,13 +220,13 @@ impl<D: EntryData> RaftLog<D> {
         EntryId::default()
     }
 
-    /// The entries to be stored next.
+    /// Returns the entries to persist next.
     pub fn next_unstable_entries(&self) -> Entries<D> {
         self.unstable.next_entries().cloned().collect()
     }
 
-    /// The entries to be applied next. Those that are not stored yet are among them only if
-    /// `allow_unstable`.
+    /// Returns the entries to apply next. Unstable entries are included only if `allow_unstable` is
+    /// set.
     pub fn next_committed_entries(&self, allow_unstable: bool) -> Entries<D> {
         if !self.has_next_committed_entries(allow_unstable) {
             return Entries::new();
@@ -240,9 +236,8 @@ impl<D: EntryData> RaftLog<D> {
         self.limited(self.applying + 1, to, size_max)
     }
 
-    /// Whether there are such entries.
     pub fn has_next_committed_entries(&self, allow_unstable: bool) -> bool {
-        // What a snapshot replaces must not be applied beside it.
+        // No entries are applied while a snapshot is pending, because it supersedes them.
         !self.applying_paused
             && self.unstable.snapshot().is_none()
             && self.applying < self.appliable_index(allow_unstable)
@@ -255,18 +250,18 @@ impl<D: EntryData> RaftLog<D> {
         self.committed.min(self.unstable.offset() - 1)
     }
 
-    /// Takes note that entries up to `index`, of `size` bytes, were handed out to be applied.
+    /// Records that entries up to `index`, totaling `size` bytes, were passed on for applying.
     pub fn accept_applying(&mut self, index: u64, size: u64, allow_unstable: bool) {
-        assert!(index <= self.committed, "only what is committed is applied");
+        assert!(index <= self.committed, "cannot apply uncommitted entries");
         self.applying = index;
         self.applying_size += size;
-        // When not all were handed out that could have been, the limit cut them off: the next
-        // ones have to wait although the limit is not quite reached.
+        // If appliable entries remain, the size limit truncated the batch. Applying then pauses,
+        // even though the limit was not quite reached.
         self.applying_paused = self.applying_size >= self.applying_size_max
             || index < self.appliable_index(allow_unstable);
     }
 
-    /// Takes note that entries up to `index`, of `size` bytes, were applied.
+    /// Records that entries up to `index`, totaling `size` bytes, were applied.
     pub fn applied_to(&mut self, index: u64, size: u64) {
         assert!(
             (self.applied..=self.committed).contains(&index),
@@ -280,7 +275,7 @@ impl<D: EntryData> RaftLog<D> {
         self.applying_paused = self.applying_size >= self.applying_size_max;
     }
 
-    /// Takes in that the log is committed up to `commit`. The error is a log that is shorter.
+    /// Advances the commit index to `commit`. Fails if `commit` is beyond the last index.
     pub fn commit_to(&mut self, commit: u64) -> Result<(), Store> {
         if commit > self.committed {
             let last_index = self.last_index();
@@ -292,8 +287,8 @@ impl<D: EntryData> RaftLog<D> {
         Ok(())
     }
 
-    /// Commits up to `id`, if that is an entry of the log and was not committed. Says whether it
-    /// was. A leader may commit only entries of its own term: those before come with them.
+    /// Commits up to `id` if it is an uncommitted entry of this log, and returns whether it did. A
+    /// leader commits only entries of its own term directly; earlier ones are committed with them.
     pub fn maybe_commit(&mut self, id: EntryId) -> bool {
         let news = id.index > self.committed && id.term != 0 && self.matches(id);
         if news {
@@ -302,14 +297,14 @@ impl<D: EntryData> RaftLog<D> {
         news
     }
 
-    /// Replaces the log by a snapshot.
+    /// Replaces the log with a snapshot.
     pub fn restore(&mut self, snapshot: Arc<Snapshot<D>>, lines: &mut Lines) {
         lines.say(Store::Restoring { log: Box::new(self.view()), snapshot: snapshot.last });
         self.committed = snapshot.last.index;
         self.unstable.restore(snapshot);
     }
 
-    /// The limits of the log.
+    /// Returns the log's indexes and offsets.
     pub fn view(&self) -> LogView {
         LogView {
             committed: self.committed,

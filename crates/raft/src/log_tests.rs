@@ -1,4 +1,4 @@
-//! Tables for the log, in the spirit of etcd-io/raft `log_test.go`.
+//! Table-driven tests for `RaftLog`, based on etcd-io/raft `log_test.go`.
 
 use super::super::Bytes;
 use super::super::confchange::ConfState;
@@ -20,7 +20,7 @@ fn silent() -> Lines {
     Lines::new(1, Level::None)
 }
 
-/// A log compacted up to 1/1, with `stored` and `unstable` entries.
+/// Builds a log compacted up to term 1, index 1, with `stored` and `unstable` entries.
 fn log(stored: &[(u64, u64)], unstable: &[(u64, u64)]) -> RaftLog<Bytes> {
     let mut storage = Storage::from_snapshot(Arc::new(Snapshot {
         last: id(1, 1),
@@ -73,22 +73,22 @@ fn entries_are_taken_in_only_where_they_continue_the_log() {
         assert_eq!((ids(&log).as_slice(), log.committed), (all, committed));
     };
     let same: Ids = &[(1, 2), (2, 3), (3, 4)];
-    // What does not match is refused.
+    // A mismatched previous entry is rejected.
     check(id(2, 4), &[(4, 5)], 4, None, same, 2);
     check(id(3, 5), &[(4, 6)], 4, None, same, 2);
-    // What matches and is empty tells only the commit index, up to where the logs are equal.
+    // An empty append only advances the commit index, up to the matching index.
     check(id(3, 4), &[], 4, Some(4), same, 4);
     check(id(3, 4), &[], 3, Some(4), same, 3);
     check(id(2, 3), &[], 4, Some(3), same, 3);
     check(id(3, 4), &[], 0, Some(4), same, 2);
-    // What continues the log is appended.
+    // Entries that extend the log are appended.
     let longer: Ids = &[(1, 2), (2, 3), (3, 4), (4, 5)];
     check(id(3, 4), &[(4, 5)], 4, Some(5), longer, 4);
     check(id(3, 4), &[(4, 5)], 9, Some(5), longer, 5);
-    // What is there already is left alone, be it more or less.
+    // Existing entries are kept, whether the append is shorter or longer than the log.
     check(id(1, 2), &[(2, 3)], 3, Some(3), same, 3);
     check(id(1, 2), &[(2, 3), (3, 4), (4, 5)], 3, Some(5), longer, 3);
-    // What differs is replaced.
+    // Conflicting entries are replaced.
     check(id(1, 2), &[(4, 3)], 3, Some(3), &[(1, 2), (4, 3)], 3);
     check(id(2, 3), &[(4, 4), (4, 5)], 3, Some(5), &[(1, 2), (2, 3), (4, 4), (4, 5)], 3);
 }

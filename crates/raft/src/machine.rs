@@ -1,7 +1,8 @@
-//! The state of a node and the one entry point that changes it.
+//! The core Raft state machine and its entry point, `step`.
 //!
-//! Models etcd-io/raft `raft.go`: raft, newRaft, Step, send, reset. How each role answers is in
-//! files of their own. Invariant: term and commit never fall, and a vote is never taken back.
+//! Models etcd-io/raft `raft.go`: raft, newRaft, Step, send, reset. Each role's message handling
+//! has its own file. Invariant: the term and commit index never decrease, and a vote is never
+//! retracted.
 
 use std::fmt;
 
@@ -17,34 +18,31 @@ use super::storage::{HardState, Storage};
 use super::tracker::Tracker;
 use orrery_sim::Rng;
 
-/// What a node is in its term.
+/// The role of a node in its current term (upstream's `StateType`).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Role {
-    /// It takes in what a leader sends, and waits.
     #[default]
     Follower,
-    /// It asks for votes.
     Candidate,
-    /// It leads.
     Leader,
-    /// It asks whether it would get votes.
+    /// A node in the PreVote phase.
     PreCandidate,
 }
 
-/// Why a node does not take a message or a request.
+/// The reason a node rejected a message or request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StepError {
-    /// A proposal that nobody will append.
+    /// The proposal will not be appended.
     ProposalDropped,
-    /// A message that only the node itself may send came from another.
+    /// A local-only message came from another node.
     LocalMessage,
-    /// An answer from someone who is no member.
+    /// A response came from a node that is not a member.
     PeerNotFound,
-    /// The node cannot go on: see `RawNode::halted`.
+    /// The node has halted: see `RawNode::halted`.
     Halted,
 }
 
-/// A node. Everything about it is here: it can be cloned, and goes on the same in both places.
+/// The complete state of a node. A clone behaves identically to the original.
 #[derive(Clone, Debug)]
 pub(super) struct Raft<D: EntryData> {
     pub config: Config,
@@ -55,30 +53,30 @@ pub(super) struct Raft<D: EntryData> {
     pub log: RaftLog<D>,
     pub tracker: Tracker,
     pub read_only: ReadOnly,
-    /// Reads that wait until this leader has committed an entry of its term.
+    /// Reads waiting for this leader to commit an entry in its term.
     pub pending_reads: Vec<PendingRead>,
     pub read_states: Vec<ReadState>,
-    /// What can be sent at once.
+    /// Messages that can be sent immediately.
     pub msgs: Vec<Message<D>>,
-    /// What can be sent when everything that is not stored now is.
+    /// Messages to send once the currently unstable state is persisted.
     pub msgs_after_append: Vec<Message<D>>,
-    /// To whom leadership is being handed over; 0 when it is not.
+    /// The target of the current leadership transfer, or 0.
     pub lead_transferee: u64,
-    /// No change of configuration is appended before the log is applied up to here.
+    /// The index that must be applied before another configuration change is accepted.
     pub pending_conf_index: u64,
-    /// How large the payloads are that this leader has not seen applied.
+    /// The payload size in bytes that this leader has appended but not yet applied.
     pub uncommitted_size: u64,
     pub election_elapsed: u64,
     pub heartbeat_elapsed: u64,
     pub randomized_election_timeout: u64,
     pub rng: Rng,
     pub lines: Lines,
-    /// Why the node cannot go on.
+    /// The fatal error that halted the node.
     pub halted: Option<Box<Line>>,
 }
 
 impl<D: EntryData> Raft<D> {
-    /// A node that starts, or starts again, from what is stored.
+    /// Starts or restarts a node from `storage`.
     pub fn new(config: Config, storage: Storage<D>, rng: Rng) -> Result<Self, ConfigError> {
         config.check()?;
         let state = storage.hard_state();
@@ -152,7 +150,7 @@ impl<D: EntryData> Raft<D> {
         HardState { term: self.term, vote: self.vote, commit: self.log.committed }
     }
 
-    /// Takes in a message.
+    /// Handles a message.
     pub fn step(&mut self, message: Message<D>) -> Result<(), StepError> {
         if self.halted.is_some() {
             return Err(StepError::Halted);
@@ -182,7 +180,8 @@ impl<D: EntryData> Raft<D> {
         self.on_snapshot_stored(message);
     }
 
-    /// A snapshot is as good in one term as in another: what is in it is committed.
+    /// Marks the message's snapshot as persisted and applied. This is valid in any term, because a
+    /// snapshot contains only committed state.
     pub fn on_snapshot_stored(&mut self, message: &Message<D>) {
         if let Some(snapshot) = &message.snapshot {
             let index = snapshot.last.index;
@@ -199,22 +198,21 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Takes note that the log was applied up to `index`, and leaves a joint configuration that is
-    /// to be left as soon as possible.
+    /// Advances the applied index, and proposes leaving an auto-leave joint configuration when due.
     fn applied_to(&mut self, index: u64, size: u64) {
         let index = index.max(self.log.applied());
         self.log.applied_to(index, size);
         let is_due = index >= self.pending_conf_index && self.role == Role::Leader;
         if self.tracker.config.auto_leave && is_due {
             let config = self.tracker.config.clone();
-            // This may be dropped while leadership is being handed over. It is tried again
-            // whenever something is applied, by this leader or the next.
+            // The proposal may be dropped during a leadership transfer. This leader or the next one
+            // retries whenever it applies entries.
             let refused = self.propose_leaving_joint().err();
             self.lines.say(Request::LeavingJoint { config, refused });
         }
     }
 
-    /// Sends a message: at once, or if it promises something, when that is stored.
+    /// Queues a message. Vote and append responses are held until unstable state is persisted.
     pub fn send(&mut self, mut message: Message<D>) {
         use MessageType::*;
         if message.from == NONE {
@@ -224,7 +222,7 @@ impl<D: EntryData> Raft<D> {
             MsgVote | MsgVoteResp | MsgPreVote | MsgPreVoteResp => {
                 assert_ne!(message.term, 0, "term should be set when sending {}", message.kind);
             }
-            // These are passed on like the owner's own requests, which belong to no term.
+            // Forwarded requests are treated like local ones, which have no term.
             MsgProp | MsgReadIndex => {}
             _ => message.term = self.term,
         }
@@ -236,7 +234,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Forgets what belongs to a role, and to a term if that is over.
+    /// Resets the per-role state, and the vote if the term changes.
     pub fn reset(&mut self, term: u64) {
         if self.term != term {
             self.term = term;
@@ -255,20 +253,20 @@ impl<D: EntryData> Raft<D> {
         self.read_only = ReadOnly::new(self.config.read_only);
     }
 
-    /// Decides how long this node waits for a leader, until its role or term changes.
+    /// Picks a random election timeout, which holds until the role or term changes.
     pub fn draw_election_timeout(&mut self) {
         let width = self.config.election_spread.unwrap_or(self.config.election_tick);
         let spread = self.rng.below(width.max(1));
         self.randomized_election_timeout = self.config.election_tick + spread;
     }
 
-    /// Appends entries to this leader's own log, which it acknowledges to itself once they are
-    /// stored. Says whether it did: too much may be waiting to be committed.
+    /// Appends entries to the leader's log and queues a self-acknowledgment for after they are
+    /// persisted. Returns false if they would exceed the uncommitted size limit.
     pub fn append_entries(&mut self, entries: Entries<D>) -> bool {
         let size = payload_len(&entries);
         let total = self.uncommitted_size.saturating_add(size);
-        // One proposal may be of any size, and those without payload, which raft itself makes,
-        // are never refused.
+        // The first uncommitted proposal may be of any size. Empty entries, which Raft appends
+        // itself, are never dropped.
         if self.uncommitted_size > 0 && size > 0 && total > self.config.uncommitted_size_max {
             self.lines.say(Request::TooMuchUncommitted);
             return false;
@@ -289,14 +287,14 @@ impl<D: EntryData> Raft<D> {
         true
     }
 
-    /// Stops for good: what etcd ends its process for.
+    /// Logs a fatal error and halts the node permanently, where etcd would exit.
     pub fn halt(&mut self, sentence: impl Into<Sentence>) {
         let line = Line { node: self.config.id, sentence: sentence.into() };
         self.lines.say(line.sentence.clone());
         self.halted = Some(Box::new(line));
     }
 
-    /// Whether this node may lead: it is a voter, and is not waiting for a snapshot to be stored.
+    /// Returns whether this node can become leader: it is a voter and has no pending snapshot.
     pub fn is_promotable(&self) -> bool {
         let progress = self.tracker.progress.get(&self.config.id);
         progress.is_some_and(|own| !own.is_learner) && self.log.unstable.snapshot().is_none()

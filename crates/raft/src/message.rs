@@ -1,7 +1,7 @@
-//! What nodes send one another, and what a node sends its own storage.
+//! Raft messages, between nodes and between a node and its storage threads.
 //!
-//! Models raftpb `Message` and `MessageType`. Invariant: a message is a value; the entries and the
-//! snapshot in it are shared with the log they come from.
+//! Models raftpb `Message` and `MessageType`. Invariant: a message is a plain value whose entries
+//! and snapshot are shared with the log they came from.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,118 +9,105 @@ use std::sync::Arc;
 use super::entry::{Entries, EntryData};
 use super::storage::Snapshot;
 
-/// The id of nobody.
+/// The node ID that means "no node".
 pub const NONE: u64 = 0;
 
-/// The receiver of [`MessageType::MsgStorageAppend`]: whoever stores entries for the node.
+/// The recipient of [`MessageType::MsgStorageAppend`]: the local thread that persists entries.
 pub const APPEND_THREAD: u64 = u64::MAX;
 
-/// The receiver of [`MessageType::MsgStorageApply`]: whoever applies entries for the node.
+/// The recipient of [`MessageType::MsgStorageApply`]: the local thread that applies entries.
 pub const APPLY_THREAD: u64 = u64::MAX - 1;
 
-/// What a message is for. The names are etcd's.
+/// The type of a message, named as in etcd.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum MessageType {
-    /// To itself: stand for election.
+    /// Local: starts an election.
     MsgHup,
-    /// To itself: send heartbeats.
+    /// Local: makes the leader send heartbeats.
     MsgBeat,
-    /// Append these entries. Followers pass it on to their leader.
+    /// A proposal to append entries. Followers forward it to the leader.
     MsgProp,
-    /// A leader's entries, to follow the entry named by index and log term.
+    /// The AppendEntries request. `index` and `log_term` identify the preceding entry.
     MsgApp,
-    /// Up to which index they are stored, or that they do not fit.
+    /// The response to `MsgApp`: the last persisted matching index, or a rejection.
     MsgAppResp,
-    /// A candidate asks for a vote.
+    /// The RequestVote request.
     MsgVote,
-    /// The answer.
     MsgVoteResp,
-    /// A leader's snapshot, for a follower that lacks the beginning of the log.
+    /// A leader's snapshot, for a follower that needs compacted entries.
     MsgSnap,
-    /// A leader shows that it leads.
     MsgHeartbeat,
-    /// The answer.
     MsgHeartbeatResp,
-    /// To itself: a message could not be sent.
+    /// Local: reports that a message could not be sent.
     MsgUnreachable,
-    /// To itself: what became of a snapshot.
+    /// Local: reports the result of sending a snapshot.
     MsgSnapStatus,
-    /// To itself: see whether a quorum still answers.
+    /// Local: makes the leader check that a quorum is active.
     MsgCheckQuorum,
-    /// Hand leadership over. Followers pass it on to their leader.
+    /// A leadership transfer request. Followers forward it to the leader.
     MsgTransferLeader,
-    /// A leader tells its successor to stand for election.
+    /// A leader's instruction to the transferee to campaign immediately.
     MsgTimeoutNow,
-    /// From which commit index on may a read be answered? Followers pass it on to their leader.
+    /// A request for the commit index at which a linearizable read may be served. Followers forward
+    /// it to the leader.
     MsgReadIndex,
-    /// The answer.
     MsgReadIndexResp,
-    /// A candidate to be asks whether it would get a vote.
+    /// A pre-candidate's request to check whether it would get a vote.
     MsgPreVote,
-    /// The answer.
     MsgPreVoteResp,
-    /// To storage: store the entries, the snapshot and the hard state (term, vote, commit, when
-    /// term is not 0), then deliver the responses.
+    /// A request to the append thread to persist the entries, snapshot and hard state (term, vote
+    /// and commit, if the term is not 0), then deliver the responses.
     MsgStorageAppend,
-    /// From storage: entries and snapshot are stored.
+    /// The append thread's confirmation that the entries and snapshot are persisted.
     MsgStorageAppendResp,
-    /// To storage: apply the entries, then deliver the responses.
+    /// A request to the apply thread to apply the entries, then deliver the responses.
     MsgStorageApply,
-    /// From storage: the entries are applied.
+    /// The apply thread's confirmation that the entries are applied.
     MsgStorageApplyResp,
-    /// To itself: forget who leads.
+    /// A request to a follower to forget its current leader.
     MsgForgetLeader,
 }
 
-/// What belongs to a message besides its numbers. etcd sends bytes here.
+/// The typed equivalent of the `Context` bytes in an etcd message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Context {
-    /// Nothing.
     #[default]
     None,
-    /// In a request for a vote: the leader wants it so, and its lease does not count.
+    /// In a vote request: a leadership transfer, which overrides the leader's lease.
     Transfer,
-    /// In requests to read and their answers: the number by which the owner knows the request. In
-    /// heartbeats and their answers: how many reads are waiting for a quorum, ever since this
-    /// leader leads.
+    /// In `MsgReadIndex` and its response: the application's request ID. In heartbeats and their
+    /// responses: the total number of reads that this leader has queued for quorum confirmation.
     Read(u64),
 }
 
-/// A message. Which numbers mean something depends on its type; the others are 0.
+/// A Raft message. Fields that its type does not use are 0 or empty.
 #[derive(Clone, Debug)]
 pub struct Message<D: EntryData> {
-    /// What it is for.
     pub kind: MessageType,
-    /// Who sends it.
     pub from: u64,
-    /// Who receives it.
     pub to: u64,
-    /// The sender's term; 0 in messages that belong to no term.
+    /// The sender's term, or 0 in messages without a term.
     pub term: u64,
     /// The term of the entry at `index`.
     pub log_term: u64,
-    /// A place in the log.
+    /// A log index, whose meaning depends on the message type.
     pub index: u64,
-    /// Entries.
     pub entries: Entries<D>,
     /// The sender's commit index.
     pub commit: u64,
-    /// In messages to storage, for whom the node votes.
+    /// The vote to persist, in `MsgStorageAppend`.
     pub vote: u64,
-    /// Whether this is a refusal.
     pub reject: bool,
-    /// In a refusal of entries, where the sender suggests to go on.
+    /// In a rejected `MsgAppResp`, the last index at which the logs could match.
     pub reject_hint: u64,
-    /// What else belongs to it.
     pub context: Context,
-    /// A snapshot.
     pub snapshot: Option<Arc<Snapshot<D>>>,
-    /// In messages to storage, what to deliver when the work is done.
+    /// In storage messages, the responses to deliver once the work is done.
     pub responses: Vec<Message<D>>,
 }
 
 impl MessageType {
-    /// Whether only a node itself, or its storage, may send it.
+    /// Returns whether only the node itself or its storage threads may send this type.
     pub const fn is_local(self) -> bool {
         use MessageType::*;
         matches!(
@@ -137,7 +124,6 @@ impl MessageType {
         )
     }
 
-    /// Whether it answers another message.
     pub const fn is_response(self) -> bool {
         use MessageType::*;
         matches!(
@@ -153,8 +139,8 @@ impl MessageType {
         )
     }
 
-    /// Whether it may be sent only when what it promises is stored: the votes, and the
-    /// acknowledgements of entries.
+    /// Returns whether this type may be sent only after unstable state is persisted: vote responses
+    /// and append responses.
     pub const fn promises(self) -> bool {
         use MessageType::*;
         matches!(self, MsgAppResp | MsgVoteResp | MsgPreVoteResp)
@@ -162,7 +148,7 @@ impl MessageType {
 }
 
 impl<D: EntryData> Message<D> {
-    /// A message of which nothing is known but what it is for.
+    /// Creates a message of type `kind` with all other fields empty.
     pub const fn new(kind: MessageType) -> Self {
         Self {
             kind,
@@ -182,14 +168,14 @@ impl<D: EntryData> Message<D> {
         }
     }
 
-    /// Whether it never crosses the network: from or to the node's storage, or from a node to
-    /// itself.
+    /// Returns whether the message never crosses the network, because it is self-addressed or is
+    /// from or to a storage thread.
     pub const fn is_local(&self) -> bool {
         self.from == self.to || is_storage(self.from) || is_storage(self.to)
     }
 }
 
-/// Whether `id` is not a node, but part of a node's storage.
+/// Returns whether `id` identifies a local storage thread rather than a node.
 pub const fn is_storage(id: u64) -> bool {
     id == APPEND_THREAD || id == APPLY_THREAD
 }

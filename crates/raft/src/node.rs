@@ -1,7 +1,7 @@
-//! A node as its owner handles it.
+//! RawNode: the application's interface to a Raft node.
 //!
-//! Models etcd-io/raft `rawnode.go` RawNode and `bootstrap.go`. Invariant: a node does nothing of
-//! its own accord; it changes only in these methods, and what it wants done is in its `Ready`.
+//! Models etcd-io/raft `rawnode.go` RawNode and `bootstrap.go`. Invariant: a node is passive. It
+//! changes only through these methods and returns all pending work in `Ready`.
 
 use std::collections::vec_deque;
 use std::sync::Arc;
@@ -19,20 +19,19 @@ use super::ready::{Ready, SoftState};
 use super::storage::{HardState, Snapshot, Storage};
 use orrery_sim::Rng;
 
-/// A member of a cluster, with what it has stored. Cloning it is cheap and gives a node that goes
-/// on the same.
+/// A cluster member, including its storage. A clone is cheap and behaves identically.
 #[derive(Clone, Debug)]
 pub struct RawNode<D: EntryData> {
     pub(super) raft: Raft<D>,
-    /// What was in the last `Ready`.
+    /// The soft state as of the last `Ready`.
     soft_state: SoftState,
     hard_state: HardState,
-    /// What the node is told when its owner calls [`RawNode::advance`].
+    /// Messages to step when the application calls [`RawNode::advance`].
     steps_on_advance: Vec<Message<D>>,
 }
 
 impl<D: EntryData> RawNode<D> {
-    /// A node that starts, or starts again, from what is stored.
+    /// Starts or restarts a node from `storage`.
     pub fn new(config: Config, storage: Storage<D>, rng: Rng) -> Result<Self, ConfigError> {
         let raft = Raft::new(config, storage, rng)?;
         Ok(Self {
@@ -43,8 +42,8 @@ impl<D: EntryData> RawNode<D> {
         })
     }
 
-    /// Founds a cluster: every founder starts with the same log, in which each of `peers` is added
-    /// in turn, with what the owner attaches. Only for a node with nothing stored.
+    /// Bootstraps a new cluster. Every initial member starts with the same log, which adds each of
+    /// `peers` in turn with its application context. Panics unless storage is empty.
     pub fn bootstrap(&mut self, peers: Vec<(u64, Option<D>)>) -> Result<(), ChangeError> {
         let raft = &mut self.raft;
         assert_eq!(raft.log.last_index(), 0, "can't bootstrap a nonempty Storage");
@@ -62,15 +61,15 @@ impl<D: EntryData> RawNode<D> {
             .collect();
         raft.log.append(&entries, &mut raft.lines);
         raft.log.committed = count;
-        // They are in force at once, so that the node can stand for election before it has
-        // applied them. Applying them again changes nothing.
+        // The changes take effect immediately, so the node can campaign before the application
+        // applies them. Applying them again is a no-op.
         for change in entries.iter().filter_map(|entry| entry.payload.conf_change()) {
             self.apply_conf_change(&change)?;
         }
         Ok(())
     }
 
-    /// Lets one tick pass.
+    /// Advances the logical clock by one tick.
     pub fn tick(&mut self) {
         if self.raft.halted.is_some() {
             return;
@@ -81,12 +80,12 @@ impl<D: EntryData> RawNode<D> {
         }
     }
 
-    /// Makes the node stand for election, as if its election timeout had passed.
+    /// Starts an election, as if the election timeout had expired.
     pub fn campaign(&mut self) -> Result<(), StepError> {
         self.raft.step(Message::new(MessageType::MsgHup))
     }
 
-    /// Asks for an entry to be appended. A follower passes this on to its leader.
+    /// Proposes appending `data` to the log. A follower forwards the proposal to its leader.
     pub fn propose(&mut self, data: D) -> Result<(), StepError> {
         self.raft.step(Message {
             from: self.raft.config.id,
@@ -95,12 +94,12 @@ impl<D: EntryData> RawNode<D> {
         })
     }
 
-    /// Asks for a change of one member, in the older form.
+    /// Proposes a single-member change in the V1 format.
     pub fn propose_conf_change(&mut self, change: ConfChange<D>) -> Result<(), StepError> {
         self.propose_payload(Payload::ConfChange(Arc::new(change)))
     }
 
-    /// Asks for a change of any number of members.
+    /// Proposes a change of any number of members.
     pub fn propose_conf_change_v2(&mut self, change: ConfChangeV2<D>) -> Result<(), StepError> {
         self.propose_payload(Payload::ConfChangeV2(Some(Arc::new(change))))
     }
@@ -112,9 +111,9 @@ impl<D: EntryData> RawNode<D> {
         })
     }
 
-    /// Puts a change of configuration in force, and gives that configuration. To be called for
-    /// every such entry that is applied, unless the owner rejects it. While a snapshot is pending,
-    /// what is applied is older than its configuration, and changes nothing.
+    /// Applies a configuration change and returns the resulting configuration. Call this for every
+    /// applied configuration entry that the application does not reject. While a snapshot is
+    /// pending, the change predates the snapshot's configuration and is ignored.
     pub fn apply_conf_change(
         &mut self,
         change: &ConfChangeV2<D>,
@@ -122,7 +121,7 @@ impl<D: EntryData> RawNode<D> {
         self.raft.apply_conf_change(change)
     }
 
-    /// Takes in a message from another node, or from the node's own storage.
+    /// Handles a message from another node or from a local storage thread.
     pub fn step(&mut self, message: Message<D>) -> Result<(), StepError> {
         if !is_storage(message.from) {
             if message.kind.is_local() {
@@ -136,8 +135,8 @@ impl<D: EntryData> RawNode<D> {
         self.raft.step(message)
     }
 
-    /// Asks from which commit index on a read may be answered; `request` tells the answers apart,
-    /// which come in [`Ready::read_states`]. There may be none: then nobody leads.
+    /// Requests the commit index at which a read may be served. The response appears in
+    /// [`Ready::read_states`] with the ID `request`. The request is dropped if there is no leader.
     pub fn read_index(&mut self, request: u64) {
         self.step_quietly(Message {
             context: Context::Read(request),
@@ -145,13 +144,13 @@ impl<D: EntryData> RawNode<D> {
         });
     }
 
-    /// Hands leadership over to `to`. A follower passes this on to its leader.
+    /// Requests a leadership transfer to `to`. A follower forwards the request to its leader.
     pub fn transfer_leader(&mut self, to: u64) {
         self.step_quietly(Message { from: to, ..Message::new(MessageType::MsgTransferLeader) });
     }
 
-    /// Makes a follower forget its leader, so that it is free to vote: for when something else
-    /// than silence shows that the leader is gone.
+    /// Makes a follower forget its leader, so it can grant votes immediately. Use this when the
+    /// leader is known to be gone before the election timeout.
     pub fn forget_leader(&mut self) {
         self.step_quietly(Message::new(MessageType::MsgForgetLeader));
     }
@@ -161,7 +160,7 @@ impl<D: EntryData> RawNode<D> {
         self.step_quietly(Message { from: id, ..Message::new(MessageType::MsgUnreachable) });
     }
 
-    /// Reports what became of the snapshot sent to `id`.
+    /// Reports whether the snapshot sent to `id` was delivered.
     pub fn report_snapshot(&mut self, id: u64, succeeded: bool) {
         self.step_quietly(Message {
             from: id,
@@ -170,12 +169,13 @@ impl<D: EntryData> RawNode<D> {
         });
     }
 
-    /// Only proposals are refused, and a node that has halted says so elsewhere.
+    /// Steps a message and discards the error. Only proposals are rejected, and [`RawNode::halted`]
+    /// reports a halt.
     fn step_quietly(&mut self, message: Message<D>) {
         let _ = self.raft.step(message);
     }
 
-    /// Whether there is anything to do.
+    /// Returns whether [`RawNode::ready`] has any work to return.
     pub fn has_ready(&self) -> bool {
         let raft = &self.raft;
         if raft.halted.is_some() {
@@ -191,8 +191,8 @@ impl<D: EntryData> RawNode<D> {
             || !raft.read_states.is_empty()
     }
 
-    /// What there is to do. It must all be done, and then [`RawNode::advance`] called, before
-    /// this is called again; with asynchronous writes, storage answers instead.
+    /// Returns the pending work. The application must finish it and call [`RawNode::advance`]
+    /// before calling this again. With async storage writes, storage responses replace `advance`.
     pub fn ready(&mut self) -> Ready<D> {
         assert!(
             self.steps_on_advance.is_empty(),
@@ -230,7 +230,7 @@ impl<D: EntryData> RawNode<D> {
         ready
     }
 
-    /// Adds what storage is to do to the messages.
+    /// Adds the append and apply requests for the storage threads to `ready.messages`.
     fn ask_storage(&mut self, ready: &mut Ready<D>) {
         if self.raft.needs_storage_append(ready) {
             let append = self.raft.storage_append(ready);
@@ -242,8 +242,8 @@ impl<D: EntryData> RawNode<D> {
         }
     }
 
-    /// Adds what may be sent once the owner has stored everything to the messages, and remembers
-    /// what the node is to be told when the owner has done it all.
+    /// Adds the messages that wait for persistence to `ready.messages`, and queues the
+    /// self-addressed ones for [`RawNode::advance`].
     fn ask_owner(&mut self, ready: &mut Ready<D>) {
         let raft = &mut self.raft;
         let own = raft.config.id;
@@ -263,12 +263,13 @@ impl<D: EntryData> RawNode<D> {
         }
     }
 
-    /// What is committed may be applied before it is stored here, if storing comes first anyway.
+    /// Returns whether committed entries may be returned before they are persisted locally. This is
+    /// safe with synchronous writes, where persisting precedes applying.
     const fn applies_unstable(&self) -> bool {
         !self.raft.config.async_storage_writes
     }
 
-    /// Says that everything in the last [`Ready`] is done.
+    /// Notifies the node that the last [`Ready`] has been fully processed.
     pub fn advance(&mut self) {
         assert!(
             !self.raft.config.async_storage_writes,
@@ -281,46 +282,45 @@ impl<D: EntryData> RawNode<D> {
         self.steps_on_advance = steps;
     }
 
-    /// What is stored. All that survives a stop: a node starts again from this.
+    /// Returns the persisted state, which is all that survives a restart.
     pub const fn storage(&self) -> &Storage<D> {
         &self.raft.log.storage
     }
 
-    /// What is stored, for the owner to store what a [`Ready`] asks for.
+    /// Returns the storage, for the application to persist a [`Ready`].
     pub const fn storage_mut(&mut self) -> &mut Storage<D> {
         &mut self.raft.log.storage
     }
 
-    /// Stops the node, and leaves what is stored.
+    /// Stops the node and returns its persisted state.
     pub fn into_storage(self) -> Storage<D> {
         self.raft.log.storage
     }
 
-    /// Sets what is sent to a follower that lacks the beginning of the log: by default the stored
-    /// snapshot, else a newer one the owner has at hand, or nothing while it is making one.
+    /// Sets the snapshot sent to followers that need compacted entries. The default is the stored
+    /// snapshot; the application may offer a newer one, or none while it is creating one.
     pub fn set_snapshot_source(&mut self, source: SnapshotSource<D>) {
         self.raft.log.snapshot_source = source;
     }
 
-    /// The snapshot that would be sent now.
+    /// Returns the snapshot that would be sent now.
     pub fn snapshot(&self) -> Option<Arc<Snapshot<D>>> {
         self.raft.log.snapshot().ok()
     }
 
-    /// Sets in how many ticks without a leader the node stands for election. It draws a number of
-    /// its own again when its role or term changes.
+    /// Overrides the election timeout, in ticks, until the role or term changes.
     pub fn set_randomized_election_timeout(&mut self, ticks: u64) {
         self.raft.randomized_election_timeout = ticks.max(1);
     }
 
-    /// Lets a node that does not lead wait for its leader anew, for so many ticks.
+    /// Restarts a non-leader's election timer with a timeout of `ticks`.
     pub fn restart_election_timer(&mut self, ticks: u64) {
         self.raft.election_elapsed = 0;
         self.set_randomized_election_timeout(ticks);
     }
 
-    /// Goes on with the timeouts, checks and limits of `config`. What has been waited counts, in
-    /// ticks.
+    /// Adopts the election timeout, CheckQuorum, PreVote and message size settings of `config`.
+    /// Elapsed ticks are preserved.
     pub fn tune(&mut self, config: &Config) {
         let raft = &mut self.raft;
         raft.config.election_tick = config.election_tick;
@@ -331,12 +331,11 @@ impl<D: EntryData> RawNode<D> {
         raft.draw_election_timeout();
     }
 
-    /// Sets how much the node says.
     pub fn set_log_level(&mut self, level: Level) {
         self.raft.lines.set_level(level);
     }
 
-    /// Takes what the node has said.
+    /// Drains the node's buffered log lines.
     pub fn drain_lines(&mut self) -> vec_deque::Drain<'_, Line> {
         self.raft.lines.drain()
     }

@@ -1,73 +1,69 @@
-//! What a leader knows of one follower.
+//! Progress: a leader's replication state for one follower.
 //!
-//! Models etcd-io/raft `tracker/progress.go`. Invariant: match < next; in `Snapshot`, next is one
-//! past the snapshot that is under way.
+//! Models etcd-io/raft `tracker/progress.go`. Invariant: match < next, and in `Snapshot`, next is
+//! one past the pending snapshot.
 
 use std::fmt;
 
 use super::inflights::Inflights;
 use super::tracker::Limits;
 
-/// How a leader sends to a follower.
+/// The mode in which a leader replicates to a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ProgressState {
-    /// One message at a time, to find out where the follower's log ends.
+    /// One message at a time, to find the follower's last matching index.
     #[default]
     Probe,
-    /// As fast as the window allows, on the assumption that all arrives.
+    /// Optimistic pipelining, limited by the in-flight window.
     Replicate,
-    /// Not at all, until the follower has a snapshot.
+    /// Paused until the follower has received a snapshot.
     Snapshot,
 }
 
-/// What a leader knows of one follower, and of itself. Other roles keep one too, and ignore it.
+/// A leader's replication state for one member, including itself. Other roles keep it but ignore
+/// it.
 #[derive(Clone, Debug)]
 pub struct Progress {
-    /// Up to where the follower's log is known to equal the leader's.
+    /// The highest index at which the follower's log is known to match the leader's.
     pub matched: u64,
-    /// The next index to send. What lies between is in flight.
+    /// The next index to send. Entries between `matched` and `next` are in flight.
     pub next: u64,
     /// The highest commit index sent.
     pub sent_commit: u64,
-    /// How the leader sends.
     pub state: ProgressState,
-    /// The index of the snapshot under way; 0 when there is none.
+    /// The index of the snapshot in flight, or 0.
     pub pending_snapshot: u64,
-    /// Whether the follower was heard from since the last check of the quorum.
+    /// True if the follower has responded since the last quorum check.
     pub recent_active: bool,
-    /// Whether sending pauses until the next answer to a heartbeat.
+    /// True if `MsgApp` is throttled until the follower next responds.
     pub flow_paused: bool,
-    /// The append messages in flight.
     pub inflights: Inflights,
-    /// Whether it is a learner.
     pub is_learner: bool,
 }
 
-/// A progress as it is shown: everything in it but the messages in flight, which are counted.
+/// A read-only summary of a follower's progress, with in-flight messages reduced to a count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ProgressView {
-    /// How the leader sends.
     pub state: ProgressState,
-    /// Up to where the follower's log is known to equal the leader's.
+    /// The highest index at which the follower's log is known to match the leader's.
     pub matched: u64,
     /// The next index to send.
     pub next: u64,
-    /// Whether it is a learner.
     pub is_learner: bool,
-    /// Whether sending pauses.
+    /// True if replication is throttled or waiting for a snapshot.
     pub paused: bool,
-    /// The index of the snapshot under way; 0 when there is none.
+    /// The index of the snapshot in flight, or 0.
     pub pending_snapshot: u64,
-    /// Whether the follower was heard from since the last check of the quorum.
+    /// True if the follower has responded since the last quorum check.
     pub recent_active: bool,
-    /// How many append messages are in flight.
+    /// The number of append messages in flight.
     pub inflight: u64,
-    /// Whether no more may be.
+    /// True if the in-flight window is full.
     pub inflight_full: bool,
 }
 
 impl Progress {
-    /// Nothing known; sending starts at `next`.
+    /// Creates a progress that starts probing at `next`.
     pub const fn new(next: u64, limits: Limits) -> Self {
         Self {
             matched: 0,
@@ -82,10 +78,9 @@ impl Progress {
         }
     }
 
-    /// Sends one message at a time, from what is known to be there, or from the snapshot under way
-    /// if that was reported to have arrived.
+    /// Switches to probing after `matched`, or after the pending snapshot if it was delivered.
     pub fn become_probe(&mut self) {
-        // When the snapshot failed, its index was cleared before.
+        // If the snapshot failed, the caller has already cleared `pending_snapshot`.
         let arrived = match self.state {
             ProgressState::Snapshot => self.pending_snapshot,
             _ => 0,
@@ -95,13 +90,13 @@ impl Progress {
         self.sent_commit = self.sent_commit.min(self.next - 1);
     }
 
-    /// Sends as fast as the window allows.
+    /// Switches to pipelined replication after `matched`.
     pub fn become_replicate(&mut self) {
         self.reset_state(ProgressState::Replicate);
         self.next = self.matched + 1;
     }
 
-    /// Waits until the follower has the snapshot at `index`.
+    /// Pauses replication until the follower has the snapshot at `index`.
     pub fn become_snapshot(&mut self, index: u64) {
         self.reset_state(ProgressState::Snapshot);
         self.pending_snapshot = index;
@@ -116,7 +111,7 @@ impl Progress {
         self.inflights.clear();
     }
 
-    /// Notes that an append message was sent with `entries` entries of `bytes` of payload.
+    /// Records that a `MsgApp` was sent with `entries` entries and `bytes` of payload.
     pub fn on_sent_entries(&mut self, entries: u64, bytes: u64) {
         match self.state {
             ProgressState::Replicate => {
@@ -124,22 +119,23 @@ impl Progress {
                     self.next += entries;
                     self.inflights.add(self.next - 1, bytes);
                 }
-                // A message into a full window is a probe, and probes are one at a time.
+                // A message sent while the window is full is a probe, and probes go one at a time.
                 self.flow_paused = self.inflights.is_full();
             }
             ProgressState::Probe => self.flow_paused |= entries > 0,
             ProgressState::Snapshot => {
-                unreachable!("nothing is sent while a snapshot is under way")
+                unreachable!("sent entries while a snapshot is pending")
             }
         }
     }
 
-    /// Whether sending the commit index `commit` can tell the follower something new.
+    /// Returns whether sending `commit` could advance the follower's commit index.
     pub const fn can_bump_commit(&self, commit: u64) -> bool {
         commit > self.sent_commit && self.sent_commit < self.next - 1
     }
 
-    /// Takes in that the follower has everything up to `index`. Says whether that is news.
+    /// Records that the follower's log matches up to `index`. Returns false if the acknowledgment
+    /// is stale.
     pub fn maybe_update(&mut self, index: u64) -> bool {
         if index <= self.matched {
             return false;
@@ -150,8 +146,9 @@ impl Progress {
         true
     }
 
-    /// Takes in that the follower refused what followed `rejected`, and that what follows `hint`
-    /// may be better. Says whether that is news: refusals arrive late, twice and out of order.
+    /// Lowers `next` after the follower rejected the entries following `rejected` and suggested
+    /// `hint`. Returns false if the rejection is stale, since rejections can be delayed, duplicated
+    /// or reordered.
     pub fn maybe_decrease(&mut self, rejected: u64, hint: u64) -> bool {
         match self.state {
             ProgressState::Replicate if rejected <= self.matched => return false,
@@ -163,17 +160,15 @@ impl Progress {
                 self.flow_paused = false;
             }
         }
-        // The commit index sent with what was refused was not taken in either.
+        // The commit index in the rejected message was not accepted either.
         self.sent_commit = self.sent_commit.min(self.next - 1);
         true
     }
 
-    /// Whether sending entries pauses.
     pub const fn is_paused(&self) -> bool {
         self.flow_paused || matches!(self.state, ProgressState::Snapshot)
     }
 
-    /// This as it is shown.
     pub fn view(&self) -> ProgressView {
         ProgressView {
             state: self.state,

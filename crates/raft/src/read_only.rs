@@ -1,52 +1,51 @@
-//! Reads that wait until a quorum has confirmed that the leader still leads.
+//! ReadIndex: linearizable reads that wait for a quorum to confirm leadership.
 //!
-//! Models etcd-io/raft v3.7 `read_only.go`. Invariant: reads are numbered in the order in which
-//! they arrive, and a quorum that confirms one confirms all before it.
+//! Models etcd-io/raft v3.7 `read_only.go`. Invariant: reads are numbered in arrival order, and
+//! confirming one read confirms all earlier ones.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use super::message::Context;
 use super::quorum::JointConfig;
 
-/// How a leader makes sure that it still leads before it answers a read.
+/// The way a leader confirms its leadership before serving a read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ReadOnlyOption {
-    /// It asks a quorum.
+    /// A round of heartbeats acknowledged by a quorum.
     #[default]
     Safe,
-    /// It relies on its lease: as long as a quorum heard from it, nobody else was elected. Safe
-    /// only while clocks run at about the same pace.
+    /// The leader lease: no other leader can be elected while a quorum is active. Safe only if
+    /// clock drift is bounded.
     LeaseBased,
 }
 
-/// The answer to a read: it may be served as soon as the log is applied up to `index`.
+/// The response to a read request. The read may be served once the log is applied up to `index`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ReadState {
-    /// The index.
     pub index: u64,
-    /// The number by which the owner knows the read.
+    /// The application's request ID.
     pub request: u64,
 }
 
-/// A read, and the commit index when it arrived.
+/// A read request waiting for confirmation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PendingRead {
-    /// Who asked; 0 or the leader itself for its owner.
+    /// The requesting node. Local requests have 0 or the leader's own ID.
     pub from: u64,
-    /// The number by which the owner knows it.
+    /// The application's request ID.
     pub request: u64,
-    /// The commit index.
+    /// The commit index when the request arrived.
     pub index: u64,
 }
 
-/// The reads of one leader in one term.
+/// The read requests of one leader in one term.
 #[derive(Clone, Debug)]
 pub(super) struct ReadOnly {
     pub option: ReadOnlyOption,
-    /// Up to which read each voter has confirmed.
+    /// The highest read position acknowledged by each node.
     acks: BTreeMap<u64, u64>,
     unconfirmed: VecDeque<PendingRead>,
-    /// How many were confirmed and are no longer in `unconfirmed`.
+    /// The number of reads confirmed and removed from `unconfirmed`.
     confirmed: u64,
 }
 
@@ -59,7 +58,7 @@ impl ReadOnly {
         self.unconfirmed.push_back(read);
     }
 
-    /// Takes in that `from` has confirmed the reads that `context` stands for.
+    /// Records that `from` has acknowledged all reads up to the position in `context`.
     pub fn receive_ack(&mut self, from: u64, context: Context) {
         if let Context::Read(position) = context {
             let ack = self.acks.entry(from).or_default();
@@ -67,7 +66,7 @@ impl ReadOnly {
         }
     }
 
-    /// Takes out the reads that a quorum has confirmed.
+    /// Removes and returns the reads that a quorum has confirmed.
     pub fn advance(&mut self, voters: &JointConfig) -> Vec<PendingRead> {
         let position = voters.committed_index(|id| self.acks.get(&id).copied());
         let news = position.saturating_sub(self.confirmed);
@@ -76,7 +75,7 @@ impl ReadOnly {
         self.unconfirmed.drain(..news as usize).collect()
     }
 
-    /// What a heartbeat carries to have all waiting reads confirmed.
+    /// Returns the heartbeat context that confirms all waiting reads.
     pub fn heartbeat_context(&self) -> Context {
         match self.unconfirmed.len() as u64 {
             0 => Context::None,
@@ -84,7 +83,7 @@ impl ReadOnly {
         }
     }
 
-    /// The reads that wait.
+    /// Iterates over the unconfirmed reads.
     pub fn waiting(&self) -> impl Iterator<Item = &PendingRead> {
         self.unconfirmed.iter()
     }

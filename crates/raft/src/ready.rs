@@ -1,8 +1,8 @@
-//! What a node wants done: stored, applied, sent.
+//! Ready: the state to persist, the entries to apply and the messages to send.
 //!
 //! Models etcd-io/raft `node.go` Ready and `rawnode.go` newStorageAppendMsg, newStorageApplyMsg.
-//! Invariant: a message in here that promises something does so for what is stored before it is
-//! sent.
+//! Invariant: a vote or acknowledgment in a `Ready` covers only state that is persisted before it
+//! is sent.
 
 use std::sync::Arc;
 
@@ -12,39 +12,38 @@ use super::message::{APPEND_THREAD, APPLY_THREAD, Message, MessageType};
 use super::read_only::ReadState;
 use super::storage::{HardState, Snapshot};
 
-/// Who leads and what the node is. Need not be stored.
+/// Volatile state that need not be persisted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SoftState {
-    /// Who leads; 0 when that is not known.
+    /// The leader's ID, or 0 if it is unknown.
     pub lead: u64,
-    /// What the node is.
     pub role: Role,
 }
 
-/// What a node wants done.
+/// A batch of work for the application.
 #[derive(Clone, Debug)]
 pub struct Ready<D: EntryData> {
-    /// Leader and role, when they have changed.
+    /// The leader and role, if they changed.
     pub soft_state: Option<SoftState>,
-    /// Term, vote and commit index to be stored, when they have changed.
+    /// The term, vote and commit index to persist, if they changed.
     pub hard_state: Option<HardState>,
-    /// Answers to reads.
+    /// Responses to read requests.
     pub read_states: Vec<ReadState>,
-    /// Entries to be stored.
+    /// Entries to persist.
     pub entries: Entries<D>,
-    /// A snapshot to be stored, and to replace the owner's machine.
+    /// A snapshot to persist and restore the state machine from.
     pub snapshot: Option<Arc<Snapshot<D>>>,
-    /// Entries to be applied. Those of them that are not stored are in `entries`.
+    /// Entries to apply. Any that are not yet persisted are also in `entries`.
     pub committed_entries: Entries<D>,
-    /// Messages to be sent, after hard state, entries and snapshot are stored. With asynchronous
-    /// writes, to be sent at once, the storage's own among them.
+    /// Messages to send after the hard state, entries and snapshot are persisted. With async
+    /// storage writes, they include the storage messages and can be sent immediately.
     pub messages: Vec<Message<D>>,
-    /// Whether storing must be durable. A commit index alone need not be: it is found out again.
+    /// True if the write must be synced to disk. A commit index alone need not be, since it can be
+    /// recovered.
     pub must_sync: bool,
 }
 
 impl<D: EntryData> Ready<D> {
-    /// Whether there is nothing to do.
     pub fn is_empty(&self) -> bool {
         self.soft_state.is_none()
             && self.hard_state.is_none()
@@ -57,7 +56,7 @@ impl<D: EntryData> Ready<D> {
 }
 
 impl<D: EntryData> Raft<D> {
-    /// Whether storage must be asked for something, or answers wait for what it is doing.
+    /// Returns whether there is state to persist, or responses are waiting for earlier writes.
     pub(super) fn needs_storage_append(&self, ready: &Ready<D>) -> bool {
         !ready.entries.is_empty()
             || ready.hard_state.is_some()
@@ -65,14 +64,15 @@ impl<D: EntryData> Raft<D> {
             || !self.msgs_after_append.is_empty()
     }
 
-    /// Whether the node must hear when all it has handed out is stored.
+    /// Returns whether the node must be notified once its unstable entries and snapshot are
+    /// persisted.
     pub(super) fn needs_storage_append_response(&self, ready: &Ready<D>) -> bool {
         !self.log.unstable.is_empty() || ready.snapshot.is_some()
     }
 
-    /// What storage is asked to store, and to deliver afterwards. The node's own acknowledgements
-    /// come before the news that entries are stored: they are dealt with faster while the entries
-    /// are still in memory.
+    /// Builds the `MsgStorageAppend` for `ready`. Self-acknowledgments precede the
+    /// `MsgStorageAppendResp`, because they are handled faster while the entries are still in the
+    /// unstable log.
     pub(super) fn storage_append(&mut self, ready: &Ready<D>) -> Message<D> {
         let mut responses = std::mem::take(&mut self.msgs_after_append);
         if self.needs_storage_append_response(ready) {
@@ -92,12 +92,12 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// The news that all handed out so far is stored.
+    /// Builds the `MsgStorageAppendResp` that confirms all writes requested so far.
     ///
-    /// It names the last entry of the log, and the term in which this is said, even when there are
-    /// no new entries. If the term has changed when it arrives, a write under way may put other
-    /// entries in the place of these, and it is ignored. A new term is a new hard state to store,
-    /// so that there is always another such message that is not.
+    /// It carries the current term and the last log entry, even if `ready` has no new entries. If
+    /// the term has changed by the time it arrives, it is ignored, because an in-progress write may
+    /// overwrite those entries. A new term changes the hard state, so a response with the new term
+    /// always follows.
     pub(super) fn storage_append_response(&self, ready: &Ready<D>) -> Message<D> {
         let mut message = Message {
             from: APPEND_THREAD,
@@ -114,7 +114,7 @@ impl<D: EntryData> Raft<D> {
         message
     }
 
-    /// What is asked to be applied.
+    /// Builds the `MsgStorageApply` for `entries`.
     pub(super) fn storage_apply(&self, entries: &Entries<D>) -> Message<D> {
         Message {
             from: self.config.id,
@@ -125,7 +125,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// The news that entries were applied. It belongs to no term.
+    /// Builds the `MsgStorageApplyResp` for `entries`. It has no term.
     pub(super) fn storage_apply_response(&self, entries: &Entries<D>) -> Message<D> {
         Message {
             from: APPLY_THREAD,

@@ -1,8 +1,8 @@
-//! How a node takes in a configuration: by applying a change, or with a snapshot.
+//! Membership changes: switching configuration by applying a change or restoring a snapshot.
 //!
 //! Models etcd-io/raft `raft.go` applyConfChange, switchToConfig, handleSnapshot, restore.
-//! Invariant: a configuration is in force from the moment it is applied; a snapshot replaces the
-//! log only if the log does not contain it.
+//! Invariant: a configuration takes effect when it is applied, and a snapshot replaces the log only
+//! if the log lacks its last entry.
 
 use std::sync::Arc;
 
@@ -15,10 +15,10 @@ use super::storage::Snapshot;
 use super::tracker::{Config, ProgressMap, Tracker};
 
 impl<D: EntryData> Raft<D> {
-    /// Puts the configuration in force that results from `change`.
+    /// Applies `change` and returns the resulting configuration.
     ///
-    /// Not while a snapshot waits to be stored: its configuration is in force already, and what is
-    /// being applied is older. etcd would change it back.
+    /// Does nothing while a snapshot is pending, because the snapshot's newer configuration is
+    /// already active. etcd would revert it.
     pub fn apply_conf_change(
         &mut self,
         change: &ConfChangeV2<D>,
@@ -42,8 +42,8 @@ impl<D: EntryData> Raft<D> {
         Ok(self.switch_to_config(config, progress))
     }
 
-    /// Puts a configuration in force. A leader goes on from there: what waits may be committed
-    /// now, and new members are sent what they lack.
+    /// Activates a configuration. A leader then commits what the new quorum allows and sends new
+    /// members their missing entries.
     pub fn switch_to_config(&mut self, config: Config, progress: ProgressMap) -> ConfState {
         self.tracker.switch_to(self.config.id, config, progress);
         let config = Arc::clone(&self.tracker.config);
@@ -73,7 +73,7 @@ impl<D: EntryData> Raft<D> {
         conf_state
     }
 
-    /// Takes in a leader's snapshot, and tells it from where to go on.
+    /// Handles a leader's snapshot and responds with the index to continue from.
     pub fn on_snapshot(&mut self, message: &Message<D>) {
         let Some(snapshot) = &message.snapshot else {
             return self.acknowledge(message.from, self.log.committed);
@@ -91,7 +91,8 @@ impl<D: EntryData> Raft<D> {
         self.acknowledge(message.from, index);
     }
 
-    /// Replaces log and configuration by a snapshot, unless that is old or the log contains it.
+    /// Replaces the log and configuration with `snapshot`, and returns whether it did. Stale
+    /// snapshots and those already covered by the log are not restored.
     fn restore(&mut self, snapshot: &Arc<Snapshot<D>>) -> bool {
         if snapshot.last.index <= self.log.committed {
             return false;
@@ -119,7 +120,7 @@ impl<D: EntryData> Raft<D> {
         let last = self.log.last_id();
         self.tracker = Tracker::new(self.tracker.limits);
         let restored = restore(&snapshot.conf_state, self.tracker.limits, last.index);
-        let (config, progress) = restored.expect("a snapshot's configuration was in force");
+        let (config, progress) = restored.expect("a snapshot's configuration is valid");
         self.switch_to_config(config, progress);
         self.lines.say(Store::Restored {
             commit: self.log.committed,

@@ -1,8 +1,9 @@
-//! How a leader brings its log to its followers.
+//! Log replication from the leader to its followers.
 //!
 //! Models etcd-io/raft `raft.go` maybeSendAppend, maybeSendSnapshot, bcastAppend, bcastHeartbeat,
-//! maybeCommit and the answers to them in stepLeader. Invariant: what is sent to a follower stays
-//! within its window, and a follower is never left without a message that will be answered.
+//! maybeCommit and the response handling in stepLeader. Invariant: messages to a follower stay
+//! within its in-flight window, and a follower always eventually gets a message that prompts a
+//! response.
 
 use std::sync::Arc;
 
@@ -14,13 +15,13 @@ use super::progress::{Progress, ProgressState};
 use super::storage::StorageError;
 
 impl<D: EntryData> Raft<D> {
-    /// The progress of a member.
+    /// Returns the progress of member `id`. Panics if it is not a member.
     pub fn progress_mut(&mut self, id: u64) -> &mut Progress {
         let progress = self.tracker.progress.get_mut(&id);
         progress.expect("every member's progress is tracked")
     }
 
-    /// Sends everyone what they lack, or at least the commit index.
+    /// Sends each peer its missing entries, or at least the commit index.
     pub fn broadcast_append(&mut self) {
         let peers = Arc::clone(&self.tracker.peers);
         for &to in peers.iter() {
@@ -28,7 +29,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Sends everyone what they lack, and those who lack nothing nothing.
+    /// Sends each peer its missing entries, skipping peers that are up to date.
     pub fn broadcast_missing(&mut self) {
         let peers = Arc::clone(&self.tracker.peers);
         for &to in peers.iter() {
@@ -36,13 +37,13 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Shows everyone that this node leads.
+    /// Sends a heartbeat to each peer.
     pub fn broadcast_heartbeat(&mut self) {
         let context = self.read_only.heartbeat_context();
         let peers = Arc::clone(&self.tracker.peers);
         for &to in peers.iter() {
-            // A follower that does not have all that is committed must not take the rest of its
-            // log for committed.
+            // The commit index is capped at `matched`, because the follower's later entries may
+            // differ from the leader's.
             let committed = self.log.committed;
             let progress = self.progress_mut(to);
             let commit = progress.matched.min(committed);
@@ -51,13 +52,14 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Sends `to` what it lacks, or at least the commit index.
+    /// Sends `to` its missing entries, or at least the commit index.
     pub fn send_append(&mut self, to: u64) {
         self.maybe_send_append(to, true);
     }
 
-    /// Sends `to` what it lacks, as far as it may be sent. A message without entries, which tells
-    /// no more than the commit index, only `if_empty`. Says whether a message was sent.
+    /// Sends `to` its missing entries, subject to flow control, and returns whether a message was
+    /// sent. An empty message, which only carries the commit index, is sent only if `send_if_empty`
+    /// is set.
     fn maybe_send_append(&mut self, to: u64, if_empty: bool) -> bool {
         let progress = &self.tracker.progress[&to];
         if progress.is_paused() {
@@ -71,7 +73,7 @@ impl<D: EntryData> Raft<D> {
         let entries = if is_open {
             self.log.entries_from(next, self.config.size_per_msg_max)
         } else {
-            // An empty message is answered too, and shows whether those before it arrived.
+            // The response to an empty message reveals whether the earlier ones arrived.
             Ok(Entries::new())
         };
         if !if_empty && entries.as_ref().map_or(true, |entries| entries.is_empty()) {
@@ -107,7 +109,7 @@ impl<D: EntryData> Raft<D> {
                 self.lines.say(Replication::SnapshotUnavailable { to });
                 return false;
             }
-            Err(error) => unreachable!("a snapshot is there or not: {error}"),
+            Err(error) => unreachable!("unexpected snapshot error: {error}"),
         };
         assert_ne!(snapshot.last.index, 0, "need non-empty snapshot");
         self.lines.say(Replication::SentSnapshot {
@@ -125,12 +127,12 @@ impl<D: EntryData> Raft<D> {
         true
     }
 
-    /// Commits what a quorum has. Says whether that is news.
+    /// Advances the commit index to what a quorum has acknowledged. Returns whether it changed.
     pub fn maybe_commit(&mut self) -> bool {
         self.log.maybe_commit(EntryId { term: self.term, index: self.tracker.committed() })
     }
 
-    /// A follower has stored entries, or refused them. Also a leader answers itself.
+    /// Handles a `MsgAppResp` from a follower or from the leader itself.
     pub fn on_append_response(&mut self, message: &Message<D>) {
         self.progress_mut(message.from).recent_active = true;
         if message.reject {
@@ -140,9 +142,9 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    /// Goes back to where the logs can still be equal. The follower names its last entry that may
-    /// be in both. If its term is above that of the leader's entry there, so are the terms of all
-    /// entries that follow; if below, the leader can skip its own entries above that term.
+    /// Backs up to the last index at which the logs could match. The follower's hint names its last
+    /// entry that could match. The leader also skips its own entries with a term above the hint's,
+    /// since the follower's terms up to that index are no higher.
     fn on_append_refused(&mut self, message: &Message<D>) {
         let from = message.from;
         let hint = EntryId { term: message.log_term, index: message.reject_hint };
@@ -167,7 +169,7 @@ impl<D: EntryData> Raft<D> {
         let first_index = self.log.first_index();
         let progress = self.progress_mut(from);
         let is_news = progress.maybe_update(message.index);
-        // Without news this still ends the probing of a follower that has everything.
+        // Even a stale acknowledgment ends probing if it equals the matched index.
         let ends_probe =
             progress.matched == message.index && progress.state == ProgressState::Probe;
         if !is_news && !ends_probe {
@@ -175,7 +177,7 @@ impl<D: EntryData> Raft<D> {
         }
         match progress.state {
             ProgressState::Probe => progress.become_replicate(),
-            // Which snapshot it was does not matter, if the log continues it.
+            // Replication can resume from the log, whichever snapshot the follower applied.
             ProgressState::Snapshot if progress.matched + 1 >= first_index => {
                 let shown = progress.view();
                 progress.become_probe();
@@ -190,15 +192,15 @@ impl<D: EntryData> Raft<D> {
             self.release_pending_reads();
             self.broadcast_append();
         } else if is_other && self.tracker.progress[&from].can_bump_commit(self.log.committed) {
-            // The next heartbeat would tell it too, but later.
+            // This delivers the commit index sooner than the next heartbeat would.
             self.send_append(from);
         }
-        // Several messages may fit into the window now.
+        // The window may now have capacity for several messages.
         while is_other && self.maybe_send_append(from, false) {}
         self.go_on_with_transfer(from);
     }
 
-    /// The owner reports what became of a snapshot.
+    /// Handles the application's report of whether a snapshot was delivered.
     pub fn on_snapshot_status(&mut self, message: &Message<D>) {
         let to = message.from;
         let progress = self.progress_mut(to);
@@ -206,13 +208,13 @@ impl<D: EntryData> Raft<D> {
             return;
         }
         if message.reject {
-            // It never arrived: do not probe from where it ends.
+            // The snapshot never arrived, so probing must not start after it.
             progress.pending_snapshot = 0;
         }
         progress.become_probe();
         let shown = progress.view();
-        // After a success, the follower's own answer starts the flow; after a failure, the answer
-        // to a heartbeat.
+        // Replication resumes on the follower's `MsgAppResp` after a success, or on a heartbeat
+        // response after a failure.
         progress.flow_paused = true;
         self.lines.say(Replication::SnapshotReported {
             succeeded: !message.reject,
@@ -221,7 +223,8 @@ impl<D: EntryData> Raft<D> {
         });
     }
 
-    /// The owner reports that a message could not be sent: what was in flight is likely lost.
+    /// Handles a report that `to` is unreachable. In-flight messages are probably lost, so the
+    /// leader falls back to probing.
     pub fn on_unreachable(&mut self, to: u64) {
         let progress = self.progress_mut(to);
         if progress.state == ProgressState::Replicate {

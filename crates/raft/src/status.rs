@@ -1,7 +1,7 @@
-//! What a viewer may ask a node.
+//! Status: read-only accessors for a node's state.
 //!
-//! Models etcd-io/raft `status.go`, and more: everything the page shows of a node. Invariant:
-//! asking changes nothing.
+//! Models etcd-io/raft `status.go`, extended with everything the page displays about a node.
+//! Invariant: these methods have no side effects.
 
 use super::confchange::ConfState;
 use super::config::Config;
@@ -16,146 +16,141 @@ use super::tracker;
 use orrery_sim::Fingerprint;
 
 impl<D: EntryData> RawNode<D> {
-    /// Who the node is.
     pub const fn id(&self) -> u64 {
         self.raft.config.id
     }
 
-    /// How it is set up.
     pub const fn config(&self) -> &Config {
         &self.raft.config
     }
 
-    /// What it is in its term.
     pub const fn role(&self) -> Role {
         self.raft.role
     }
 
-    /// Its term.
     pub const fn term(&self) -> u64 {
         self.raft.term
     }
 
-    /// For whom it voted in its term; 0 for nobody.
+    /// Returns the node voted for in the current term, or 0.
     pub const fn vote(&self) -> u64 {
         self.raft.vote
     }
 
-    /// Who leads; 0 when it does not know.
+    /// Returns the leader's ID, or 0 if it is unknown.
     pub const fn leader(&self) -> u64 {
         self.raft.lead
     }
 
-    /// Term, vote and commit index.
+    /// Returns the current term, vote and commit index.
     pub const fn hard_state(&self) -> HardState {
         self.raft.hard_state()
     }
 
-    /// Up to where it knows the log to be committed.
     pub const fn commit_index(&self) -> u64 {
         self.raft.log.committed
     }
 
-    /// Up to where its owner has applied the log.
+    /// Returns the highest index that the application has applied.
     pub const fn applied_index(&self) -> u64 {
         self.raft.log.applied()
     }
 
-    /// Up to where it has handed the log out to be applied.
+    /// Returns the highest index passed to the application for applying.
     pub const fn applying_index(&self) -> u64 {
         self.raft.log.applying()
     }
 
-    /// The first index it can read.
+    /// Returns the first readable log index.
     pub fn first_index(&self) -> u64 {
         self.raft.log.first_index()
     }
 
-    /// The last index of its log.
     pub fn last_index(&self) -> u64 {
         self.raft.log.last_index()
     }
 
-    /// The last entry of its log.
+    /// Returns the term and index of the last log entry.
     pub fn last_id(&self) -> EntryId {
         self.raft.log.last_id()
     }
 
-    /// Up to where its log is known to be stored.
+    /// Returns the highest index known to be persisted.
     pub fn stable_index(&self) -> u64 {
         self.raft.log.unstable.offset() - 1
     }
 
-    /// All limits of its log.
+    /// Returns the log's indexes and offsets.
     pub fn log_view(&self) -> LogView {
         self.raft.log.view()
     }
 
-    /// The term of the entry at `index`, also of the one before the first, if that is known.
+    /// Returns the term of the entry at `index`, if known. `index` may be `first_index() - 1`.
     pub fn term_at(&self, index: u64) -> Option<u64> {
         self.raft.log.term(index).ok()
     }
 
-    /// The entry at `index`, if it can be read.
+    /// Returns the entry at `index`, if it is available.
     pub fn entry(&self, index: u64) -> Option<&Entry<D>> {
         self.raft.log.entry(index)
     }
 
-    /// The entries from `from` up to and not including `to` that can be read, in order.
+    /// Iterates over the available entries in `from..to`.
     pub fn entries(&self, from: u64, to: u64) -> impl Iterator<Item = &Entry<D>> {
         self.raft.log.range(from, to)
     }
 
-    /// How many ticks it has not heard from a leader; how many a leader has not checked its
-    /// quorum.
+    /// Returns the ticks since the election timer was reset or, on a leader, since the last quorum
+    /// check.
     pub const fn election_elapsed(&self) -> u64 {
         self.raft.election_elapsed
     }
 
-    /// In how many ticks without a leader it stands for election.
+    /// Returns the current election timeout in ticks.
     pub const fn randomized_election_timeout(&self) -> u64 {
         self.raft.randomized_election_timeout
     }
 
-    /// How many ticks a leader has sent no heartbeat.
+    /// Returns the ticks since the leader's last periodic heartbeat.
     pub const fn heartbeat_elapsed(&self) -> u64 {
         self.raft.heartbeat_elapsed
     }
 
-    /// Who has voted how in the election it stands for.
+    /// Iterates over the votes received in the current campaign, as `(voter, granted)`.
     pub fn votes(&self) -> impl Iterator<Item = (u64, bool)> {
         self.raft.tracker.votes.iter().map(|(&id, &vote)| (id, vote))
     }
 
-    /// What it knows of each member. Means something only while it leads.
+    /// Iterates over each member's progress. Meaningful only on a leader.
     pub fn progress(&self) -> impl Iterator<Item = (u64, ProgressView)> {
         let all = self.raft.tracker.progress.iter();
         all.map(|(&id, progress)| (id, progress.view()))
     }
 
-    /// To whom it is handing leadership over; 0 for nobody.
+    /// Returns the target of the current leadership transfer, or 0.
     pub const fn lead_transferee(&self) -> u64 {
         self.raft.lead_transferee
     }
 
-    /// The configuration in force, with its halves and learners.
+    /// Returns the active configuration, including both joint halves and the learners.
     pub fn members(&self) -> &tracker::Config {
         &self.raft.tracker.config
     }
 
-    /// The configuration in force, as a snapshot carries it.
+    /// Returns the active configuration in the form stored in snapshots.
     pub fn conf_state(&self) -> ConfState {
         self.raft.tracker.config.conf_state()
     }
 
-    /// The snapshot it was sent and has not stored yet. Its configuration is in force, although the
-    /// owner's machine is behind it: this is no time to make a snapshot of that.
+    /// Returns the snapshot that was received but not yet persisted. Its configuration is already
+    /// active while the state machine lags, so the application must not create a snapshot
+    /// meanwhile.
     pub fn pending_snapshot(&self) -> Option<&Snapshot<D>> {
         self.raft.log.unstable.snapshot().map(AsRef::as_ref)
     }
 
-    /// Adds the node's state to a hash: term, role, votes, timers, the limits of its log and the
-    /// progress of its followers. The last entry stands for the content of the log.
+    /// Adds the node's state to `hash`: term, role, votes, timers, log indexes and follower
+    /// progress. The last entry's ID stands in for the log's content.
     pub fn fingerprint(&self, hash: &mut Fingerprint) {
         let raft = &self.raft;
         let last = self.last_id();
@@ -194,18 +189,18 @@ impl<D: EntryData> RawNode<D> {
         }
     }
 
-    /// The reads that wait: for a quorum, or for this leader's first commit.
+    /// Iterates over the reads waiting for a quorum or for this leader's first commit.
     pub fn waiting_reads(&self) -> impl Iterator<Item = &PendingRead> {
         self.raft.read_only.waiting().chain(&self.raft.pending_reads)
     }
 
-    /// How many bytes of payload a leader has appended that are not applied.
+    /// Returns the payload size in bytes that this leader has appended but not yet applied.
     pub const fn uncommitted_size(&self) -> u64 {
         self.raft.uncommitted_size
     }
 
-    /// Why the node cannot go on, if it cannot: what a leader says contradicts what the node has
-    /// stored. etcd's process ends here; the owner does best to stop the node.
+    /// Returns the fatal error, if the node halted because a leader's message contradicted its
+    /// persisted state. etcd exits in this case, so the application should stop the node.
     pub fn halted(&self) -> Option<&Line> {
         self.raft.halted.as_deref()
     }

@@ -1,8 +1,7 @@
-//! What a node has stored, and all that survives when it stops.
+//! MemoryStorage: a node's persisted state, which is all that survives a restart.
 //!
 //! Models etcd-io/raft `storage.go` MemoryStorage. Invariant: entries are consecutive and follow
-//! the entry they were compacted up to, whose term is kept; restarting a node takes nothing but
-//! this.
+//! the last compacted entry, whose term is retained. A restart needs no other state.
 
 use std::fmt;
 use std::ops::Range;
@@ -12,53 +11,51 @@ use super::confchange::ConfState;
 use super::entry::{Entry, EntryData, EntryId};
 use orrery_sim::Log;
 
-/// What a node must never forget of its elections, and its commit index.
+/// The election state that a node must persist, and its commit index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct HardState {
-    /// The term.
     pub term: u64,
-    /// For whom it voted in that term; 0 for nobody.
+    /// The node voted for in `term`, or 0.
     pub vote: u64,
-    /// Up to where the log is committed.
+    /// The commit index.
     pub commit: u64,
 }
 
-/// The state of the owner's machine at one point of the log, in place of the entries up to there.
+/// The state machine at one log index, which replaces all entries up to that index.
 #[derive(Clone, Debug)]
 pub struct Snapshot<D: EntryData> {
-    /// The last entry in it.
+    /// The last entry included in the snapshot.
     pub last: EntryId,
-    /// The configuration at that point.
+    /// The configuration as of `last`.
     pub conf_state: ConfState,
-    /// The state of the machine.
+    /// The state machine's data.
     pub data: D::Snapshot,
 }
 
-/// Why storage cannot give or take something.
+/// An error from reading or writing storage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StorageError {
-    /// The entry was compacted away.
+    /// The entry has been compacted.
     Compacted,
-    /// There is no such entry.
+    /// The index is beyond the last entry.
     Unavailable,
-    /// There is a snapshot at least as new.
+    /// The existing snapshot is at least as new.
     SnapshotOutOfDate,
     /// The snapshot is not ready yet.
     SnapshotTemporarilyUnavailable,
 }
 
-/// What a node has stored. Cloned in constant time.
+/// A node's persisted state. Cloning takes constant time.
 #[derive(Clone, Debug)]
 pub struct Storage<D: EntryData> {
     hard_state: HardState,
     snapshot: Option<Arc<Snapshot<D>>>,
-    /// The entry before the first.
+    /// The last compacted entry, just before the first index.
     compacted: EntryId,
     entries: Log<Entry<D>>,
 }
 
 impl<D: EntryData> Storage<D> {
-    /// Nothing stored.
     pub fn new() -> Self {
         Self {
             hard_state: HardState::default(),
@@ -68,57 +65,55 @@ impl<D: EntryData> Storage<D> {
         }
     }
 
-    /// Nothing stored but a snapshot.
+    /// Creates storage that contains only `snapshot`.
     pub fn from_snapshot(snapshot: Arc<Snapshot<D>>) -> Self {
         let mut storage = Self::new();
         storage.replace_by(snapshot);
         storage
     }
 
-    /// Term, vote and commit index.
     pub const fn hard_state(&self) -> HardState {
         self.hard_state
     }
 
-    /// Stores term, vote and commit index. What is in the snapshot stays committed, even if the
-    /// writes of both overtake one another.
+    /// Persists the hard state. The commit index never drops below the snapshot's index, even if
+    /// the two writes are reordered.
     pub fn set_hard_state(&mut self, state: HardState) {
         self.hard_state = state;
         self.raise_commit();
     }
 
-    /// The configuration of the snapshot. What changed since is in the entries.
+    /// Returns the snapshot's configuration. Later changes are in the entries.
     pub fn conf_state(&self) -> ConfState {
         let snapshot = self.snapshot.as_ref();
         snapshot.map_or_else(ConfState::default, |snapshot| snapshot.conf_state.clone())
     }
 
-    /// The newest snapshot, if there ever was one.
+    /// Returns the latest snapshot, if any.
     pub const fn snapshot(&self) -> Option<&Arc<Snapshot<D>>> {
         self.snapshot.as_ref()
     }
 
-    /// The first index that may be read.
+    /// Returns the first readable index.
     pub fn first_index(&self) -> u64 {
         self.entries.start()
     }
 
-    /// The last index; one before the first when there are no entries.
+    /// Returns the last index, or `first_index() - 1` if there are no entries.
     pub fn last_index(&self) -> u64 {
         self.entries.end() - 1
     }
 
-    /// The entry at `index`.
     pub fn entry(&self, index: u64) -> Option<&Entry<D>> {
         self.entries.get(index)
     }
 
-    /// The entries in `range` that there are, in order.
+    /// Iterates over the available entries in `range`.
     pub fn range(&self, range: Range<u64>) -> impl DoubleEndedIterator<Item = &Entry<D>> {
         self.entries.range(range)
     }
 
-    /// The term of the entry at `index`, also of the one before the first.
+    /// Returns the term of the entry at `index`, which may be `first_index() - 1`.
     pub fn term(&self, index: u64) -> Result<u64, StorageError> {
         if index == self.compacted.index {
             return Ok(self.compacted.term);
@@ -130,8 +125,8 @@ impl<D: EntryData> Storage<D> {
         }
     }
 
-    /// Stores `entries`, consecutive, in place of what there is from the first of them on. What
-    /// was compacted away stays so.
+    /// Appends consecutive `entries`, first truncating the log at the index of the first one.
+    /// Entries at compacted indexes are skipped.
     pub fn append(&mut self, entries: &[Entry<D>]) {
         let first = self.first_index();
         let Some(new) = entries.iter().position(|entry| entry.index >= first) else {
@@ -150,7 +145,7 @@ impl<D: EntryData> Storage<D> {
         }
     }
 
-    /// Replaces everything by a snapshot.
+    /// Replaces the log with `snapshot`, unless it is out of date.
     pub fn apply_snapshot(&mut self, snapshot: Arc<Snapshot<D>>) -> Result<(), StorageError> {
         if self.is_out_of_date(snapshot.last.index) {
             return Err(StorageError::SnapshotOutOfDate);
@@ -159,8 +154,8 @@ impl<D: EntryData> Storage<D> {
         Ok(())
     }
 
-    /// Stores a snapshot of the owner's machine as it was when the entry at `index` had been
-    /// applied. The entries stay until they are compacted.
+    /// Stores a snapshot of the state machine as of `index`. The entries remain until they are
+    /// compacted.
     pub fn create_snapshot(
         &mut self,
         index: u64,
@@ -180,7 +175,7 @@ impl<D: EntryData> Storage<D> {
         Ok(snapshot)
     }
 
-    /// Forgets the entries up to and including `index`, which must have been applied.
+    /// Discards the entries up to and including `index`, which must have been applied.
     pub fn compact(&mut self, index: u64) -> Result<(), StorageError> {
         if index <= self.compacted.index {
             return Err(StorageError::Compacted);
@@ -215,7 +210,7 @@ impl<D: EntryData> Default for Storage<D> {
 }
 
 impl HardState {
-    /// Whether nothing was ever stored.
+    /// Returns whether all fields are zero.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
@@ -243,7 +238,7 @@ mod tests {
         ids.iter().map(entry).collect()
     }
 
-    /// Entries 4 and 5 after one that was compacted away.
+    /// Builds storage with entries 4 and 5, compacted up to index 3.
     fn storage() -> Storage<Bytes> {
         let mut storage = Storage::from_snapshot(Arc::new(Snapshot {
             last: EntryId { term: 3, index: 3 },
@@ -317,7 +312,7 @@ mod tests {
         assert_eq!(storage.conf_state().voters, [1, 2, 3]);
     }
 
-    /// A commit index written late does not contradict the snapshot.
+    /// A late hard state write cannot lower the commit index below the snapshot.
     #[test]
     fn what_is_in_the_snapshot_stays_committed() {
         let mut storage = storage();

@@ -1,6 +1,6 @@
-//! The members of a cluster as one of them knows them: who votes, who learns, how far each is.
+//! ProgressTracker: the active configuration (voters and learners) and each member's progress.
 //!
-//! Models etcd-io/raft `tracker/tracker.go`. Invariant: progress is kept for exactly the members
+//! Models etcd-io/raft `tracker/tracker.go`. Invariant: progress is tracked for exactly the members
 //! of the configuration.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,59 +11,53 @@ use super::confchange::ConfState;
 use super::progress::Progress;
 use super::quorum::{JointConfig, MajorityConfig, VoteResult};
 
-/// How far each member has got.
+/// Replication progress by node ID.
 pub type ProgressMap = BTreeMap<u64, Progress>;
 
-/// Who votes and who learns.
+/// The voters and learners of a cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Config {
-    /// The voters; both the incoming and the outgoing while the configuration is joint.
+    /// The voters, both incoming and outgoing while the configuration is joint.
     pub voters: JointConfig,
-    /// Whether the leader leaves the joint configuration of its own accord.
+    /// True if the leader leaves the joint configuration automatically.
     pub auto_leave: bool,
-    /// The learners; never also voters of either half.
+    /// The learners, disjoint from the voters of both halves.
     pub learners: BTreeSet<u64>,
     /// Outgoing voters that will be learners once the joint configuration is left.
     pub learners_next: BTreeSet<u64>,
 }
 
-/// How much may be in flight to one follower.
+/// The in-flight limits for one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Limits {
-    /// How many append messages.
+    /// Maximum number of append messages.
     pub inflight_msgs_max: u64,
-    /// How many bytes of payload; 0 for any number.
+    /// Maximum payload size in bytes, or 0 for no limit.
     pub inflight_bytes_max: u64,
 }
 
-/// A configuration in force, with the progress of its members and the votes of an election.
+/// The active configuration, with its members' progress and the votes of the current election.
 #[derive(Clone, Debug)]
 pub struct Tracker {
-    /// Who votes and who learns.
     pub config: Arc<Config>,
-    /// How far each has got.
     pub progress: ProgressMap,
-    /// The other members in order, to go through them while their progress changes.
+    /// The sorted IDs of the other members, for iterating while `progress` is mutated.
     pub peers: Arc<[u64]>,
-    /// Who voted how in the election under way.
+    /// The votes received in the current election, by node ID.
     pub votes: BTreeMap<u64, bool>,
-    /// How much may be in flight.
     pub limits: Limits,
 }
 
-/// How many votes were counted, and what follows from them.
+/// The vote counts and the resulting election state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Tally {
-    /// How many said yes.
     pub granted: usize,
-    /// How many said no.
     pub rejected: usize,
-    /// What follows.
     pub result: VoteResult,
 }
 
 impl Config {
-    /// This as a snapshot carries it.
+    /// Converts the configuration to the form stored in snapshots.
     pub fn conf_state(&self) -> ConfState {
         let list = |set: &BTreeSet<u64>| set.iter().copied().collect();
         ConfState {
@@ -75,7 +69,7 @@ impl Config {
         }
     }
 
-    /// Whether `id` is the only voter, and no change is under way.
+    /// Returns whether `id` is the only voter and the configuration is not joint.
     pub fn is_singleton_of(&self, id: u64) -> bool {
         let voters = &self.voters;
         voters.incoming.0.len() == 1 && voters.incoming.contains(id) && !voters.is_joint()
@@ -83,7 +77,7 @@ impl Config {
 }
 
 impl Tracker {
-    /// An empty configuration.
+    /// Creates a tracker with an empty configuration.
     pub fn new(limits: Limits) -> Self {
         Self {
             config: Arc::default(),
@@ -94,15 +88,15 @@ impl Tracker {
         }
     }
 
-    /// Puts a configuration in force at the node `own`.
+    /// Activates `config` on the node `self_id`.
     pub fn switch_to(&mut self, own: u64, config: Config, progress: ProgressMap) {
         self.config = Arc::new(config);
         self.peers = progress.keys().copied().filter(|&id| id != own).collect();
         self.progress = progress;
     }
 
-    /// Forgets the progress of every member, each of which is next sent what follows `last_index`;
-    /// `own` has everything.
+    /// Resets every member's progress to probe after `last_index`. Only `self_id` is marked as
+    /// matching.
     pub fn reset_progress(&mut self, own: u64, last_index: u64) {
         for (&id, progress) in &mut self.progress {
             let is_learner = progress.is_learner;
@@ -114,13 +108,13 @@ impl Tracker {
         }
     }
 
-    /// The greatest index that a quorum has.
+    /// Returns the highest index acknowledged by a quorum.
     pub fn committed(&self) -> u64 {
         let acked = |id| self.progress.get(&id).map(|progress| progress.matched);
         self.config.voters.committed_index(acked)
     }
 
-    /// Whether a quorum was heard from since this was last asked.
+    /// Returns whether a quorum of voters is marked as recently active.
     pub fn is_quorum_active(&self) -> bool {
         let active = |id| {
             let progress = self.progress.get(&id)?;
@@ -129,12 +123,11 @@ impl Tracker {
         self.config.voters.vote_result(active) == VoteResult::Won
     }
 
-    /// Notes what `id` said; its first word counts.
+    /// Records the vote of `id`. Only its first vote counts.
     pub fn record_vote(&mut self, id: u64, granted: bool) {
         self.votes.entry(id).or_insert(granted);
     }
 
-    /// Counts the votes.
     pub fn tally_votes(&self) -> Tally {
         let is_voter = |id| self.progress.get(id).is_some_and(|p| !p.is_learner);
         let count = |yes| {

@@ -1,8 +1,8 @@
-//! What a node has and has not stored yet.
+//! The unstable log: entries and a snapshot that are not yet persisted.
 //!
 //! Models etcd-io/raft `log_unstable.go`. Invariant: entries stay here until they are known to be
-//! stored and can no longer be overwritten by a write under way, so that storage and this
-//! together are the log.
+//! persisted and no in-progress write can overwrite them, so storage plus the unstable log is the
+//! full log.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -12,8 +12,8 @@ use super::log_line::{Lines, Store};
 use super::storage::Snapshot;
 use orrery_sim::Log;
 
-/// The entries from some index on, and perhaps a snapshot before them. Those before
-/// `offset_in_progress` were handed out to be stored.
+/// The unpersisted tail of the log, optionally preceded by a snapshot. Entries before
+/// `offset_in_progress` are being written to storage.
 #[derive(Clone, Debug)]
 pub struct Unstable<D: EntryData> {
     snapshot: Option<Arc<Snapshot<D>>>,
@@ -23,7 +23,7 @@ pub struct Unstable<D: EntryData> {
 }
 
 impl<D: EntryData> Unstable<D> {
-    /// Nothing; the first entry will have index `offset`.
+    /// Creates an empty unstable log whose first entry will have index `offset`.
     pub fn starting_at(offset: u64) -> Self {
         Self {
             snapshot: None,
@@ -33,32 +33,32 @@ impl<D: EntryData> Unstable<D> {
         }
     }
 
-    /// The index of the first entry that is not known to be stored, or of the next to come.
+    /// Returns the index of the first unstable entry, or of the next entry if there is none.
     pub fn offset(&self) -> u64 {
         self.entries.start()
     }
 
-    /// From where on entries were not handed out to be stored.
+    /// Returns the first index that is not yet being written to storage.
     pub const fn offset_in_progress(&self) -> u64 {
         self.offset_in_progress
     }
 
-    /// How many entries there are.
+    /// Returns the number of entries.
     pub fn len(&self) -> u64 {
         self.entries.len() as u64
     }
 
-    /// Whether there are no entries.
+    /// Returns whether there are no entries, ignoring the snapshot.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// The snapshot, if there is one, be it handed out or not.
+    /// Returns the snapshot, whether or not it is being written.
     pub const fn snapshot(&self) -> Option<&Arc<Snapshot<D>>> {
         self.snapshot.as_ref()
     }
 
-    /// The last index here, if there is an entry or a snapshot.
+    /// Returns the last index, if there is an entry or a snapshot.
     pub fn last_index(&self) -> Option<u64> {
         if !self.is_empty() {
             return Some(self.entries.end() - 1);
@@ -66,7 +66,7 @@ impl<D: EntryData> Unstable<D> {
         self.snapshot.as_ref().map(|snapshot| snapshot.last.index)
     }
 
-    /// The term of the entry at `index`, if it is here or is the last in the snapshot.
+    /// Returns the term at `index`, if that is an unstable entry or the snapshot's last entry.
     pub fn term(&self, index: u64) -> Option<u64> {
         if index < self.offset() {
             let snapshot = self.snapshot.as_ref();
@@ -76,32 +76,30 @@ impl<D: EntryData> Unstable<D> {
         self.entries.get(index).map(|entry| entry.term)
     }
 
-    /// The entries in `range` that there are, in order.
+    /// Iterates over the unstable entries in `range`.
     pub fn range(&self, range: Range<u64>) -> impl DoubleEndedIterator<Item = &Entry<D>> {
         self.entries.range(range)
     }
 
-    /// The entry at `index`.
     pub fn entry(&self, index: u64) -> Option<&Entry<D>> {
         self.entries.get(index)
     }
 
-    /// The entries that were not handed out.
+    /// Iterates over the entries that are not yet being written.
     pub fn next_entries(&self) -> impl DoubleEndedIterator<Item = &Entry<D>> {
         self.entries.range(self.offset_in_progress..self.entries.end())
     }
 
-    /// Whether there are such entries.
     pub fn has_next_entries(&self) -> bool {
         self.offset_in_progress < self.entries.end()
     }
 
-    /// The snapshot, if it was not handed out.
+    /// Returns the snapshot, unless it is already being written.
     pub fn next_snapshot(&self) -> Option<&Arc<Snapshot<D>>> {
         self.snapshot.as_ref().filter(|_| !self.snapshot_in_progress)
     }
 
-    /// Takes note that everything here was handed out.
+    /// Marks all entries and the snapshot as being written.
     pub fn accept_in_progress(&mut self) {
         if !self.is_empty() {
             self.offset_in_progress = self.entries.end();
@@ -111,8 +109,8 @@ impl<D: EntryData> Unstable<D> {
         }
     }
 
-    /// Forgets the entries up to `stored`, unless that is not what is here. To be called only when
-    /// no write under way can overwrite them.
+    /// Drops the entries up to `stored`, if it matches an unstable entry. Call this only when no
+    /// in-progress write can overwrite them.
     pub fn stable_to(&mut self, stored: EntryId, lines: &mut Lines) {
         let index = stored.index;
         match self.term(index) {
@@ -128,7 +126,7 @@ impl<D: EntryData> Unstable<D> {
         }
     }
 
-    /// Forgets the snapshot at `index`.
+    /// Drops the snapshot if its index is `index`.
     pub fn stable_snapshot_to(&mut self, index: u64) {
         let snapshot = self.snapshot.as_ref();
         if snapshot.is_some_and(|snapshot| snapshot.last.index == index) {
@@ -137,19 +135,19 @@ impl<D: EntryData> Unstable<D> {
         }
     }
 
-    /// Replaces everything by a snapshot.
+    /// Replaces all entries with `snapshot`.
     pub fn restore(&mut self, snapshot: Arc<Snapshot<D>>) {
         *self = Self::starting_at(snapshot.last.index + 1);
         self.snapshot = Some(snapshot);
     }
 
-    /// Puts `entries`, consecutive and at least one, in place of what there is from the first of
-    /// them on.
+    /// Appends `entries`, first truncating the log at the index of the first one. They must be
+    /// consecutive and non-empty.
     pub fn truncate_and_append(&mut self, entries: &[Entry<D>], lines: &mut Lines) {
         let from = entries[0].index;
         assert!(from <= self.entries.end(), "entries are missing before {from}");
         if from == self.entries.end() {
-            // They follow what is here.
+            // The entries directly follow the existing ones, so nothing is truncated.
         } else if from <= self.offset() {
             lines.say(Store::ReplacedUnstable { index: from });
             self.entries = Log::starting_at(from);

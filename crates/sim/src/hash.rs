@@ -1,6 +1,7 @@
-//! A hash that is the same everywhere.
+//! A deterministic, platform-independent hash.
 
-/// A rolling 64-bit hash, equal natively and in wasm, run after run. Not for secrets.
+/// A rolling 64-bit hash that is identical on native and wasm targets and across runs. Not
+/// cryptographic.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Fingerprint(u64);
 
@@ -8,23 +9,24 @@ pub struct Fingerprint(u64);
 const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 
 impl Fingerprint {
-    /// The hash of nothing.
+    /// Creates a hasher with no input.
     pub const fn new() -> Self {
         Self(0x51_7c_c1_b7_27_22_0a_95)
     }
 
-    /// Continues from a hash that was [finished](Fingerprint::finish) before.
+    /// Resumes hashing from a value returned by [`Fingerprint::finish`].
     pub const fn resume(hash: u64) -> Self {
         Self(hash)
     }
 
-    /// Adds one word.
+    /// Hashes one `u64`.
     pub fn u64(&mut self, word: u64) {
         let product = u128::from(self.0 ^ word) * u128::from(MULTIPLIER);
         self.0 = (product >> 64) as u64 ^ (product as u64).rotate_left(23) ^ word;
     }
 
-    /// Adds bytes, with their length, so that neighbours cannot run into each other.
+    /// Hashes `bytes` with a length prefix, so that the boundaries between inputs affect the
+    /// result.
     pub fn bytes(&mut self, bytes: &[u8]) {
         self.u64(bytes.len() as u64);
         let (words, rest) = bytes.as_chunks::<8>();
@@ -38,17 +40,17 @@ impl Fingerprint {
         }
     }
 
-    /// Adds text.
+    /// Hashes a string.
     pub fn str(&mut self, text: &str) {
         self.bytes(text.as_bytes());
     }
 
-    /// The hash of everything added so far.
+    /// Returns the hash of all input so far.
     pub const fn finish(self) -> u64 {
         self.0
     }
 
-    /// The hash of one text.
+    /// Returns the hash of a single string.
     pub fn of_str(text: &str) -> u64 {
         let mut hash = Self::new();
         hash.str(text);
@@ -79,7 +81,7 @@ mod tests {
         assert_ne!(hash(&["12345678"]), hash(&["12345679"]));
     }
 
-    /// The value itself is fixed: records made by one build must be checkable by another.
+    /// Pins the hash value, because one build must be able to verify another build's records.
     #[test]
     fn is_stable() {
         assert_eq!(Fingerprint::of_str("orrery"), 16_462_043_714_957_623_424);

@@ -1,8 +1,8 @@
-//! The clockwork under everything: time, order, luck, and collections that can be rewound.
+//! Discrete-event simulation primitives: time, the event queue, seeded randomness and persistent
+//! collections.
 //!
-//! Models nothing of Kubernetes and knows nothing of it. A component of the simulation is plain,
-//! cloneable data with one entry point, `handle(now, input, outbox)`; what it wants done it puts
-//! into its [`Outbox`]. This crate holds what such components are made of.
+//! This crate knows nothing about Kubernetes. A simulated component is plain, cloneable data with
+//! one entry point, `handle(now, input, outbox)`, and writes its side effects to its [`Outbox`].
 //!
 //! Invariant: nothing here reads a clock, a global or an unordered map.
 

@@ -1,23 +1,23 @@
-//! An append-only sequence that is cloned in constant time.
+//! A persistent append-only log with constant-time clones.
 
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// Chunks a block holds. A clone that fills a chunk copies the list of blocks and one block, of
-/// references only.
+/// Number of chunks per block. When a clone fills a chunk, it copies the block list and one block,
+/// both of which hold only pointers.
 const BLOCK: u64 = 64;
 
-/// A sequence with stable indexes that grows at its end and can be cut at both ends; clones share
-/// what did not change.
+/// A sequence with stable indexes that supports appending and truncation at both ends. Clones share
+/// unchanged data.
 ///
-/// Indexes count from the start of the log's life: cutting the front does not renumber the rest.
+/// Truncating the front does not renumber the remaining items.
 #[derive(Clone, Debug)]
 pub struct Log<T> {
-    /// Item `base + (k * BLOCK + j) * CHUNK + i` is item `i` of chunk `j` of block `k`. All chunks
-    /// are full, but for those that were cut off the front, which are empty.
+    /// The full chunks, in blocks. Item `base + (k * BLOCK + j) * CHUNK + i` is item `i` of chunk
+    /// `j` of block `k`. Chunks truncated from the front are empty.
     blocks: Arc<VecDeque<Arc<Block<T>>>>,
-    /// The items behind the last full chunk.
+    /// The items after the last full chunk.
     tail: Arc<Vec<T>>,
     base: u64,
     start: u64,
@@ -27,35 +27,34 @@ pub struct Log<T> {
 type Block<T> = Vec<Arc<Vec<T>>>;
 
 impl<T: Clone> Log<T> {
-    /// Items a chunk holds. A clone that is appended to copies one chunk, so chunks are small.
+    /// Number of items per chunk. It is small because appending to a clone copies one chunk.
     const CHUNK: u64 = if size_of::<T>() < 8 { 128 } else { 32 };
 
-    /// An empty log whose first item will have index `start`.
+    /// Creates an empty log whose first item will have index `start`.
     pub fn starting_at(start: u64) -> Self {
         Self { blocks: Arc::default(), tail: Arc::default(), base: start, start, end: start }
     }
 
-    /// Index of the first item kept; [`Log::end`] when there is none.
+    /// Returns the index of the first retained item, or [`Log::end`] if the log is empty.
     pub fn start(&self) -> u64 {
         self.start
     }
 
-    /// One past the index of the last item.
+    /// Returns one past the index of the last item.
     pub fn end(&self) -> u64 {
         self.end
     }
 
-    /// How many items are kept.
+    /// Returns the number of retained items.
     pub fn len(&self) -> usize {
         (self.end - self.start) as usize
     }
 
-    /// Whether none are.
     pub fn is_empty(&self) -> bool {
         self.start == self.end
     }
 
-    /// The item at `index`, if it is kept.
+    /// Returns the item at `index`, if it is retained.
     pub fn get(&self, index: u64) -> Option<&T> {
         if !(self.start..self.end).contains(&index) {
             return None;
@@ -68,7 +67,6 @@ impl<T: Clone> Log<T> {
         Some(&chunk[(at % Self::CHUNK) as usize])
     }
 
-    /// The item at `index`, to be changed in place, if it is kept.
     pub fn get_mut(&mut self, index: u64) -> Option<&mut T> {
         if !(self.start..self.end).contains(&index) {
             return None;
@@ -84,24 +82,25 @@ impl<T: Clone> Log<T> {
         Some(&mut Arc::make_mut(chunk)[(at % Self::CHUNK) as usize])
     }
 
-    /// The last item.
     pub fn last(&self) -> Option<&T> {
         self.get(self.end.checked_sub(1)?)
     }
 
-    /// The items of `range` that are kept, in order.
+    /// Iterates over the retained items in `range`.
     pub fn range(&self, range: Range<u64>) -> impl DoubleEndedIterator<Item = &T> {
         let from = range.start.clamp(self.start, self.end);
         let to = range.end.clamp(from, self.end);
         (from..to).filter_map(|index| self.get(index))
     }
 
-    /// The index of the first item of which `is_before` does not hold. The log has to be sorted so.
+    /// Returns the index of the first item for which `is_before` is false. The log must be
+    /// partitioned by `is_before`.
     pub fn partition_point(&self, is_before: impl Fn(&T) -> bool) -> u64 {
         self.partition_point_in(self.start..self.end, is_before)
     }
 
-    /// The same within `range`, all of which has to be kept; its end when it holds of all.
+    /// Runs [`Log::partition_point`] on `range`, which must be fully retained. Returns `range.end`
+    /// if `is_before` holds for every item.
     pub fn partition_point_in(&self, range: Range<u64>, is_before: impl Fn(&T) -> bool) -> u64 {
         let Range { start: mut low, end: mut high } = range;
         while low < high {
@@ -111,7 +110,6 @@ impl<T: Clone> Log<T> {
         low
     }
 
-    /// All items kept, in order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> {
         self.range(self.start..self.end)
     }
@@ -139,7 +137,7 @@ impl<T: Clone> Log<T> {
         self.end - 1
     }
 
-    /// Forgets the items before `index`.
+    /// Drops the items before `index`.
     pub fn cut_front(&mut self, index: u64) {
         self.start = index.clamp(self.start, self.end);
         let blocks = Arc::make_mut(&mut self.blocks);
@@ -147,7 +145,7 @@ impl<T: Clone> Log<T> {
             blocks.pop_front();
             self.base += BLOCK * Self::CHUNK;
         }
-        // Of the block in which the log begins now, the chunks before keep their places only.
+        // Truncated chunks in the first block become empty placeholders, so offsets stay valid.
         let gone = (self.start - self.base) / Self::CHUNK;
         if let Some(first) = blocks.front_mut() {
             let gone = first.len().min(gone as usize);
@@ -181,7 +179,7 @@ impl<T: Clone> Log<T> {
         }
     }
 
-    /// How many full chunks there are, those cut off the front included.
+    /// Returns the number of full chunks since `base`, including truncated ones.
     fn full_chunks(&self) -> u64 {
         (self.end - self.base) / Self::CHUNK
     }
@@ -203,7 +201,8 @@ impl<T: Clone + PartialEq> PartialEq for Log<T> {
 mod tests {
     use super::*;
 
-    /// Against the plainest model there is; one change in `odds` cuts.
+    /// Compares the log with a `VecDeque` under random operations, one in `odds` of them a
+    /// truncation.
     fn check(odds: u64) {
         let mut rng = crate::Rng::new(odds);
         let mut log = Log::starting_at(5);
@@ -223,7 +222,7 @@ mod tests {
                     model.truncate(keep as usize);
                 }
                 2 => {
-                    assert!(earlier.0.iter().eq(&earlier.1), "a clone saw what came after it");
+                    assert!(earlier.0.iter().eq(&earlier.1), "a later change leaked into a clone");
                     earlier = (log.clone(), model.clone());
                 }
                 _ => {
@@ -244,7 +243,7 @@ mod tests {
 
     #[test]
     fn behaves_like_a_deque_with_stable_indexes() {
-        // Within a chunk, across chunks, and across blocks.
+        // The odds exercise truncation within a chunk, across chunks and across blocks.
         [5, 20, 200, 2000].into_iter().for_each(check);
     }
 

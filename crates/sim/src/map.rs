@@ -1,4 +1,4 @@
-//! Ordered maps and sets that are cloned in constant time.
+//! Persistent ordered maps and sets with constant-time clones.
 
 use std::borrow::Borrow;
 use std::fmt;
@@ -8,31 +8,27 @@ use imbl::GenericOrdMap;
 use imbl::ordmap::{self, DiffItem};
 use imbl::shared_ptr::DefaultSharedPtr;
 
-/// An ordered map whose clones share what did not change: the collection for everything that grows
-/// with the cluster, so that a checkpoint costs nothing when it is taken.
+/// An ordered map whose clones share unchanged data. Use it for all state that grows with the
+/// cluster, so that taking a checkpoint is free.
 ///
-/// A B-tree underneath; lookups and updates are logarithmic, and updating a map that nobody shares
-/// happens in place. Nothing outside this file names the crate that implements it.
+/// It is a B-tree: lookups and updates are logarithmic, and an unshared map is updated in place. No
+/// other file names the implementing crate.
 #[derive(Clone)]
 pub struct Map<K, V>(GenericOrdMap<K, V, DefaultSharedPtr>);
 
 impl<K: Ord + Clone, V: Clone> Map<K, V> {
-    /// An empty map.
     pub fn new() -> Self {
         Self(GenericOrdMap::new())
     }
 
-    /// How many entries there are.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The value at `key`.
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
@@ -40,7 +36,6 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         self.0.get(key)
     }
 
-    /// The value at `key`, to be changed in place.
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
@@ -48,7 +43,6 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         self.0.get_mut(key)
     }
 
-    /// Whether there is a value at `key`.
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
@@ -56,12 +50,11 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         self.0.contains_key(key)
     }
 
-    /// Puts `value` at `key` and returns what was there.
+    /// Inserts `value` and returns the previous value for `key`.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         self.0.insert(key, value)
     }
 
-    /// Takes out what is at `key`.
     pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
@@ -69,27 +62,26 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         self.0.remove(key)
     }
 
-    /// The value at `key`, made by `default` when there is none.
+    /// Returns the value for `key`, inserting `default()` if it is absent.
     pub fn entry_or(&mut self, key: K, default: impl FnOnce() -> V) -> &mut V {
         self.0.entry(key).or_insert_with(default)
     }
 
-    /// All entries in the order of their keys.
+    /// Iterates over the entries in key order.
     pub fn iter(&self) -> ordmap::Iter<'_, K, V, DefaultSharedPtr> {
         self.0.iter()
     }
 
-    /// All keys in order.
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> {
         self.0.iter().map(|(key, _)| key)
     }
 
-    /// All values in the order of their keys.
+    /// Iterates over the values in key order.
     pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> {
         self.0.iter().map(|(_, value)| value)
     }
 
-    /// The entries whose keys lie in `range`, in order.
+    /// Iterates over the entries whose keys are in `range`, in key order.
     pub fn range<R, Q>(&self, range: R) -> impl DoubleEndedIterator<Item = (&K, &V)>
     where
         R: RangeBounds<Q>,
@@ -99,18 +91,18 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         self.0.range(range)
     }
 
-    /// The entry with the least key.
+    /// Returns the entry with the smallest key.
     pub fn first(&self) -> Option<(&K, &V)> {
         self.0.get_min().map(|(key, value)| (key, value))
     }
 
-    /// The entry with the greatest key.
+    /// Returns the entry with the largest key.
     pub fn last(&self) -> Option<(&K, &V)> {
         self.0.get_max().map(|(key, value)| (key, value))
     }
 
-    /// What turned `older` into this map: each key whose value is another, with the value before
-    /// and now. Parts that both share are not looked at.
+    /// Diffs this map against `older`, yielding `(key, old value, new value)` for each changed key.
+    /// Shared subtrees are skipped.
     pub fn changes_since<'a>(
         &'a self,
         older: &'a Self,
@@ -127,7 +119,7 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         })
     }
 
-    /// Whether both are one map: the same by identity, without looking inside.
+    /// Returns whether the two maps are pointer-equal, without comparing contents.
     pub fn same(&self, other: &Self) -> bool {
         self.0.ptr_eq(&other.0)
     }
@@ -166,11 +158,11 @@ impl<K: Ord + Clone + fmt::Debug, V: Clone + fmt::Debug> fmt::Debug for Map<K, V
     }
 }
 
-/// An ordered set whose clones share what did not change.
+/// An ordered set whose clones share unchanged data.
 pub type Set<K> = Map<K, ()>;
 
 impl<K: Ord + Clone> Set<K> {
-    /// Puts `key` in; says whether it was not there before.
+    /// Inserts `key` and returns whether it was new.
     pub fn add(&mut self, key: K) -> bool {
         self.insert(key, ()).is_none()
     }

@@ -1,17 +1,17 @@
-//! Work that several components would do alike, done once.
+//! Memoization of state transitions that several replicas compute identically.
 
 use std::fmt;
 use std::sync::Mutex;
 
-/// What following one change leads to, remembered beside the change.
+/// The cached result of applying one change, stored alongside that change.
 ///
-/// Replicas (the members of etcd, the caches of the apiservers) follow the same changes from the
-/// same states. The first to follow a change leaves the state it reached here; the others, each
-/// when its own time comes, adopt it instead of computing and storing an equal one of their own.
+/// Replicas (etcd members, apiserver watch caches) apply the same changes to the same states. The
+/// first replica to apply a change caches the resulting state here. The others reuse it when they
+/// reach that change, instead of computing and storing an equal copy.
 ///
-/// This is a cache and nothing else: emptying it at any moment changes no outcome, which is why it
-/// may sit behind a lock inside data that is otherwise immutable. States are told apart by a
-/// `version` that the caller derives from their content.
+/// This is purely a cache: clearing it never changes an outcome, so it may sit behind a lock in
+/// otherwise immutable data. States are identified by a version that the caller derives from their
+/// content.
 pub struct Memo<S>(Mutex<Option<Box<Followed<S>>>>);
 
 struct Followed<S> {
@@ -21,13 +21,12 @@ struct Followed<S> {
 }
 
 impl<S: Clone> Memo<S> {
-    /// Nothing remembered yet.
     pub const fn new() -> Self {
         Self(Mutex::new(None))
     }
 
-    /// The state that follows the one of version `from`: remembered, or computed by `follow` and
-    /// remembered until `replicas - 1` others have adopted it.
+    /// Returns the successor of the state with version `from`. On a cache miss, computes it with
+    /// `follow` and caches it until `replicas - 1` other callers have reused it.
     pub fn follow(&self, from: u64, replicas: u32, follow: impl FnOnce() -> S) -> S {
         if let Some(known) = self.adopt(from) {
             return known;
@@ -40,8 +39,8 @@ impl<S: Clone> Memo<S> {
         to
     }
 
-    /// Remembers nothing any more: everyone who could adopt it has, or is so late that it may as
-    /// well work it out again. A state that is kept for nobody keeps all that is in it.
+    /// Clears the cache, since a cached state keeps everything it references alive. Call this once
+    /// every replica has reused the state or lags far enough to recompute it.
     pub fn forget(&self) {
         *self.slot() = None;
     }

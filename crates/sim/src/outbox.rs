@@ -1,4 +1,5 @@
-//! What a component wants done: messages, timers, records. It does nothing itself.
+//! The outbox, which collects a component's effects (messages, timers and records) without
+//! performing them.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,25 +8,22 @@ use serde::{Deserialize, Serialize};
 
 use super::{Duration, Time};
 
-/// A machine of the simulation.
+/// The ID of a simulated machine.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
 pub struct HostId(pub u16);
 
-/// Where a component listens: a host and a port, as on a real network.
+/// A network address on which a component listens.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
 pub struct Address {
-    /// The machine.
     pub host: HostId,
-    /// The port on it.
     pub port: u16,
 }
 
 impl Address {
-    /// The address `host:port`.
     pub const fn new(host: HostId, port: u16) -> Self {
         Self { host, port }
     }
@@ -37,84 +35,77 @@ impl fmt::Display for Address {
     }
 }
 
-/// The number of a record, counted from 1 over the whole history.
+/// The ID of a record, counted from 1 over the whole history.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
 pub struct RecordId(pub u64);
 
 impl RecordId {
-    /// No record: the cause of what has none.
+    /// The null ID, used as the cause of a record that has none.
     pub const NONE: Self = Self(0);
 }
 
-/// Why something happened: one trigger, and whatever else contributed (a work queue merges many
-/// reasons into one key, one append carries many writes).
+/// The causes of a record: one trigger plus any contributing records. For example, a work queue
+/// merges many events into one key, and one Raft append carries many writes.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Causes {
-    /// What set it off.
+    /// The direct cause.
     pub trigger: RecordId,
-    /// What else contributed; absent in most cases, and then takes no room.
+    /// Contributing causes. Usually `None`, which needs no allocation.
     pub also: Option<Arc<[RecordId]>>,
 }
 
 impl Causes {
-    /// One cause.
+    /// Creates a single cause.
     pub const fn one(trigger: RecordId) -> Self {
         Self { trigger, also: None }
     }
 
-    /// A trigger and contributing causes.
+    /// Creates a trigger with contributing causes.
     pub fn with(trigger: RecordId, also: &[RecordId]) -> Self {
         Self { trigger, also: (!also.is_empty()).then(|| also.into()) }
     }
 
-    /// All causes, the trigger first.
+    /// Iterates over the causes, trigger first, skipping [`RecordId::NONE`].
     pub fn iter(&self) -> impl Iterator<Item = RecordId> + '_ {
         let also = self.also.iter().flat_map(|ids| ids.iter().copied());
         std::iter::once(self.trigger).chain(also).filter(|&id| id != RecordId::NONE)
     }
 }
 
-/// One thing a component wants done.
+/// A side effect requested by a component.
 #[derive(Clone, Debug)]
 pub enum Effect<M, T, R> {
-    /// Hand `message` to the network `after` a while.
+    /// A message to hand to the network after a delay.
     Send {
-        /// The receiver.
         to: Address,
-        /// How long the sender works on it, or has it wait, before it leaves.
+        /// The sender's processing or throttling delay.
         after: Duration,
-        /// Whether it waits for its turn: what is sent meanwhile passes it.
+        /// True if the delay is throttling, so messages sent in the meantime overtake this one.
         throttled: bool,
-        /// What is sent.
         message: M,
-        /// The record that caused it.
         cause: RecordId,
     },
-    /// Wake the component up.
+    /// A timer that wakes the component.
     Timer {
-        /// When.
+        /// The time at which the timer fires.
         at: Time,
-        /// What the component will be told.
+        /// The value passed back to the component when the timer fires.
         token: T,
-        /// The record that caused it.
         cause: RecordId,
     },
-    /// Something worth telling happened.
+    /// A record to append to the timeline.
     Record {
-        /// Why.
         causes: Causes,
-        /// What.
         payload: R,
     },
 }
 
-/// Where a component puts the effects of handling one input: messages `M`, timer tokens `T`,
-/// records `R`.
+/// The effects of handling one input: messages `M`, timer tokens `T` and records `R`.
 ///
-/// Every effect knows the record that caused it: at first the record of the input being handled,
-/// and after [`Outbox::record_now`] the record made there, until [`Outbox::resume`].
+/// Each effect is tagged with its cause. That is initially the record of the input. After
+/// [`Outbox::record_now`] it is the new record, until [`Outbox::resume`].
 #[derive(Clone, Debug)]
 pub struct Outbox<M, T, R> {
     now: Time,
@@ -124,7 +115,7 @@ pub struct Outbox<M, T, R> {
 }
 
 impl<M, T, R> Outbox<M, T, R> {
-    /// An outbox to be [opened](Outbox::open) for each input.
+    /// Creates an outbox. Call [`Outbox::open`] before each input.
     pub const fn new() -> Self {
         Self {
             now: Time::from_micros(0),
@@ -134,48 +125,48 @@ impl<M, T, R> Outbox<M, T, R> {
         }
     }
 
-    /// Makes the outbox ready for an input handled at `now` and recorded as `input`.
+    /// Prepares the outbox for an input that is handled at `now` and recorded as `input`.
     pub fn open(&mut self, now: Time, input: RecordId) {
-        debug_assert!(self.effects.is_empty(), "effects of the last input were left behind");
+        debug_assert!(self.effects.is_empty(), "the previous input's effects were not drained");
         self.now = now;
         self.current = input;
         self.next = RecordId(input.0 + 1);
     }
 
-    /// The time of the input being handled.
+    /// Returns the time of the input being handled.
     pub const fn now(&self) -> Time {
         self.now
     }
 
-    /// The record that effects are caused by at the moment.
+    /// Returns the record that new effects are attributed to.
     pub const fn current(&self) -> RecordId {
         self.current
     }
 
-    /// Sends `message` at once.
+    /// Sends `message` immediately.
     pub fn send(&mut self, to: Address, message: M) {
         self.send_after(Duration::ZERO, to, message);
     }
 
-    /// Sends `message` when `after` has passed: the time the sender works on it.
+    /// Sends `message` after a processing delay of `after`.
     pub fn send_after(&mut self, after: Duration, to: Address, message: M) {
         let (cause, throttled) = (self.current, false);
         self.effects.push(Effect::Send { to, after, throttled, message, cause });
     }
 
-    /// Sends `message` when `after` has passed: until then it waits for its turn, and whatever else
-    /// the sender has to say passes it.
+    /// Sends `message` after a throttling delay of `after`. The sender's other messages may
+    /// overtake it.
     pub fn send_throttled(&mut self, after: Duration, to: Address, message: M) {
         let (cause, throttled) = (self.current, true);
         self.effects.push(Effect::Send { to, after, throttled, message, cause });
     }
 
-    /// Asks to be woken with `token` when `after` has passed.
+    /// Sets a timer that fires with `token` after `after`.
     pub fn timer(&mut self, after: Duration, token: T) {
         self.timer_at(self.now + after, token);
     }
 
-    /// Asks to be woken with `token` at `at`, or now if that is past.
+    /// Sets a timer that fires with `token` at `at`, or immediately if `at` is in the past.
     pub fn timer_at(&mut self, at: Time, token: T) {
         let cause = self.current;
         self.effects.push(Effect::Timer { at: at.max(self.now), token, cause });
@@ -186,7 +177,7 @@ impl<M, T, R> Outbox<M, T, R> {
         self.record_with(Causes::one(self.current), payload)
     }
 
-    /// Records `payload` with causes of its own.
+    /// Records `payload` with explicit causes.
     pub fn record_with(&mut self, causes: Causes, payload: R) -> RecordId {
         let id = self.next;
         self.next = RecordId(id.0 + 1);
@@ -194,20 +185,20 @@ impl<M, T, R> Outbox<M, T, R> {
         id
     }
 
-    /// Records `payload` with causes of its own and makes it the cause of what follows. Returns
-    /// what was current before, for [`Outbox::resume`].
+    /// Records `payload` with explicit causes and makes it the cause of subsequent effects. Returns
+    /// the previous cause, for [`Outbox::resume`].
     pub fn record_now(&mut self, causes: Causes, payload: R) -> RecordId {
         let before = self.current;
         self.current = self.record_with(causes, payload);
         before
     }
 
-    /// Makes `record` the cause of what follows, and returns what was before.
+    /// Makes `record` the cause of subsequent effects and returns the previous cause.
     pub fn resume(&mut self, record: RecordId) -> RecordId {
         std::mem::replace(&mut self.current, record)
     }
 
-    /// Takes the effects out, in the order in which they were put in.
+    /// Drains the effects in insertion order.
     pub fn drain(&mut self) -> std::vec::Drain<'_, Effect<M, T, R>> {
         self.effects.drain(..)
     }

@@ -1,18 +1,18 @@
-//! What will happen, in the one order in which it will happen.
+//! The event queue, which defines the total order of simulation events.
 
 use std::cmp::Ordering;
 use std::collections::BinaryHeap;
 
 use super::Time;
 
-/// A queue ordered by (time, sequence number): events of one instant leave in the order in which
-/// they entered.
+/// A priority queue ordered by (time, sequence number), so simultaneous events pop in FIFO order.
 #[derive(Clone, Debug)]
 pub struct Queue<E> {
-    /// What was due [`SOON`] when it was put in, and all the rest. Most events are messages that
-    /// arrive at once; they need not find their place among thousands of timers.
+    /// One heap for events due within [`NEAR_HORIZON`] when pushed, and one for the rest. Most
+    /// events are messages that arrive almost immediately, and need not be sifted past thousands of
+    /// timers.
     heaps: [BinaryHeap<Entry<E>>; 2],
-    /// The time of the event that was taken out last.
+    /// The time of the last popped event.
     now: Time,
     next_seq: u64,
 }
@@ -24,16 +24,15 @@ struct Entry<E> {
     event: E,
 }
 
-/// How far ahead the small heap reaches.
+/// The longest delay for which an event goes into the small heap.
 const SOON: super::Duration = super::Duration::from_millis(150);
 
 impl<E> Queue<E> {
-    /// A queue with nothing in it.
     pub fn new() -> Self {
         Self { heaps: [BinaryHeap::new(), BinaryHeap::new()], now: Time::default(), next_seq: 0 }
     }
 
-    /// Puts `event` in at `time` and returns its sequence number, unique in this queue.
+    /// Schedules `event` at `time` and returns its sequence number, which is unique in this queue.
     pub fn push(&mut self, time: Time, event: E) -> u64 {
         let seq = self.next_seq;
         self.next_seq += 1;
@@ -41,20 +40,20 @@ impl<E> Queue<E> {
         seq
     }
 
-    /// Takes the next event out: its time, sequence number and itself.
+    /// Removes the next event and returns it with its time and sequence number.
     pub fn pop(&mut self) -> Option<(Time, u64, E)> {
         let entry = self.heaps[self.first()].pop()?;
         self.now = entry.time;
         Some((entry.time, entry.seq, entry.event))
     }
 
-    /// Which heap has the next event.
+    /// Returns the index of the heap that holds the next event.
     fn first(&self) -> usize {
         usize::from(self.heaps[1].peek() > self.heaps[0].peek())
     }
 
-    /// Takes out the event with a sequence number, wherever it stands: its time and itself. Looks
-    /// at the whole queue, so it is for what people do, not for what happens by itself.
+    /// Removes the event with sequence number `seq` and returns it with its time. This scans the
+    /// whole queue, so use it only for user actions.
     pub fn take(&mut self, seq: u64) -> Option<(Time, E)> {
         let heap = self.heaps.iter_mut().find(|heap| heap.iter().any(|entry| entry.seq == seq))?;
         let mut entries = std::mem::take(heap).into_vec();
@@ -63,27 +62,24 @@ impl<E> Queue<E> {
         taken.map(|entry| (entry.time, entry.event))
     }
 
-    /// When the next event happens.
+    /// Returns the time of the next event.
     pub fn next_time(&self) -> Option<Time> {
         self.heaps[self.first()].peek().map(|entry| entry.time)
     }
 
-    /// The next event, left where it is.
     pub fn peek(&self) -> Option<(Time, &E)> {
         self.heaps[self.first()].peek().map(|entry| (entry.time, &entry.event))
     }
 
-    /// Everything in the queue, in no particular order.
+    /// Iterates over all events in no particular order.
     pub fn iter(&self) -> impl Iterator<Item = (Time, u64, &E)> {
         self.heaps.iter().flatten().map(|entry| (entry.time, entry.seq, &entry.event))
     }
 
-    /// How many events wait.
     pub fn len(&self) -> usize {
         self.heaps.iter().map(BinaryHeap::len).sum()
     }
 
-    /// Whether nothing waits.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
@@ -95,7 +91,7 @@ impl<E> Default for Queue<E> {
     }
 }
 
-// The heap keeps its greatest on top, so the order is turned round.
+// `BinaryHeap` is a max-heap, so the order is reversed.
 impl<E> Ord for Entry<E> {
     fn cmp(&self, other: &Self) -> Ordering {
         (other.time, other.seq).cmp(&(self.time, self.seq))

@@ -1,15 +1,15 @@
-//! Luck, seeded and handed down.
+//! Deterministic, splittable random number generation.
 
 use rand_pcg::Pcg64Mcg;
 use rand_pcg::rand_core::Rng as _;
 
 use super::{Duration, Fingerprint};
 
-/// A seeded generator of integers.
+/// A seeded generator of random integers.
 ///
-/// Every component has one of its own, [split](Rng::split) off by name, so that a new pod does not
-/// reshuffle everyone's luck. There are no floating-point numbers here: their last digits differ
-/// between machines.
+/// Each component has its own generator, [split](Rng::split) off by name, so adding a pod does not
+/// change the random numbers of other components. Floating-point numbers are avoided because their
+/// last digits differ between machines.
 #[derive(Clone, Debug)]
 pub struct Rng {
     seed: u64,
@@ -17,14 +17,14 @@ pub struct Rng {
 }
 
 impl Rng {
-    /// The generator that `seed` always gives.
+    /// Creates the generator for `seed`.
     pub fn new(seed: u64) -> Self {
         let state = u128::from(seed) << 64 | u128::from(seed ^ 0x9e37_79b9_7f4a_7c15);
         Self { seed, stream: Pcg64Mcg::new(state) }
     }
 
-    /// Another generator, named `label`. It depends on the seed and the label alone, not on how
-    /// much has been drawn from this one.
+    /// Derives a generator named `label`. The result depends only on the seed and the label, not on
+    /// how many numbers this generator has produced.
     pub fn split(&self, label: &str) -> Self {
         let mut hash = Fingerprint::new();
         hash.u64(self.seed);
@@ -32,24 +32,23 @@ impl Rng {
         Self::new(hash.finish())
     }
 
-    /// Any 64 bits.
     pub fn next_u64(&mut self) -> u64 {
         self.stream.next_u64()
     }
 
-    /// A number in `0..n`; 0 when `n` is 0.
+    /// Returns a number in `0..n`, or 0 if `n` is 0.
     pub fn below(&mut self, n: u64) -> u64 {
-        // The high half of the product is uniform up to a bias of n / 2^64, and always takes one
-        // draw, which a rejection loop would not.
+        // The high half of the product is uniform up to a bias of n / 2^64. Unlike rejection
+        // sampling, it always consumes exactly one number.
         ((u128::from(self.next_u64()) * u128::from(n)) >> 64) as u64
     }
 
-    /// Whether something with a chance of `per_million` in a million happens.
+    /// Returns true with probability `per_million` / 1,000,000.
     pub fn chance(&mut self, per_million: u32) -> bool {
         self.below(1_000_000) < u64::from(per_million)
     }
 
-    /// A duration in `Duration::ZERO..=limit`.
+    /// Returns a duration in `Duration::ZERO..=limit`.
     pub fn up_to(&mut self, limit: Duration) -> Duration {
         Duration::from_micros(self.below(limit.as_micros() as u64 + 1))
     }

@@ -6,12 +6,11 @@
 
 use std::cmp::Ordering;
 
-/// Slices up to this length are sorted by insertion, without allocating.
+/// Maximum slice length for insertion sort, which does not allocate.
 const INSERTION_MAX: usize = 12;
 
-/// Stable sorts with the contracts of their namesakes on slices.
+/// Stable sorts with the same contracts as the corresponding slice methods.
 pub trait SharedSort<T> {
-    /// Sorts by `compare`.
     fn shared_sort_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering);
 
     /// Sorts in ascending order.
@@ -44,7 +43,7 @@ impl<T> SharedSort<T> for [T] {
     }
 }
 
-/// Elements that are addressed by their index.
+/// A type-erased sequence whose elements are compared and swapped by index.
 trait Elements {
     fn compare(&mut self, a: usize, b: usize) -> Ordering;
     fn swap(&mut self, a: usize, b: usize);

@@ -6,21 +6,20 @@ use std::fmt;
 
 use crate::Fingerprint;
 
-/// What the store holds. The store itself looks no further into it than this.
+/// A value stored in etcd. The store accesses values only through this trait.
 pub trait StoredValue: Clone + fmt::Debug + PartialEq {
-    /// Data that the readers of a watch event cache on it for each other.
+    /// Data cached on a watch event and shared between its watchers.
     type Derived: Clone + fmt::Debug;
 
-    /// About how many bytes the value takes.
+    /// Returns the approximate encoded size in bytes.
     fn encoded_len(&self) -> usize;
 
-    /// A hash of the value.
     fn hash(&self) -> u64;
 
-    /// The value as a person reads it.
+    /// Formats the value as human-readable text.
     fn text(&self) -> String;
 
-    /// The value that a person writes as `text`.
+    /// Creates a value from text entered by the user.
     fn from_text(text: &str) -> Self;
 }
 

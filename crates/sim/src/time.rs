@@ -1,4 +1,5 @@
-//! Simulated time: microseconds since the Unix epoch, as an argument and never as a question.
+//! Simulated time in microseconds since the Unix epoch. It is always passed as an argument, never
+//! read from a clock.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
@@ -9,47 +10,47 @@ use serde::{Deserialize, Serialize};
 
 /// An instant of simulated time, in microseconds since 1970-01-01T00:00:00Z.
 ///
-/// Counting from the Unix epoch lets an instant be printed as a Kubernetes timestamp as it is; when
-/// a simulation starts is part of its configuration.
+/// Using the Unix epoch lets an instant be printed directly as a Kubernetes timestamp. A
+/// simulation's start time is part of its configuration.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug, Serialize, Deserialize,
 )]
 pub struct Time(u64);
 
 impl Time {
-    /// The instant `micros` microseconds after the Unix epoch.
+    /// Returns the instant `micros` microseconds after the Unix epoch.
     pub const fn from_micros(micros: u64) -> Self {
         Self(micros)
     }
 
-    /// The instant `secs` seconds after the Unix epoch.
+    /// Returns the instant `secs` seconds after the Unix epoch.
     pub const fn from_secs(secs: u64) -> Self {
         Self(secs * 1_000_000)
     }
 
-    /// Microseconds since the Unix epoch.
+    /// Returns the microseconds since the Unix epoch.
     pub const fn as_micros(self) -> u64 {
         self.0
     }
 
-    /// Whole seconds since the Unix epoch.
+    /// Returns the whole seconds since the Unix epoch.
     pub const fn as_secs(self) -> u64 {
         self.0 / 1_000_000
     }
 
-    /// How long after `earlier` this instant is; zero when it is not after it.
+    /// Returns the time elapsed since `earlier`, saturating at zero.
     pub const fn since(self, earlier: Self) -> Duration {
         Duration::from_micros(self.0.saturating_sub(earlier.0))
     }
 
-    /// The next instant at or after this one that is a whole number of `period`s from the epoch.
+    /// Rounds up to a multiple of `period` since the epoch.
     pub const fn round_up(self, period: Duration) -> Self {
         let period = micros(period);
         Self(self.0.div_ceil(period) * period)
     }
 }
 
-/// A duration in whole microseconds; longer ones than 584,000 years do not occur.
+/// Converts a duration to whole microseconds. Assumes that it is under 584,000 years.
 const fn micros(duration: Duration) -> u64 {
     duration.as_secs() * 1_000_000 + duration.subsec_micros() as u64
 }

@@ -1,65 +1,62 @@
-//! One entry of what happened.
+//! Timeline records and the step sizes used to navigate them.
 
 use super::Timeline;
 use orrery_sim::{Causes, Fingerprint, Time};
 
-/// One entry of what happened: when, why and what.
+/// A timeline entry with its time and causes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Record<P> {
-    /// When.
     pub time: Time,
-    /// How many events had been handled before the one that made it.
+    /// The number of events handled before the one that produced this record.
     pub position: u64,
-    /// Why.
     pub causes: Causes,
-    /// What.
     pub payload: P,
 }
 
-/// What a record tells.
+/// The content of a record.
 pub trait Payload: Clone {
-    /// Where a write came from: in few words, for it is never forgotten.
+    /// The origin of a write. It should be small, because it is never evicted.
     type Origin: Clone;
 
-    /// Adds it to the record hash.
+    /// Adds the payload to the record hash.
     fn hash_into(&self, hash: &mut Fingerprint);
 
-    /// The grains of stepping for which it counts as a step.
+    /// Returns the step sizes at which this record counts as a step.
     fn grains(&self) -> &'static [Grain];
 
-    /// The revision of the store that it tells the writing of.
+    /// Returns the store revision written, if this record reports a write.
     fn written_revision(&self) -> Option<u64>;
 
-    /// What is kept of it when others are forgotten.
+    /// Returns the form to retain when the record's segment is evicted, or `None` to drop it.
     fn kept(&self) -> Option<Self>;
 
-    /// Where the write came from that `record` tells of, while `records` still know.
+    /// Computes the origin of the write in `record`, while its causes are still in `records`.
     fn origin(record: &Record<Self>, records: &Timeline<Self>) -> Self::Origin;
 }
 
-/// How far one step goes.
+/// The granularity of stepping through the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Grain {
-    /// To the next message or timer.
+    /// A message or timer.
     Message,
-    /// To the next tick of a Raft member's clock.
+    /// A tick of a Raft member's clock.
     Tick,
-    /// To the next phase of a Raft member: persist, send, apply. Heartbeats are passed over.
+    /// A phase of a Raft member: persist, send or apply. Heartbeats are skipped.
     Phase,
-    /// To the next member of the store that changes its role or its term.
+    /// A change of an etcd member's role or term.
     Term,
-    /// To the next write that the store commits.
+    /// A write committed by etcd.
     Write,
-    /// To the next entry of the store's log that is committed and applied.
+    /// An etcd log entry being committed and applied.
     Commit,
-    /// To the next thing a controller, the scheduler or a kubelet does.
+    /// An action by a controller, the scheduler or a kubelet.
     Action,
-    /// To the next thing worth a mark: a command, a fault, another leader.
+    /// A notable event: a command, a fault or a leader change.
     Marker,
 }
 
 impl Grain {
-    /// How many grains there are.
+    /// The number of variants.
     pub const COUNT: usize = 8;
 }
 
@@ -72,7 +69,7 @@ impl<P: Payload> Record<P> {
         self.payload.hash_into(hash);
     }
 
-    /// About how many bytes the record takes.
+    /// Returns the approximate size of the record in bytes.
     pub fn bytes(&self) -> usize {
         let also = self.causes.also.as_ref().map_or(0, |also| 16 + 8 * also.len());
         size_of::<Self>() + also

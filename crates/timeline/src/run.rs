@@ -1,4 +1,4 @@
-//! A run of consecutive records in segments, of which the last may still grow.
+//! A run of consecutive records, stored in segments. Only the last segment grows.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -7,32 +7,31 @@ use super::segment::Segment;
 use super::{Payload, Record};
 use orrery_sim::RecordId;
 
-/// Consecutive records.
 #[derive(Clone, Debug)]
 pub struct Run<P> {
     segments: VecDeque<Arc<Segment<P>>>,
-    /// One past the last record.
+    /// One past the ID of the last record.
     end: RecordId,
     bytes: usize,
 }
 
 impl<P: Payload> Run<P> {
-    /// An empty run whose first record will be `start`.
+    /// Creates an empty run whose first record will be `start`.
     pub fn starting_at(start: RecordId) -> Self {
         Self { segments: VecDeque::new(), end: start, bytes: 0 }
     }
 
-    /// The first record; the end when there is none.
+    /// Returns the ID of the first record, or the end if the run is empty.
     pub fn start(&self) -> RecordId {
         self.segments.front().map_or(self.end, |segment| segment.start())
     }
 
-    /// One past the last record.
+    /// Returns one past the ID of the last record.
     pub fn end(&self) -> RecordId {
         self.end
     }
 
-    /// How many segments there are.
+    /// Returns the number of segments.
     pub fn len(&self) -> usize {
         self.segments.len()
     }
@@ -41,7 +40,7 @@ impl<P: Payload> Run<P> {
         self.bytes
     }
 
-    /// Its part of the bytes, if those who share a segment share its bytes as well.
+    /// Returns this run's share of the bytes, dividing each segment equally among its owners.
     pub fn bytes_shared(&self) -> usize {
         let part = |segment: &Arc<Segment<P>>| segment.bytes() / Arc::strong_count(segment);
         self.segments.iter().map(part).sum()
@@ -53,11 +52,11 @@ impl<P: Payload> Run<P> {
         }
         self.end = RecordId(self.end.0 + 1);
         self.bytes += record.bytes();
-        let last = self.segments.back_mut().expect("a segment with room was just made sure of");
+        let last = self.segments.back_mut().expect("a non-full segment was just ensured");
         Arc::make_mut(last).push(record);
     }
 
-    /// Takes the first segment out.
+    /// Removes and returns the first segment.
     pub fn pop_front(&mut self) -> Option<Arc<Segment<P>>> {
         let first = self.segments.pop_front()?;
         self.bytes -= first.bytes();
@@ -65,7 +64,7 @@ impl<P: Payload> Run<P> {
     }
 
     pub fn get(&self, id: RecordId) -> Option<&Record<P>> {
-        // Causes are looked up while they are young.
+        // Most lookups are for recent causes, so the last segment is checked first.
         if let Some(record) = self.segments.back()?.get(id) {
             return Some(record);
         }
@@ -73,7 +72,7 @@ impl<P: Payload> Run<P> {
         self.segments.get(at)?.get(id)
     }
 
-    /// The first record at or after `position`; the end when there is none.
+    /// Returns the first record at or after `position`, or the end if there is none.
     pub fn first_at(&self, position: u64) -> RecordId {
         let at = self.segments.partition_point(|segment| segment.last_position() < position);
         self.segments.get(at).map_or(self.end, |segment| segment.first_at(position))
@@ -92,7 +91,7 @@ impl<P: Payload> Run<P> {
         self.segments.range(first..).flat_map(move |segment| segment.from(from))
     }
 
-    /// The records up to and including `to`, latest first.
+    /// Iterates backward over the records, starting at `to` (inclusive).
     pub fn back_from(&self, to: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
         let last = self.segments.partition_point(|segment| segment.start() <= to);
         self.segments.range(..last).rev().flat_map(move |segment| segment.back_from(to))

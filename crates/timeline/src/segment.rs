@@ -1,12 +1,11 @@
-//! A stretch of consecutive records, shared by the branches that have it in common.
+//! A segment of consecutive records, shared between branches with a common history.
 
 use super::{Payload, Record};
 use orrery_sim::RecordId;
 
-/// Records a segment holds: few enough that a branch that cuts one copies little.
+/// Maximum number of records per segment. It is small, so branching mid-segment copies little.
 const CAPACITY: usize = 2048;
 
-/// Consecutive records.
 #[derive(Clone, Debug)]
 pub struct Segment<P> {
     start: RecordId,
@@ -23,7 +22,7 @@ impl<P: Payload> Segment<P> {
         self.start
     }
 
-    /// One past the last record.
+    /// Returns one past the ID of the last record.
     pub fn end(&self) -> RecordId {
         RecordId(self.start.0 + self.records.len() as u64)
     }
@@ -49,7 +48,7 @@ impl<P: Payload> Segment<P> {
         self.records.get(id.0.checked_sub(self.start.0)? as usize)
     }
 
-    /// The first record at or after `position`; the end when there is none.
+    /// Returns the first record at or after `position`, or the end if there is none.
     pub fn first_at(&self, position: u64) -> RecordId {
         let at = self.records.partition_point(|record| record.position < position);
         RecordId(self.start.0 + at as u64)

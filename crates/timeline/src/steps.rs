@@ -1,26 +1,26 @@
-//! Where something of one grain happened.
+//! A compact index of the step positions for one step size.
 
 use orrery_sim::Log;
 
-/// Positions in ascending order. There may be dozens for every pod, and none is ever forgotten, so
-/// each takes two bytes: how far it lies behind the start of its stretch.
+/// Positions in ascending order. There may be dozens per pod and none is ever evicted, so each is
+/// stored as a two-byte offset from the start of its bucket.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Steps {
     offsets: Log<u16>,
     stretches: Log<Stretch>,
 }
 
-/// 65,536 positions, of which at least one is a step.
+/// An aligned range of 65,536 positions that contains at least one step.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Stretch {
-    /// Its first position.
+    /// The first position in the range.
     start: u64,
-    /// Where its steps begin among all.
+    /// The index in `offsets` of this bucket's first step.
     first: u64,
 }
 
 impl Steps {
-    /// Adds a position, unless it is the last already.
+    /// Appends `position`, unless it equals the last one.
     pub fn push(&mut self, position: u64) {
         let start = start_of(position);
         let offset = (position - start) as u16;
@@ -32,22 +32,21 @@ impl Steps {
         self.offsets.push(offset);
     }
 
-    /// The first step after `position`.
+    /// Returns the first step after `position`.
     pub fn after(&self, position: u64) -> Option<u64> {
         self.at(self.first_from(position + 1))
     }
 
-    /// The last step before `position`.
+    /// Returns the last step before `position`.
     pub fn before(&self, position: u64) -> Option<u64> {
         self.at(self.first_from(position).checked_sub(1)?)
     }
 
-    /// Whether there is a step at `position`.
     pub fn contains(&self, position: u64) -> bool {
         self.at(self.first_from(position)) == Some(position)
     }
 
-    /// Forgets all steps at `position` and after it.
+    /// Removes all steps at or after `position`.
     pub fn cut(&mut self, position: u64) {
         let end = self.first_from(position);
         self.offsets.cut_back(end);
@@ -60,7 +59,7 @@ impl Steps {
         Some(self.stretches.get(next - 1)?.start + u64::from(*offset))
     }
 
-    /// Where the steps from `position` on begin among all.
+    /// Returns the index of the first step at or after `position`.
     fn first_from(&self, position: u64) -> u64 {
         let start = start_of(position);
         let at = self.stretches.partition_point(|stretch| stretch.start < start);

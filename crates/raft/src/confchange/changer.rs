@@ -1,8 +1,7 @@
-//! The rules by which one configuration follows another.
+//! Changer: validates and applies simple and joint configuration changes.
 //!
-//! Models etcd-io/raft `confchange/confchange.go` Changer. Invariant: nobody is voter and learner
-//! at once; a voter that is to be a learner waits in `learners_next` until it is no longer an
-//! outgoing voter.
+//! Models etcd-io/raft `confchange/confchange.go` Changer. Invariant: no node is both a voter and a
+//! learner. A demoted voter stays in `learners_next` until it is no longer an outgoing voter.
 
 use std::fmt;
 
@@ -11,20 +10,20 @@ use crate::progress::Progress;
 use crate::quorum::MajorityConfig;
 use crate::tracker::{Config, Limits, ProgressMap};
 
-/// Why a change cannot be made.
+/// The reason a configuration change is invalid.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ChangeError {
-    /// A joint configuration is to be entered from a joint one.
+    /// The change enters a joint configuration, but the current one is already joint.
     AlreadyJoint,
-    /// A joint configuration is to be entered from one without voters.
+    /// The change enters a joint configuration, but the current one has no voters.
     NoVotersToJoin,
-    /// A joint configuration is to be left, and there is none.
+    /// The change leaves a joint configuration, but the current one is not joint.
     NotJoint,
-    /// A simple change is to be made to a joint configuration.
+    /// The change is simple, but the current configuration is joint.
     SimpleInJoint,
-    /// Nobody would be left to vote.
+    /// The change would remove all voters.
     RemovedAllVoters,
-    /// A simple change would change several voters, so that quorums might not intersect.
+    /// A simple change would alter more than one voter, so quorums might not intersect.
     SeveralVoters,
 }
 
@@ -41,24 +40,22 @@ impl fmt::Display for ChangeError {
     }
 }
 
-/// A configuration about to change, with what is known of its members.
+/// A configuration to change, with its members' progress.
 #[derive(Clone, Debug)]
 pub struct Changer {
-    /// Who votes and who learns.
     pub config: Config,
-    /// How far each member has got.
     pub progress: ProgressMap,
-    /// How much may be in flight to a new member.
+    /// The in-flight limits for new members.
     pub limits: Limits,
-    /// Where sending to a new member starts: the last index of the log.
+    /// The last log index, at which probing of new members starts.
     pub last_index: u64,
 }
 
-/// A configuration, and how far each of its members has got.
+/// The new configuration and its members' progress, or an error.
 type Changed = Result<(Config, ProgressMap), ChangeError>;
 
 impl Changer {
-    /// Makes changes by which at most one voter comes or goes.
+    /// Applies changes that add or remove at most one voter.
     pub fn simple(mut self, changes: &[ConfChangeSingle]) -> Changed {
         if self.config.voters.is_joint() {
             return Err(ChangeError::SimpleInJoint);
@@ -72,8 +69,8 @@ impl Changer {
         Ok(self.finish())
     }
 
-    /// Makes any changes by entering a joint configuration, in which the voters that were and
-    /// those to be must both agree.
+    /// Applies arbitrary changes by entering a joint configuration, which requires majorities of
+    /// both the incoming and the outgoing voters.
     pub fn enter_joint(mut self, auto_leave: bool, changes: &[ConfChangeSingle]) -> Changed {
         if self.config.voters.is_joint() {
             return Err(ChangeError::AlreadyJoint);
@@ -87,7 +84,7 @@ impl Changer {
         Ok(self.finish())
     }
 
-    /// Leaves a joint configuration: the voters to be are the voters.
+    /// Leaves a joint configuration, keeping only the incoming voters.
     pub fn leave_joint(mut self) -> Changed {
         if !self.config.voters.is_joint() {
             return Err(ChangeError::NotJoint);
@@ -168,8 +165,8 @@ impl Changer {
     fn add_progress(&mut self, id: u64, is_learner: bool) {
         let mut progress = Progress::new(self.last_index.max(1), self.limits);
         progress.is_learner = is_learner;
-        // Quorum checks count a member as heard from when it joins: otherwise one that runs
-        // before the member could speak would make the leader step down.
+        // A new member starts as recently active. Otherwise a quorum check before its first
+        // response could make the leader step down.
         progress.recent_active = true;
         self.progress.insert(id, progress);
     }
@@ -191,7 +188,7 @@ impl Changer {
             assert!(self.progress.contains_key(id), "no progress for {id}");
         }
         for id in learners_next {
-            assert!(voters.outgoing.contains(*id), "{id} could be a learner now");
+            assert!(voters.outgoing.contains(*id), "{id} is not an outgoing voter");
             assert!(!self.progress[id].is_learner, "{id} is a learner already");
         }
         for id in learners {
@@ -199,8 +196,8 @@ impl Changer {
             assert!(self.progress[id].is_learner, "{id} is not marked a learner");
         }
         if voters.outgoing == MajorityConfig::default() {
-            assert!(learners_next.is_empty(), "learners wait for nothing");
-            assert!(!auto_leave, "there is nothing to leave");
+            assert!(learners_next.is_empty(), "learners_next must be empty when not joint");
+            assert!(!auto_leave, "auto_leave must be false when not joint");
         }
     }
 }
@@ -213,8 +210,8 @@ mod tests {
         text.split_whitespace().map(|t| t.parse().unwrap()).collect()
     }
 
-    /// Applying changes at once by way of a joint configuration leads to the same configuration
-    /// as applying them one by one, whenever the latter is possible at all.
+    /// Joint consensus gives the same configuration as applying the changes one at a time, whenever
+    /// both succeed.
     #[test]
     fn joint_and_simple_changes_agree() {
         let mut rng = orrery_sim::Rng::new(11);

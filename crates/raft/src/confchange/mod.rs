@@ -1,8 +1,8 @@
-//! Changes of configuration: what is proposed, and what results.
+//! Configuration changes: `ConfChange`, `ConfChangeV2` and the resulting `ConfState`.
 //!
-//! Models raftpb `ConfChange`, `ConfChangeV2` and `ConfState`, with etcd-io/raft `confchange/`
-//! beneath. Invariant: a change takes effect when it is applied, not when it is appended, and at
-//! most one is under way.
+//! Models raftpb `ConfChange`, `ConfChangeV2` and `ConfState`; the submodules model etcd-io/raft
+//! `confchange/`. Invariant: a change takes effect when it is applied, not when it is appended, and
+//! at most one is pending.
 
 mod changer;
 mod restore;
@@ -16,93 +16,88 @@ use orrery_sim::{Fingerprint, SharedSort};
 pub use changer::{ChangeError, Changer};
 pub(super) use restore::restore;
 
-/// What happens to a member.
+/// The operation applied to a member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ConfChangeType {
-    /// It becomes a voter.
+    /// Adds a voter, or promotes a learner.
     AddNode,
-    /// It leaves.
     RemoveNode,
-    /// Nothing, as far as raft is concerned: the change carries news for its owner.
+    /// Carries an update for the application. Raft ignores it.
     UpdateNode,
-    /// It becomes a learner, which receives the log and does not vote.
+    /// Makes the node a learner, which receives the log but does not vote.
     AddLearnerNode,
 }
 
-/// What happens to one member.
+/// An operation on one member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ConfChangeSingle {
-    /// What happens.
     pub kind: ConfChangeType,
-    /// To whom. 0 is nobody: owners make a change void by this.
+    /// The target node. The application sets it to 0 to cancel the change.
     pub node_id: u64,
 }
 
-/// A change of one member, in the older form.
+/// A single-member change in the V1 format.
 #[derive(Clone, Debug)]
 pub struct ConfChange<D> {
-    /// What happens to whom.
     pub change: ConfChangeSingle,
-    /// What the owner attaches.
+    /// Opaque application data.
     pub context: Option<D>,
-    /// A number by which the owner recognises the change.
+    /// An ID by which the application recognizes the change.
     pub id: u64,
 }
 
-/// How a change uses joint consensus.
+/// The way a change uses joint consensus.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ConfChangeTransition {
-    /// Only when more than one member changes; left automatically.
+    /// Uses joint consensus only for more than one operation, and leaves it automatically.
     #[default]
     Auto,
-    /// Always; left automatically.
+    /// Always uses joint consensus, and leaves it automatically.
     JointImplicit,
-    /// Always; left when the owner proposes an empty change.
+    /// Always uses joint consensus, and leaves it when the application proposes an empty change.
     JointExplicit,
 }
 
-/// A change of any number of members. Without members it leaves a joint configuration.
+/// A change of any number of members. An empty change leaves a joint configuration.
 #[derive(Clone, Debug)]
 pub struct ConfChangeV2<D> {
-    /// How joint consensus is used.
     pub transition: ConfChangeTransition,
-    /// What happens to whom, in order.
+    /// The operations, applied in order.
     pub changes: Vec<ConfChangeSingle>,
-    /// What the owner attaches.
+    /// Opaque application data.
     pub context: Option<D>,
 }
 
-/// A configuration, as snapshots carry it. All lists are sorted.
+/// A configuration in the form stored in snapshots. All lists are sorted.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ConfState {
-    /// The voters, or in a joint configuration the voters to be.
+    /// The voters, or the incoming voters of a joint configuration.
     pub voters: Vec<u64>,
-    /// The learners.
     pub learners: Vec<u64>,
-    /// The voters that were; empty unless the configuration is joint.
+    /// The outgoing voters. Empty unless the configuration is joint.
     pub voters_outgoing: Vec<u64>,
     /// Outgoing voters that will be learners once the joint configuration is left.
     pub learners_next: Vec<u64>,
-    /// Whether the joint configuration is left automatically.
+    /// True if the joint configuration is left automatically.
     pub auto_leave: bool,
 }
 
 impl ConfState {
-    /// The configuration of voters alone.
+    /// Creates a configuration that has only voters.
     pub fn of_voters(voters: impl IntoIterator<Item = u64>) -> Self {
         let mut voters: Vec<u64> = voters.into_iter().collect();
         voters.shared_sort();
         Self { voters, ..Self::default() }
     }
 
-    /// Whether `id` is a voter of either half or a learner. Learners to be are outgoing voters.
+    /// Returns whether `id` is a learner or a voter in either half. `learners_next` is a subset of
+    /// the outgoing voters.
     pub fn contains(&self, id: u64) -> bool {
         [&self.voters, &self.learners, &self.voters_outgoing].iter().any(|set| set.contains(&id))
     }
 }
 
 impl<D: EntryData> ConfChange<D> {
-    /// The same change in the newer form.
     pub fn to_v2(&self) -> ConfChangeV2<D> {
         ConfChangeV2 {
             transition: ConfChangeTransition::Auto,
@@ -111,19 +106,19 @@ impl<D: EntryData> ConfChange<D> {
         }
     }
 
-    /// Its size in bytes as a protocol buffer.
+    /// Returns the protobuf-encoded size in bytes.
     pub fn encoded_len(&self) -> u64 {
         uint_len(self.id) + self.change.encoded_len() + context_len(self.context.as_ref())
     }
 }
 
 impl<D: EntryData> ConfChangeV2<D> {
-    /// Whether this leaves a joint configuration.
+    /// Returns whether this change leaves a joint configuration.
     pub fn leaves_joint(&self) -> bool {
         self.transition == ConfChangeTransition::Auto && self.changes.is_empty()
     }
 
-    /// Whether this enters a joint configuration, and if so, whether that is left automatically.
+    /// Returns `Some(auto_leave)` if this change enters a joint configuration.
     pub fn enters_joint(&self) -> Option<bool> {
         match self.transition {
             ConfChangeTransition::Auto if self.changes.len() <= 1 => None,
@@ -132,7 +127,7 @@ impl<D: EntryData> ConfChangeV2<D> {
         }
     }
 
-    /// Its size in bytes as a protocol buffer.
+    /// Returns the protobuf-encoded size in bytes.
     pub fn encoded_len(&self) -> u64 {
         let changes = self.changes.iter();
         let changes: u64 = changes.map(|one| bytes_len(one.encoded_len())).sum();
@@ -168,7 +163,8 @@ impl ConfChangeSingle {
     }
 }
 
-/// A short form: `v1` makes 1 a voter, `l1` a learner, `r1` removes it, `u1` updates it.
+/// Formats the short form: `v1` makes node 1 a voter, `l1` a learner, `r1` removes it, `u1` updates
+/// it.
 impl fmt::Display for ConfChangeSingle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let letter = match self.kind {
@@ -181,7 +177,7 @@ impl fmt::Display for ConfChangeSingle {
     }
 }
 
-/// Reads the short form; the error is a sentence.
+/// Parses the short form. The error is a human-readable message.
 impl FromStr for ConfChangeSingle {
     type Err = String;
 
@@ -220,7 +216,7 @@ mod tests {
     use super::super::Bytes;
     use super::*;
 
-    /// Which transition enters or leaves a joint configuration, by the number of members changed.
+    /// Checks which transitions enter or leave a joint configuration, by number of operations.
     #[test]
     fn transitions() {
         use ConfChangeTransition::{Auto, JointExplicit, JointImplicit};

@@ -1,14 +1,14 @@
-//! A configuration rebuilt from what a snapshot says of it.
+//! confchange.Restore: rebuilds a configuration from a snapshot's `ConfState`.
 //!
-//! Models etcd-io/raft `confchange/restore.go`. Invariant: what is rebuilt describes itself as
-//! what it was rebuilt from.
+//! Models etcd-io/raft `confchange/restore.go`. Invariant: the rebuilt configuration converts back
+//! to the same `ConfState`.
 
 use super::{ChangeError, Changer, ConfChangeSingle, ConfChangeType, ConfState};
 use crate::tracker::{Config, Limits, ProgressMap};
 
-/// Rebuilds `state` as changes to an empty configuration: the outgoing voters are added one by
-/// one and then replaced in one joint change, or when there are none, the members are added one
-/// by one.
+/// Rebuilds `state` by applying changes to an empty configuration. If it is joint, the outgoing
+/// voters are added one by one and then replaced in one joint change. Otherwise the members are
+/// added one by one.
 pub(crate) fn restore(
     state: &ConfState,
     limits: Limits,

@@ -1,5 +1,5 @@
-//! Scripts of changes of configuration: `simple`, `enter-joint autoleave=true` and `leave-joint`,
-//! with changes such as `v1 l2 r3 u4` as input.
+//! Data-driven confchange tests: `simple`, `enter-joint autoleave=true` and `leave-joint`, with
+//! input such as `v1 l2 r3 u4`.
 //!
 //! Models etcd-io/raft `confchange/datadriven_test.go`.
 
@@ -10,7 +10,7 @@ use super::script::Command;
 use crate::confchange::{Changer, ConfChangeSingle};
 use crate::tracker::{Config, Limits, ProgressMap};
 
-/// Runs such scripts, each command on the configuration that the one before has left.
+/// The runner for confchange scripts. The configuration carries over between commands.
 pub struct Changes {
     changer: Changer,
 }
@@ -31,7 +31,7 @@ impl Default for Changes {
 impl Runner for Changes {
     fn run(&mut self, command: &Command) -> Result<String, String> {
         let changer = self.changer.clone();
-        // Every command raises it, so that the output shows when progress was made anew.
+        // Each command increments the index, so the output shows when a progress was created.
         self.changer.last_index += 1;
         let changes = command.input.split_whitespace().map(str::parse);
         let changes: Vec<ConfChangeSingle> = match changes.collect() {
@@ -52,7 +52,7 @@ impl Runner for Changes {
         };
         let mut text = format!("{config}\n");
         for (id, progress) in &progress {
-            writeln!(text, "{id}: {}", progress.view()).expect("text can be written to");
+            writeln!(text, "{id}: {}", progress.view()).expect("writing to a String cannot fail");
         }
         (self.changer.config, self.changer.progress) = (config, progress);
         Ok(text)

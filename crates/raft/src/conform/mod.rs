@@ -1,8 +1,8 @@
-//! The reference's own scripts, replayed.
+//! Conformance tests: replays etcd-io/raft's data-driven test scripts.
 //!
 //! Models the data-driven tests of etcd-io/raft: `rafttest/` with `testdata/`, `quorum/testdata/`
-//! and `confchange/testdata/`. A script is a sequence of commands with the output each must give,
-//! byte for byte. Invariant: this crate reads no files; whoever has them hands in their text.
+//! and `confchange/testdata/`. A script is a sequence of commands with expected output, compared
+//! byte for byte. Invariant: this crate reads no files; the caller passes in the script text.
 
 mod changes;
 mod interaction;
@@ -14,50 +14,46 @@ use std::fmt;
 
 use script::Command;
 
-/// Which kind of script a text is. Each kind lives in a folder of its own.
+/// A kind of test script. Each kind has its own directory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Suite {
-    /// Nodes that exchange messages.
+    /// Nodes exchanging messages.
     Interaction,
-    /// Majorities and joint majorities.
+    /// Majority and joint quorums.
     Quorum,
-    /// Changes of configuration.
+    /// Configuration changes.
     ConfChange,
 }
 
-/// What came of one script.
+/// The result of running one script.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FileResult {
-    /// Which script.
+    /// The script's name.
     pub name: String,
-    /// How many commands gave what they must, or the first that did not.
+    /// The number of commands that passed, or the first failure.
     pub outcome: Result<usize, Difference>,
 }
 
-/// A command that did not give what it must.
+/// A command whose output differed from the expected output.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Difference {
-    /// Its line, counted from 1.
+    /// The 1-based line number of the command.
     pub line: usize,
-    /// The command.
     pub command: String,
-    /// What it must give.
     pub expected: String,
-    /// What it gave.
     pub actual: String,
 }
 
-/// What runs the commands of one script, one after another. The error is a command that makes no
-/// sense.
+/// An interpreter that runs the commands of one script in order. An error means that the command is
+/// malformed.
 trait Runner {
     fn run(&mut self, command: &Command) -> Result<String, String>;
 }
 
 impl Suite {
-    /// All kinds.
     pub const ALL: [Self; 3] = [Self::Interaction, Self::Quorum, Self::ConfChange];
 
-    /// The folder in which scripts of this kind are kept.
+    /// Returns the name of the directory that holds this suite's scripts.
     pub const fn folder(self) -> &'static str {
         match self {
             Self::Interaction => "interaction",
@@ -67,7 +63,7 @@ impl Suite {
     }
 }
 
-/// Replays the script `text`, to be known as `name`.
+/// Runs the script `text` and reports the result under `name`.
 pub fn run(suite: Suite, name: &str, text: &str) -> FileResult {
     let mut runner: Box<dyn Runner> = match suite {
         Suite::Interaction => Box::new(interaction::Env::default()),
@@ -82,7 +78,7 @@ fn run_all(runner: &mut dyn Runner, text: &str) -> Result<usize, Difference> {
     for command in script::read(text) {
         let mut actual = match runner.run(&command) {
             Ok(output) => output,
-            Err(problem) => format!("this command makes no sense: {problem}"),
+            Err(problem) => format!("invalid command: {problem}"),
         };
         if !actual.is_empty() && !actual.ends_with('\n') {
             actual.push('\n');
@@ -101,7 +97,7 @@ fn run_all(runner: &mut dyn Runner, text: &str) -> Result<usize, Difference> {
 }
 
 impl FileResult {
-    /// Whether every command gave what it must.
+    /// Returns whether every command produced its expected output.
     pub const fn is_ok(&self) -> bool {
         self.outcome.is_ok()
     }
@@ -116,7 +112,7 @@ impl fmt::Display for FileResult {
     }
 }
 
-/// The command, and the two outputs from the first line in which they differ.
+/// Formats the command and both outputs, starting at the first line that differs.
 impl fmt::Display for Difference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}: {}", self.line, self.command)?;
@@ -136,7 +132,6 @@ impl fmt::Display for Difference {
 mod tests {
     use super::*;
 
-    /// The replayer finds what differs, and where.
     #[test]
     fn tells_the_first_difference() {
         let text = "simple\nv1\n----\nvoters=(1)\n1: StateProbe match=0 next=1\n\n\

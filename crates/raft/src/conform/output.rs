@@ -1,4 +1,4 @@
-//! What a script's commands print, with the log lines of the nodes among it.
+//! RedirectLogger: collects a script's command output, interleaved with the nodes' log lines.
 //!
 //! Models etcd-io/raft `rafttest/interaction_env_logger.go` RedirectLogger.
 
@@ -10,7 +10,7 @@ use crate::{Level, Line};
 #[derive(Debug)]
 pub struct Output {
     text: String,
-    /// Below this, what nodes say is left out. At `None`, everything is.
+    /// The minimum level of log lines to print. `Level::None` suppresses all output.
     pub level: Level,
 }
 
@@ -21,31 +21,29 @@ impl Default for Output {
 }
 
 impl Output {
-    /// Whether everything is left out.
+    /// Returns whether all output is suppressed.
     pub fn is_quiet(&self) -> bool {
         self.level == Level::None
     }
 
-    /// Prints text.
     pub fn print(&mut self, text: impl fmt::Display) {
         if !self.is_quiet() {
             self.text += &text.to_string();
         }
     }
 
-    /// Prints text and ends the line.
     pub fn println(&mut self, text: impl fmt::Display) {
         self.print(format_args!("{text}\n"));
     }
 
-    /// Prints what a node said.
+    /// Prints a node's log line if its level is enabled.
     pub fn line(&mut self, line: &Line) {
         if line.level() >= self.level {
             self.println(format_args!("{} {line}", line.level()));
         }
     }
 
-    /// Where the output has got to, for [`Output::indent_from`].
+    /// Returns the current byte offset, for [`RedirectLogger::indent_from`].
     pub const fn position(&self) -> usize {
         self.text.len()
     }
@@ -60,7 +58,7 @@ impl Output {
         }
     }
 
-    /// Takes the output out.
+    /// Returns the output and clears the buffer.
     pub fn take(&mut self) -> String {
         std::mem::take(&mut self.text)
     }

@@ -1,8 +1,8 @@
-//! Scripts of majorities: `committed cfg=(1,2) cfgj=(2,3) idx=(5,_,7)` and
+//! Data-driven quorum tests: `committed cfg=(1,2) cfgj=(2,3) idx=(5,_,7)` and
 //! `vote cfg=(1,2) votes=(y,n)`.
 //!
-//! Models etcd-io/raft `quorum/datadriven_test.go`. Besides the result, a script's output shows
-//! whether ways to compute it that must agree do not.
+//! Models etcd-io/raft `quorum/datadriven_test.go`. Besides the result, the output shows any
+//! disagreement between equivalent ways of computing it.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,20 +11,20 @@ use super::Runner;
 use super::script::{Arg, Command};
 use crate::{JointConfig, MajorityConfig};
 
-/// Runs such scripts. Nothing is kept from command to command.
+/// The stateless runner for quorum scripts.
 pub struct Quorums;
 
-/// A committed index as it is printed.
+/// A committed index that prints `u64::MAX` as `∞`.
 struct Index(u64);
 
-/// What the arguments of a command say.
+/// The parsed arguments of a command.
 #[derive(Default)]
 struct Given {
     ids: Vec<u64>,
     joint_ids: Vec<u64>,
     is_joint: bool,
-    /// Indexes, or votes as 1 for no and 2 for yes; 0 for what is not known. In the order in
-    /// which the ids are given, each once.
+    /// One value per distinct ID, in argument order: an index, or a vote (1 for no, 2 for yes). 0
+    /// means unknown.
     values: Vec<u64>,
 }
 
@@ -79,7 +79,7 @@ impl Given {
         Ok(given)
     }
 
-    /// What is known of each voter.
+    /// Maps each voter to its value, omitting unknown ones.
     fn known(&self) -> BTreeMap<u64, u64> {
         let mut values = self.values.iter();
         let mut all = BTreeMap::new();
@@ -111,7 +111,7 @@ fn majority_committed(config: &MajorityConfig, known: &BTreeMap<u64, u64>) -> St
     compare(with_none, format_args!("via zero-joint quorum\n"));
     let with_itself = joined(config.clone()).committed_index(acked);
     compare(with_itself, format_args!("via self-joint quorum\n"));
-    // Whoever is behind the committed index may be further behind.
+    // Lowering an index that is already below the committed index must not change the result.
     for (&id, &own) in known.iter().filter(|&(_, &own)| own < index) {
         let lowered =
             |to| config.committed_index(|other| if other == id { to } else { acked(other) });
@@ -121,7 +121,7 @@ fn majority_committed(config: &MajorityConfig, known: &BTreeMap<u64, u64>) -> St
     text + &format!("{}\n", Index(index))
 }
 
-/// The committed index, found by counting for each index how many have reached it.
+/// Computes the committed index independently, by counting the voters that have reached each index.
 fn counted_index(config: &MajorityConfig, known: &BTreeMap<u64, u64>) -> u64 {
     if config.is_empty() {
         return u64::MAX;

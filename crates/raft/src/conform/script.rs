@@ -1,33 +1,28 @@
-//! The form of a script: commands, their input and the output they must give.
+//! The datadriven script format: commands, their input and their expected output.
 //!
 //! Models cockroachdb/datadriven. A command is a line `name key key=value key=(value, value)`,
-//! which a `\` at its end continues; lines of input may follow it; then `----`, the output, and an
-//! empty line. Output with empty lines stands between two doubled `----`. Lines that start with
-//! `#` before a command are comments.
+//! continued by a trailing `\`. Optional input lines follow, then `----`, the output and an empty
+//! line. Output that contains empty lines is enclosed in doubled `----` lines. Lines that start
+//! with `#` before a command are comments.
 
-/// One command of a script.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Command {
-    /// Its line, counted from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// The whole line.
+    /// The full command line.
     pub text: String,
-    /// Its name.
     pub name: String,
-    /// What follows the name.
     pub args: Vec<Arg>,
-    /// The lines of input, without the space around them.
+    /// The input lines, trimmed of surrounding whitespace.
     pub input: String,
-    /// The output it must give.
+    /// The expected output.
     pub expected: String,
 }
 
-/// One argument of a command.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Arg {
-    /// Its name, or itself when it has no values.
+    /// The key, or the whole argument if it has no values.
     pub key: String,
-    /// Its values.
     pub values: Vec<String>,
 }
 
@@ -35,7 +30,7 @@ type Lines<'a> = std::iter::Peekable<std::iter::Enumerate<std::str::Lines<'a>>>;
 
 const SEPARATOR: &str = "----";
 
-/// The commands in `text`, in order.
+/// Parses the commands in `text`.
 pub fn read(text: &str) -> impl Iterator<Item = Command> {
     let mut lines = text.lines().enumerate().peekable();
     std::iter::from_fn(move || next_command(&mut lines))
@@ -89,7 +84,7 @@ fn expected(lines: &mut Lines<'_>) -> String {
     text
 }
 
-/// Splits a line at its spaces, but not at those between brackets.
+/// Splits a line at whitespace outside parentheses.
 fn split(line: &str) -> Vec<String> {
     let mut parts = vec![String::new()];
     let mut depth = 0;

@@ -1,4 +1,4 @@
-//! The rules that hold over time, and what has to be remembered for them.
+//! Raft invariants that span time, and the history needed to check them.
 
 use std::collections::BTreeMap;
 
@@ -9,26 +9,26 @@ use crate::message::NONE;
 use crate::node::RawNode;
 use orrery_sim::Map;
 
-/// How many committed and applied entries, and how many leaders, are remembered: what is older is
-/// beyond anything a cluster can still get wrong without a later entry showing it.
+/// Maximum number of committed entries, applied entries and leaders remembered, each. A violation
+/// that involves older ones would also show in a later entry.
 const REMEMBERED_MAX: usize = 10_000;
 
-/// What was seen of a cluster so far.
+/// The state observed in a cluster so far.
 #[derive(Clone, Debug, Default)]
 pub struct History {
-    /// Who led in each term.
+    /// The leader of each term.
     leaders: Map<u64, u64>,
-    /// The term of each committed entry, and the term in which it was first seen to be committed.
+    /// By index: the committed entry's term, and the lowest term in which it was seen committed.
     committed: Map<u64, (u64, u64)>,
-    /// The last entry that a leader has committed, of its own term.
+    /// The last entry that a leader committed in its own term.
     chosen: EntryId,
-    /// The term of each applied entry, and a hash of its content.
+    /// By index: the applied entry's term and a hash of its payload.
     applied: Map<u64, (u64, u64)>,
-    /// The nodes that ran when last looked at.
+    /// The nodes that were running at the last check.
     nodes: BTreeMap<u64, Before>,
 }
 
-/// What a node was like when it was last looked at.
+/// A node's state at the last check.
 #[derive(Clone, Copy, Debug)]
 struct Before {
     term: u64,
@@ -40,18 +40,17 @@ struct Before {
 }
 
 impl History {
-    /// Nothing seen yet.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Forgets what the node `id` was like: it was stopped, and has started again since it was
-    /// last looked at. What it showed a cluster remains.
+    /// Discards the last observed state of node `id`, which has restarted since the last check. The
+    /// cluster-wide history is kept.
     pub fn restarted(&mut self, id: u64) {
         self.nodes.remove(&id);
     }
 
-    /// Who led in which term.
+    /// Iterates over the observed leaders, as `(term, node ID)`.
     pub fn leaders(&self) -> impl DoubleEndedIterator<Item = (u64, u64)> {
         self.leaders.iter().map(|(&term, &id)| (term, id))
     }

@@ -1,11 +1,11 @@
-//! What must always hold among the members of a cluster, checked against what they show.
+//! Raft safety invariants, checked against the observable state of a cluster's members.
 //!
 //! Models etcd's TLA+ specification (`etcdraft.tla`) and figure 3 of the Raft paper. Invariant:
-//! checking reads, and changes nothing but the [`History`] it is handed.
+//! checking modifies nothing except the [`History`] passed in.
 //!
-//! By log matching, two logs that agree at an index agree before it. So most rules look at one
-//! index, and only [`Rule::LogMatching`] itself walks through logs, as far back as
-//! [`Scope::depth`] says.
+//! By Log Matching, two logs that agree at an index agree at all earlier ones. Most rules therefore
+//! check a single index. Only [`Rule::LogMatching`] scans the logs, up to [`Scope::depth`] entries
+//! back.
 
 mod history;
 mod pairs;
@@ -20,75 +20,76 @@ use super::storage::Storage;
 pub use history::History;
 pub use view::View;
 
-/// What must hold.
+/// A safety property.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Rule {
-    /// Of any two logs, as far as they are committed, one continues the other.
+    /// For any two logs, the committed part of one is a prefix of the other's.
     LogInv,
-    /// In one term, one node leads.
+    /// Each term has at most one leader.
     ElectionSafety,
-    /// No log has an entry of a leader's term that the leader does not have.
+    /// A leader has every entry of its term that any log contains.
     LeaderHasOwnTerm,
-    /// Logs that agree at one index agree at all before it.
+    /// Logs that agree at one index agree at all earlier indexes.
     LogMatching,
-    /// What a node has applied is stored at some member of every quorum it knows.
+    /// An applied entry is persisted on some member of every quorum in the applying node's
+    /// configuration.
     QuorumLog,
-    /// A log that is not behind the last entry a leader has committed, of its own term, has it.
+    /// A log at least as up to date as the last entry that a leader committed in its own term
+    /// contains that entry.
     ///
-    /// The specification compares any two nodes: a log as up to date as another has what the other
-    /// knows to be committed. That does not hold while the other is being caught up: what it has
-    /// so far may end with an older term than a log that will never be chosen.
+    /// The specification instead compares any two nodes: a log at least as up to date as another
+    /// contains the other's committed entries. That does not hold while the other node is catching
+    /// up, because its partial log may end in an older term than a log that will never be chosen.
     MoreUpToDateCorrect,
-    /// A leader has everything that was committed in earlier terms.
+    /// A leader has every entry committed in earlier terms.
     LeaderCompleteness,
-    /// A leader commits nothing it has not stored itself.
+    /// A leader commits only entries that it has persisted itself.
     CommittedIsDurable,
-    /// A leader adds to its log, and never changes it.
+    /// A leader only appends to its log.
     LeaderAppendOnly,
     /// No two nodes apply different entries at one index.
     StateMachineSafety,
-    /// A node's term never falls.
+    /// A node's term never decreases.
     TermRises,
-    /// A node's commit index never falls while it runs.
+    /// A node's commit index never decreases while it runs.
     CommitRises,
-    /// A node votes once in a term.
+    /// A node votes at most once per term.
     VoteIsKept,
     /// applied ≤ applying ≤ committed ≤ last.
     LogLimits,
-    /// What a leader knows a follower to have ends before what it sends next.
+    /// A follower's match index is below its next index.
     MatchBelowNext,
-    /// A leader commits by an entry of its own term.
+    /// A leader advances its commit index only to entries of its own term.
     CommitsOwnTerm,
-    /// A message that promises something leaves when that is stored.
+    /// A vote or acknowledgment is sent only after the corresponding state is persisted.
     PromiseIsStored,
 }
 
-/// A rule that does not hold.
+/// A violation of a rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Violation {
-    /// Which.
     pub rule: Rule,
-    /// Where it shows.
+    /// The node on which the violation was detected.
     pub node: u64,
-    /// Who else is part of it; 0 for nobody.
+    /// The other node involved, or 0.
     pub other: u64,
-    /// At which index or in which term.
+    /// The index or term of the violation, depending on the rule.
     pub at: u64,
 }
 
-/// What to check.
+/// Options for [`check`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Scope {
-    /// How many entries back logs are compared.
+    /// Maximum number of entries to scan backward when comparing logs.
     pub depth: u64,
-    /// Whether owners store what a leader appends before they send it. If they do both at once,
-    /// as etcd does, a leader may hear of a quorum before it has stored an entry itself, and
-    /// [`Rule::CommittedIsDurable`] is not checked.
+    /// True if the application persists a leader's entries before sending them. If it does both in
+    /// parallel, as etcd does, a quorum may acknowledge an entry before the leader has persisted
+    /// it, so [`Rule::CommittedIsDurable`] is not checked.
     pub leaders_store_first: bool,
 }
 
-/// Checks all rules but [`Rule::PromiseIsStored`] on the members of one cluster, each once. Stopped
-/// ones belong to it, and so do those that were removed. Gives what does not hold.
+/// Checks every rule except [`Rule::PromiseIsStored`] and returns the violations. `views` must list
+/// each member of the cluster once, including stopped and removed ones.
 pub fn check<D: EntryData>(
     history: &mut History,
     views: &[View<'_, D>],
@@ -105,8 +106,8 @@ pub fn check<D: EntryData>(
     found
 }
 
-/// Checks that what `message` promises is stored, at the moment it leaves. `storage` is that of its
-/// sender.
+/// Checks, at send time, that the vote or entries that `message` acknowledges are persisted in the
+/// sender's `storage`.
 pub fn check_promise<D: EntryData>(
     message: &Message<D>,
     storage: &Storage<D>,
@@ -115,8 +116,8 @@ pub fn check_promise<D: EntryData>(
     let is_stored = match message.kind {
         _ if message.reject => true,
         MessageType::MsgVoteResp | MessageType::MsgAppResp if state.term != message.term => {
-            // A later term may have taken the vote or the entries back, with the right to do so:
-            // what decided that term knew of them.
+            // A later term may legitimately have replaced the vote or the entries, because its
+            // election took them into account.
             state.term > message.term
         }
         MessageType::MsgVoteResp => state.vote == message.to,
@@ -132,7 +133,7 @@ pub fn check_promise<D: EntryData>(
 }
 
 impl Rule {
-    /// The rule in a sentence, to be shown.
+    /// Returns a one-line description of the rule.
     pub const fn statement(self) -> &'static str {
         match self {
             Self::LogInv => "committed logs continue one another",

@@ -1,4 +1,4 @@
-//! The rules that hold at any one moment, of one node or between two.
+//! Raft invariants that hold at every instant, for one node or a pair of nodes.
 
 use super::{Rule, Scope, View, Violation};
 use crate::entry::{EntryData, EntryId};
@@ -6,7 +6,7 @@ use crate::machine::Role;
 use crate::node::RawNode;
 use crate::quorum::VoteResult;
 
-/// Checks what must hold of one node.
+/// Checks the invariants of a single node.
 pub(super) fn check_alone<D: EntryData>(
     view: &View<'_, D>,
     views: &[View<'_, D>],
@@ -41,10 +41,10 @@ pub(super) fn check_alone<D: EntryData>(
     }
 }
 
-/// Whether the voters that have not stored what `node` has applied could be a quorum of their own.
+/// Returns whether the voters that have not persisted `node`'s last applied entry form a quorum.
 ///
-/// As far as it was applied, and not as far as it is committed: the configuration a node knows is
-/// the one up to there, and a later one may have committed the rest.
+/// This uses the applied index rather than the commit index, because the node's configuration
+/// reflects only applied entries. A later configuration may have committed the rest.
 fn applied_by_too_few<D: EntryData>(node: &RawNode<D>, views: &[View<'_, D>]) -> bool {
     let index = node.applied_index();
     let voters = &node.members().voters;
@@ -61,7 +61,7 @@ fn applied_by_too_few<D: EntryData>(node: &RawNode<D>, views: &[View<'_, D>]) ->
     voters.vote_result(|id| Some(!has_stored(id))) == VoteResult::Won
 }
 
-/// Checks what must hold between two nodes. Called for both orders of them.
+/// Checks the invariants between two nodes. Called for both orderings of each pair.
 pub(super) fn check_pair<D: EntryData>(
     view: &View<'_, D>,
     other: &View<'_, D>,
@@ -89,7 +89,7 @@ pub(super) fn check_pair<D: EntryData>(
     }
 }
 
-/// The greatest index at which two logs differ although they agree later.
+/// Returns the greatest index at which two logs differ despite agreeing at a later index.
 fn mismatch<D: EntryData>(view: &View<'_, D>, other: &View<'_, D>, depth: u64) -> Option<u64> {
     let last = view.last().index.min(other.last().index);
     let first = view.first_index().max(other.first_index());

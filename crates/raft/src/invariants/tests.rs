@@ -1,4 +1,4 @@
-//! The rules are broken by clusters that break them, and by no sound one.
+//! Tests that the invariant checker flags faulty clusters and accepts correct ones.
 
 use std::sync::Arc;
 
@@ -11,8 +11,8 @@ use orrery_sim::{Rng, SharedSort};
 
 const SCOPE: Scope = Scope { depth: 100, leaders_store_first: true };
 
-/// What a member of 1, 2, 3 has stored: entries of these terms from index 2 on, after one that
-/// was compacted away.
+/// Builds storage for a member of {1, 2, 3}, compacted up to index 1, with entries of `terms` from
+/// index 2.
 fn storage(terms: &[u64], state: HardState) -> Storage<Bytes> {
     let mut storage = Storage::from_snapshot(Arc::new(Snapshot {
         last: EntryId { term: 1, index: 1 },
@@ -36,7 +36,8 @@ fn node(id: u64, terms: &[u64], commit: u64) -> RawNode<Bytes> {
     RawNode::new(config, storage(terms, state), Rng::new(id)).unwrap()
 }
 
-/// The node, made leader of the next term by the vote of 2 or 3. Its first entry is not stored.
+/// Makes `node` leader of the next term with a vote from node 2 or 3. Its first entry is not
+/// persisted.
 fn leader(mut node: RawNode<Bytes>) -> RawNode<Bytes> {
     node.campaign().unwrap();
     let ready = node.ready();
@@ -72,11 +73,11 @@ fn logs_at_one_moment() {
     check([(&[2, 2], 3), (&[2, 2], 2), (&[2], 2)], &[]);
     check([(&[2, 2], 3), (&[2, 2], 3), (&[], 1)], &[]);
     check([(&[2, 3, 3], 2), (&[2, 4], 2), (&[2, 2, 2], 2)], &[]);
-    // Two have committed different entries.
+    // Two nodes have committed different entries.
     check([(&[2, 3], 3), (&[2, 4], 3), (&[2], 2)], &[log_inv, quorum, safety]);
-    // Agreeing later without agreeing before.
+    // The logs agree at a later index but differ at an earlier one.
     check([(&[2, 3, 4], 1), (&[2, 2, 4], 1), (&[2], 1)], &[matching]);
-    // Applied by one alone.
+    // Only one node has the applied entry.
     check([(&[2, 2], 3), (&[2], 2), (&[2], 2)], &[quorum]);
 }
 
@@ -85,14 +86,14 @@ fn leaders() {
     let (one, two) = (leader(node(1, &[2, 2], 3)), leader(node(2, &[2, 2], 3)));
     let three = node(3, &[2, 2], 3);
     assert_eq!(broken(&mut History::new(), &[&one, &three]), []);
-    // Two of one term, even if one has stepped down meanwhile.
+    // Two leaders in one term are detected even if they are never observed together.
     let mut history = History::new();
     assert_eq!(broken(&mut history, &[&one, &three]), []);
     assert_eq!(broken(&mut history, &[&two, &three]), [Rule::ElectionSafety]);
-    // An entry of the leader's term that it does not have.
+    // A follower has an entry of the leader's term that the leader lacks.
     let more = node(3, &[2, 2, 3, 3, 3], 3);
     assert_eq!(broken(&mut History::new(), &[&one, &more]), [Rule::LeaderHasOwnTerm]);
-    // Without what was committed before its term.
+    // The leader lacks an entry committed before its term.
     let behind = leader(node(1, &[2], 2));
     let lacking = broken(&mut History::new(), &[&node(2, &[2, 2], 3), &three, &behind]);
     assert_eq!(lacking, [Rule::LeaderCompleteness]);
@@ -138,7 +139,7 @@ fn a_leader_commits_what_it_has_stored_of_its_own_term() {
     let others = [node(2, &[2, 2], 3), node(3, &[2, 2], 3)];
     let mut history = History::new();
     assert_eq!(broken(&mut history, &[&one, &others[0], &others[1]]), []);
-    // The others have stored its entry before it has.
+    // The followers persist the entry before the leader does.
     for from in [2, 3] {
         let stored = Message {
             from,
@@ -155,7 +156,7 @@ fn a_leader_commits_what_it_has_stored_of_its_own_term() {
     assert_eq!(rules, [Rule::CommittedIsDurable]);
     let lenient = Scope { leaders_store_first: false, ..SCOPE };
     assert_eq!(check(&mut history, &views, lenient), []);
-    // A log that would win votes from those who have stored it, and lacks it.
+    // This log lacks the committed entry but would win votes from nodes that have it.
     let ahead = node(3, &[2, 2, 2, 4], 3);
     let later = broken(&mut history, &[&others[0], &ahead]);
     assert_eq!(later, [Rule::MoreUpToDateCorrect]);

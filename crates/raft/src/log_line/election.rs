@@ -1,4 +1,4 @@
-//! Sentences of roles, terms and votes.
+//! Log messages about roles, terms and votes.
 //!
 //! Models the log calls of etcd-io/raft `raft.go` Step, hup, campaign, poll and become….
 
@@ -8,125 +8,102 @@ use super::Level;
 use crate::entry::EntryId;
 use crate::message::MessageType;
 
-/// What a node says of roles, terms and votes.
+/// A log message about roles, terms and votes. `term` is the logging node's term.
 #[derive(Clone, Debug)]
 pub enum Election {
-    /// It follows, in this term.
     BecameFollower {
-        /// The term.
         term: u64,
     },
-    /// It asks whether it could win an election.
     BecamePreCandidate {
-        /// The term, which has not changed.
         term: u64,
     },
-    /// It stands for election.
     BecameCandidate {
-        /// The new term.
         term: u64,
     },
-    /// It leads.
     BecameLeader {
-        /// The term.
         term: u64,
     },
-    /// An election timeout passed, or it was told to stand.
+    /// The node is starting an election, after a timeout or on request.
     Starting {
-        /// The term before.
+        /// The term before the election.
         term: u64,
     },
-    /// It was told to stand and leads already.
+    /// The node ignored `MsgHup` because it is already the leader.
     AlreadyLeader,
-    /// It may not lead: it is no voter, or waits for a snapshot to be stored.
+    /// The node cannot campaign, because it is not a voter or has a pending snapshot.
     Unpromotable,
-    /// It may not stand before it has applied a change of configuration.
+    /// The node cannot campaign until it has applied a configuration change.
     PendingConfChanges {
-        /// The term.
         term: u64,
     },
-    /// It asked for a vote.
+    /// The node requested a vote.
     SentRequest {
-        /// The end of its log.
+        /// The candidate's last log entry.
         last: EntryId,
-        /// Whether for a vote or a pre-vote.
+        /// `MsgVote` or `MsgPreVote`.
         kind: MessageType,
-        /// Who was asked.
         to: u64,
-        /// Its term.
         term: u64,
     },
-    /// It received a vote or was refused one.
+    /// The node received a vote response.
     Received {
-        /// Whether a vote or a pre-vote.
+        /// `MsgVoteResp` or `MsgPreVoteResp`.
         kind: MessageType,
-        /// From whom.
         from: u64,
-        /// Its term.
         term: u64,
-        /// Whether it is a yes.
         granted: bool,
     },
-    /// It counted its votes.
+    /// The node tallied its votes.
     Tallied {
-        /// How many yes.
         granted: usize,
-        /// Whether votes or pre-votes.
+        /// `MsgVoteResp` or `MsgPreVoteResp`.
         kind: MessageType,
-        /// How many no.
         rejected: usize,
     },
-    /// It voted for another.
+    /// The node granted a vote.
     Cast(VoteRequest),
-    /// It refused to vote for another.
+    /// The node rejected a vote request.
     Rejected(VoteRequest),
-    /// It took no notice of a request, because it heard from a leader lately.
+    /// The node ignored a vote request because the leader's lease has not expired.
     InLease {
-        /// The request.
         request: VoteRequest,
-        /// In how many ticks it would take notice.
+        /// The ticks until the lease expires.
         remaining: u64,
     },
-    /// A message showed that its term is over.
+    /// The node received a message with a higher term.
     HigherTerm {
-        /// Its term.
         term: u64,
-        /// The message.
         kind: MessageType,
-        /// From whom.
         from: u64,
         /// The message's term.
         theirs: u64,
     },
-    /// It took no notice of a message of a term that is over.
+    /// The node ignored a message with a lower term.
     LowerTerm {
-        /// Its term.
         term: u64,
-        /// The message.
         kind: MessageType,
-        /// From whom.
         from: u64,
         /// The message's term.
         theirs: u64,
     },
-    /// It was heard by too few, and leads no more.
+    /// The leader stepped down because no quorum was active.
     QuorumInactive,
 }
 
-/// A request for a vote, and what the one that was asked compares it with.
+/// A vote request, with the voter's state that it is compared against.
 #[derive(Clone, Debug)]
 pub struct VoteRequest {
-    /// The end of the log of the one that was asked.
+    /// The voter's last log entry.
     pub last: EntryId,
-    /// For whom it has voted; 0 for nobody.
+    /// The voter's existing vote, or 0.
     pub vote: u64,
-    /// Whether a vote or a pre-vote is asked for.
+    /// `MsgVote` or `MsgPreVote`.
     pub kind: MessageType,
-    /// By whom.
+    /// The candidate's ID.
     pub from: u64,
-    /// The end of the candidate's log.
+    /// The candidate's last log entry.
     pub candidate: EntryId,
-    /// The term of the one that was asked.
+    /// The voter's term.
     pub term: u64,
 }
 
@@ -191,7 +168,7 @@ impl Election {
                 request.write("ignored", "from", f)?;
                 write!(f, ": lease is not expired (remaining ticks: {remaining})")
             }
-            _ => unreachable!("the other sentences are written elsewhere"),
+            _ => unreachable!("other variants are formatted by the caller"),
         }
     }
 }

@@ -1,7 +1,7 @@
-//! What a node says: the log sentences of etcd, as values that are put into words only when read.
+//! Raft logging: etcd's log messages as structured values that are formatted only when read.
 //!
-//! Models the `Logger` calls of etcd-io/raft v3.7: levels and wording are its own. Invariant:
-//! saying something has no effect on the node, and costs no formatting.
+//! Models the `Logger` calls of etcd-io/raft v3.7, with the same levels and wording. Invariant:
+//! logging does not affect the node and does no formatting.
 
 mod election;
 mod replication;
@@ -16,52 +16,48 @@ pub use replication::Replication;
 pub use request::{ChangeRefusal, ChangeRefusalReason, ChangeText, Request};
 pub use store::{LogView, Store};
 
-/// How many sentences wait to be read before the oldest are forgotten: more than any one step
-/// makes, so that nothing is lost to an owner that reads after every step, and little enough for
-/// one that never reads.
+/// Maximum number of buffered lines, beyond which the oldest are dropped. It exceeds the output of
+/// any single step, so draining after each step loses nothing, and it bounds memory if the buffer
+/// is never drained.
 const WAITING_MAX: usize = 1024;
 
-/// How much a sentence matters.
+/// The severity of a log line.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum Level {
-    /// Detail.
     Debug,
-    /// The course of things.
     #[default]
     Info,
-    /// Something to look into.
     Warn,
-    /// Something went wrong.
     Error,
-    /// The node cannot go on: etcd would end its process here.
+    /// An unrecoverable error, on which etcd would exit.
     Fatal,
-    /// No sentence has this level; to ask for it is to ask for silence.
+    /// A threshold that disables logging. No line has this level.
     None,
 }
 
-/// One sentence, and who says it.
+/// A log line from one node.
 #[derive(Clone, Debug)]
 pub struct Line {
-    /// The node that says it.
+    /// The ID of the node that logged the line.
     pub node: u64,
-    /// What it says.
+    /// The log message.
     pub sentence: Sentence,
 }
 
-/// Everything a node can say, by subject.
+/// A log message, grouped by topic.
 #[derive(Clone, Debug)]
 pub enum Sentence {
-    /// Of roles, terms and votes.
+    /// Roles, terms and votes.
     Election(Election),
-    /// Of a leader's sending to its followers.
+    /// Replication from the leader to its followers.
     Replication(Replication),
-    /// Of what its owner or another node asks for.
+    /// Requests from the application or another node.
     Request(Request),
-    /// Of its log, its snapshots and its configuration.
+    /// The log, snapshots and configuration.
     Store(Store),
 }
 
-/// The sentences of one node that wait to be read.
+/// A buffer of one node's unread log lines.
 #[derive(Clone, Debug)]
 pub(super) struct Lines {
     node: u64,
@@ -95,7 +91,6 @@ impl Lines {
 }
 
 impl Line {
-    /// How much it matters.
     pub const fn level(&self) -> Level {
         match &self.sentence {
             Sentence::Election(line) => line.level(),
@@ -106,7 +101,7 @@ impl Line {
     }
 }
 
-/// The sentence in etcd's words, without its level.
+/// Formats the message with etcd's wording, without the level.
 impl fmt::Display for Line {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.sentence {

@@ -1,4 +1,4 @@
-//! Sentences of a leader's sending to its followers.
+//! Log messages about replication from the leader to its followers.
 //!
 //! Models the log calls of etcd-io/raft `raft.go` stepLeader and maybeSendSnapshot.
 
@@ -8,81 +8,65 @@ use super::Level;
 use crate::entry::EntryId;
 use crate::progress::ProgressView;
 
-/// What a leader says of its sending.
+/// A leader's log message about replication.
 #[derive(Clone, Debug)]
 pub enum Replication {
-    /// A message from someone who is no member.
+    /// A message came from a node that is not a member.
     NoProgress {
-        /// Who.
         from: u64,
     },
-    /// A follower refused entries.
+    /// A follower rejected a `MsgApp`.
     AppendRefused {
-        /// Where it suggests to go on.
+        /// The follower's last entry that could match.
         hint: EntryId,
-        /// Who.
         from: u64,
-        /// The index before the entries it refused.
+        /// The index preceding the rejected entries.
         index: u64,
     },
-    /// Sending goes on from further back.
+    /// The leader lowered a follower's next index.
     Decreased {
         /// The follower.
         of: u64,
-        /// What is known of it now.
         progress: ProgressView,
     },
-    /// A follower that lacked the beginning of the log has it now.
+    /// A follower no longer needs a snapshot.
     Recovered {
-        /// The follower.
         to: u64,
-        /// What is known of it.
         progress: ProgressView,
     },
-    /// No snapshot is sent to a follower that was not heard from.
+    /// No snapshot was sent, because the follower was not recently active.
     InactiveForSnapshot {
-        /// The follower.
         to: u64,
     },
-    /// There is no snapshot to send yet.
+    /// No snapshot is available to send yet.
     SnapshotUnavailable {
-        /// The follower.
         to: u64,
     },
-    /// A follower lacks entries that are no longer in the log, and is sent a snapshot.
+    /// The leader sent a snapshot to a follower that needs compacted entries.
     SentSnapshot {
-        /// The first index in the log.
+        /// The leader's first log index.
         first_index: u64,
         /// The leader's commit index.
         commit: u64,
         /// The last entry in the snapshot.
         snapshot: EntryId,
-        /// The follower.
         to: u64,
-        /// What is known of it.
         progress: ProgressView,
     },
-    /// Sending pauses until the snapshot has arrived.
+    /// Replication is paused until the snapshot arrives.
     Paused {
-        /// The follower.
         to: u64,
-        /// What is known of it now.
         progress: ProgressView,
     },
-    /// The owner reports what became of a snapshot.
+    /// The application reported the result of sending a snapshot.
     SnapshotReported {
-        /// Whether it arrived.
         succeeded: bool,
-        /// The follower.
         to: u64,
-        /// What is known of it now.
         progress: ProgressView,
     },
-    /// The owner reports that a message could not be sent.
+    /// The application reported that a message could not be sent.
     Unreachable {
-        /// The follower.
         to: u64,
-        /// What is known of it now.
         progress: ProgressView,
     },
 }

@@ -1,5 +1,4 @@
-//! Sentences of what the owner or another node asks for: proposals, changes of configuration,
-//! transfers of leadership, reads.
+//! Log messages about requests: proposals, configuration changes, leadership transfers and reads.
 //!
 //! Models the log calls of etcd-io/raft `raft.go` stepLeader, stepCandidate, stepFollower.
 
@@ -12,155 +11,131 @@ use crate::entry::{EntryData, Payload};
 use crate::machine::{Role, StepError};
 use crate::tracker::Config;
 
-/// What a node says of what it is asked for.
+/// A log message about a request from the application or another node. `term` is the logging node's
+/// term.
 #[derive(Clone, Debug)]
 pub enum Request {
-    /// A proposal, and nobody leads.
+    /// A proposal was dropped because there is no leader.
     NoLeaderForProposal {
-        /// The term.
         term: u64,
     },
-    /// A proposal, and followers are not to pass them on.
+    /// A proposal was dropped because forwarding is disabled.
     NotForwarding {
-        /// Who leads.
         leader: u64,
-        /// The term.
         term: u64,
     },
-    /// A proposal, while leadership is being handed over.
+    /// A proposal was dropped because a leadership transfer is in progress.
     TransferInProgress {
-        /// The term.
         term: u64,
-        /// To whom.
         to: u64,
     },
-    /// A proposal, while too much waits to be committed.
+    /// A proposal was dropped because it would exceed the uncommitted size limit.
     TooMuchUncommitted,
-    /// A change of configuration that does not fit.
+    /// An invalid configuration change was ignored.
     ConfChangeIgnored(Box<ChangeRefusal>),
-    /// A joint configuration is to be left.
+    /// The leader tried to leave a joint configuration automatically.
     LeavingJoint {
         /// The joint configuration.
         config: Arc<Config>,
-        /// Why it is not, if it is not.
+        /// The error, if the proposal was dropped.
         refused: Option<StepError>,
     },
-    /// A transfer of leadership, and nobody leads.
+    /// A leadership transfer was dropped because there is no leader.
     NoLeaderForTransfer {
-        /// The term.
         term: u64,
     },
-    /// A transfer to a learner.
+    /// A transfer to a learner was ignored.
     TransferToLearner,
-    /// A transfer that is under way already.
+    /// A transfer was ignored because one to the same node is in progress.
     TransferRepeated {
-        /// The term.
         term: u64,
-        /// To whom.
         to: u64,
     },
-    /// A transfer takes the place of another.
+    /// A transfer was aborted in favor of a new one.
     TransferAborted {
-        /// The term.
         term: u64,
-        /// To whom the other was.
+        /// The target of the aborted transfer.
         to: u64,
     },
-    /// A transfer to the leader itself.
+    /// A transfer to the leader itself was ignored.
     TransferToSelf,
-    /// A transfer begins.
     TransferStarted {
-        /// The term.
         term: u64,
-        /// To whom.
         to: u64,
     },
-    /// The one to lead has the whole log, and is told to stand.
+    /// The leader sent `MsgTimeoutNow` immediately, because the transferee was up to date.
     TimeoutNowAtOnce {
-        /// Who.
         to: u64,
     },
-    /// The one to lead has caught up, and is told to stand.
+    /// The leader sent `MsgTimeoutNow` after the transferee caught up.
     TimeoutNowCaughtUp {
-        /// Who.
         to: u64,
     },
-    /// The leader tells this node to stand.
+    /// The node received `MsgTimeoutNow` and starts an election.
     TimeoutNow {
-        /// The term.
         term: u64,
-        /// The leader.
         from: u64,
     },
-    /// A leader tells this node to stand, and it does already.
+    /// The node ignored `MsgTimeoutNow` because it is already campaigning.
     TimeoutNowIgnored {
-        /// The term.
         term: u64,
-        /// Its role.
         role: Role,
-        /// The leader.
         from: u64,
     },
-    /// The leader is to be forgotten.
+    /// The node forgot its leader on `MsgForgetLeader`.
     ForgettingLeader {
-        /// The leader.
         leader: u64,
-        /// The term.
         term: u64,
     },
-    /// The leader is to be forgotten, which its lease forbids.
+    /// The node ignored `MsgForgetLeader` because reads are lease-based.
     NotForgettingLeader,
-    /// A read, and nobody leads.
+    /// A read request was dropped because there is no leader.
     NoLeaderForRead {
-        /// The term.
         term: u64,
     },
-    /// An answer to a read that does not say to which.
+    /// A `MsgReadIndexResp` had no request ID.
     InvalidReadResponse {
-        /// From whom.
         from: u64,
     },
 }
 
-/// A change of configuration that was refused.
+/// A rejected configuration change.
 #[derive(Clone, Debug)]
 pub struct ChangeRefusal {
-    /// The change.
     pub change: ChangeText,
-    /// The configuration in force.
+    /// The active configuration.
     pub config: Arc<Config>,
-    /// Why.
     pub reason: ChangeRefusalReason,
 }
 
-/// Why a change of configuration was refused.
+/// The reason a configuration change was rejected.
 #[derive(Clone, Debug)]
 pub enum ChangeRefusalReason {
-    /// Another may still have to be applied.
+    /// An earlier change may still be unapplied.
     Pending {
-        /// Its index, or one after it.
+        /// An upper bound on the earlier change's index.
         index: u64,
-        /// Up to where the log was applied.
+        /// The applied index.
         applied: u64,
     },
-    /// The configuration is joint, and this does not leave it.
+    /// The configuration is joint, and the change does not leave it.
     IsJoint,
-    /// This would leave a joint configuration, and there is none.
+    /// The change leaves a joint configuration, but the current one is not joint.
     NotJoint,
 }
 
-/// What a change of configuration consists of, but for what its owner attached.
+/// A printable configuration change, without its application context.
 #[derive(Clone, Debug)]
 pub struct ChangeText {
-    /// How it uses joint consensus; absent in the older form and in changes without content.
+    /// The transition, or `None` for V1 changes and the empty auto-leave change.
     transition: Option<ConfChangeTransition>,
     changes: Vec<ConfChangeSingle>,
-    /// The number by which its owner knows it; the older form alone has one.
+    /// The application's ID for the change. Only V1 changes have one.
     id: u64,
 }
 
 impl ChangeText {
-    /// What `payload`, a change of configuration, consists of.
+    /// Extracts the configuration change from `payload`.
     pub(crate) fn of<D: EntryData>(payload: &Payload<D>) -> Self {
         let (transition, changes, id) = match payload {
             Payload::ConfChange(change) => (None, vec![change.change], change.id),
@@ -270,7 +245,7 @@ impl Request {
             Self::TimeoutNowIgnored { term, role, from } => {
                 write!(f, "[term {term} state {role}] ignored MsgTimeoutNow from {from:x}")
             }
-            _ => unreachable!("the other sentences were written before"),
+            _ => unreachable!("other variants are formatted by the caller"),
         }
     }
 }
@@ -287,7 +262,7 @@ impl fmt::Display for ChangeRefusalReason {
     }
 }
 
-/// As Go prints the protocol buffer.
+/// Formats the change as Go prints the protobuf message.
 impl fmt::Display for ChangeText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let single = |one: &ConfChangeSingle| format!("type:{} node_id:{}", one.kind, one.node_id);

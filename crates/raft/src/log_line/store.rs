@@ -1,4 +1,4 @@
-//! Sentences of a node's log, its snapshots and its configuration.
+//! Log messages about a node's log, snapshots and configuration.
 //!
 //! Models the log calls of etcd-io/raft `log.go`, `log_unstable.go` and of `raft.go` newRaft,
 //! handleAppendEntries, handleSnapshot, restore and switchToConfig.
@@ -12,152 +12,134 @@ use crate::entry::EntryId;
 use crate::message::MessageType;
 use crate::tracker::Config;
 
-/// What a node says of what it keeps.
+/// A log message about the Raft log, snapshots or configuration. `commit` is a commit index, `last`
+/// the last log entry, and `snapshot` the last entry in the snapshot.
 #[derive(Clone, Debug)]
 pub enum Store {
-    /// It started.
+    /// The node started.
     NewRaft {
         /// The voters.
         peers: Box<[u64]>,
-        /// The term.
         term: u64,
-        /// Up to where the log is committed.
         commit: u64,
-        /// Up to where it was applied.
         applied: u64,
-        /// The end of the log.
         last: EntryId,
     },
-    /// A configuration is in force.
+    /// The node switched to a new configuration.
     SwitchedConfig {
-        /// Which.
         config: Arc<Config>,
     },
-    /// Entries do not continue its log.
+    /// A `MsgApp` was rejected because its preceding entry does not match the log.
     RejectedAppend {
-        /// The term of its own entry there; 0 when it has none.
+        /// The local term at `previous.index`, or 0 if it is unknown.
         term: u64,
-        /// What the entries would have to follow.
+        /// The entry preceding the rejected entries.
         previous: EntryId,
-        /// From whom they are.
         from: u64,
     },
-    /// Entries differ from its own.
+    /// Incoming entries conflict with the log.
     FoundConflict {
-        /// From where.
+        /// The first conflicting index.
         index: u64,
-        /// The term of its own entry.
+        /// The term of the local entry.
         existing: u64,
-        /// The term of the other.
+        /// The term of the incoming entry.
         conflicting: u64,
     },
-    /// Entries not stored yet are all replaced.
+    /// All unstable entries were replaced.
     ReplacedUnstable {
-        /// From where.
+        /// The first replaced index.
         index: u64,
     },
-    /// Entries not stored yet are replaced in part.
+    /// A suffix of the unstable entries was replaced.
     TruncatedUnstable {
-        /// From where.
+        /// The first replaced index.
         index: u64,
     },
-    /// Entries were stored that it no longer waits for.
+    /// Storage confirmed entries that are missing from the unstable log.
     StoredUnknown {
-        /// The last of them.
+        /// The last confirmed index.
         index: u64,
     },
-    /// Entries were stored that a snapshot has replaced.
+    /// Storage confirmed entries that the unstable snapshot has replaced.
     StoredUnderSnapshot {
-        /// The last of them.
+        /// The last confirmed index.
         index: u64,
     },
-    /// Entries were stored that others have replaced.
+    /// Storage confirmed entries that have since been overwritten.
     StoredReplaced {
-        /// The last of them.
+        /// The last confirmed entry.
         stored: EntryId,
-        /// The term of the one now in its place.
+        /// The term of the entry now at that index.
         term: u64,
     },
-    /// Entries were stored in a term that is over, and may have been replaced since.
+    /// Storage confirmed entries from an earlier term, which may have been overwritten since.
     StoredInLowerTerm {
-        /// Its term.
+        /// The node's current term.
         term: u64,
-        /// The message that says so.
         kind: MessageType,
-        /// The term in which they were stored.
+        /// The term of the storage response.
         theirs: u64,
     },
-    /// The log is about to be replaced by a snapshot.
+    /// The log is about to be replaced with a snapshot.
     Restoring {
-        /// The log before.
+        /// The log before the restore.
         log: Box<LogView>,
-        /// The last entry in the snapshot.
         snapshot: EntryId,
     },
-    /// The log was replaced by a snapshot.
+    /// The log was replaced with a snapshot.
     Restored {
-        /// Up to where the log is committed.
         commit: u64,
-        /// The end of the log.
         last: EntryId,
-        /// The last entry in the snapshot.
         snapshot: EntryId,
     },
-    /// The log reaches as far as the snapshot, and is now known to be committed so far.
+    /// The log already contains the snapshot's last entry, so only the commit index advanced.
     FastForwarded {
-        /// Up to where the log was committed.
+        /// The previous commit index.
         commit: u64,
-        /// The end of the log.
         last: EntryId,
-        /// The last entry in the snapshot.
         snapshot: EntryId,
     },
-    /// A snapshot was taken in or not.
+    /// A snapshot was restored or ignored.
     Snapshot {
-        /// Whether it was.
         restored: bool,
-        /// Up to where the log is committed.
         commit: u64,
-        /// The last entry in the snapshot.
         snapshot: EntryId,
     },
-    /// A snapshot for a node that does not follow.
+    /// A node that is not a follower received a snapshot.
     SnapshotAsLeader,
-    /// A snapshot of a cluster it is not in.
+    /// The snapshot's configuration does not include this node.
     NotInConfState {
-        /// Who is.
         conf_state: Box<ConfState>,
     },
-    /// A leader committed more than the node has: it has lost what it said it had stored.
+    /// The leader's commit index is beyond the log, so this node has lost entries that it
+    /// acknowledged.
     CommitOutOfRange {
-        /// Up to where the leader committed.
+        /// The leader's commit index.
         commit: u64,
-        /// The last index of the log.
         last_index: u64,
     },
-    /// A leader has another entry where this node has a committed one.
+    /// A leader's entry conflicts with a committed entry.
     ConflictWithCommitted {
-        /// Where.
         index: u64,
-        /// Up to where the log is committed.
         commit: u64,
     },
 }
 
-/// The limits of a log.
+/// The indexes and offsets of a log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LogView {
-    /// Up to where it is committed.
+    /// The commit index.
     pub committed: u64,
-    /// Up to where it was applied.
+    /// The highest applied index.
     pub applied: u64,
-    /// Up to where it was handed out to be applied.
+    /// The highest index passed to the application for applying.
     pub applying: u64,
-    /// From where on it is not stored.
+    /// The first index that is not yet persisted.
     pub unstable_offset: u64,
-    /// From where on it was not handed out to be stored.
+    /// The first index that is not yet being written to storage.
     pub unstable_in_progress: u64,
-    /// How many entries are not stored.
+    /// The number of unstable entries.
     pub unstable_count: u64,
 }
 
@@ -240,7 +222,7 @@ impl Store {
                 write_conf_state(conf_state, f)?;
                 f.write_str("; should never happen")
             }
-            _ => unreachable!("the other sentences are written elsewhere"),
+            _ => unreachable!("other variants are formatted by the caller"),
         }
     }
 
@@ -268,12 +250,12 @@ impl Store {
                 "{node:x} [term: {term}] ignored entry appends from a {kind} message with lower \
                  term [term: {theirs}]"
             ),
-            _ => unreachable!("the other sentences are written elsewhere"),
+            _ => unreachable!("other variants are formatted by the caller"),
         }
     }
 }
 
-/// As Go prints the protocol buffer.
+/// Writes `state` as Go prints the protobuf message.
 fn write_conf_state(state: &ConfState, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     let lists = [
         ("voters", &state.voters),

@@ -1,4 +1,4 @@
-//! Two majorities that must both agree.
+//! JointConfig: a quorum that requires two majorities.
 //!
 //! Models etcd-io/raft `quorum/joint.go`.
 
@@ -6,38 +6,37 @@ use std::fmt;
 
 use super::{MajorityConfig, VoteResult};
 
-/// The voters of a configuration, and while it is changing also the voters it is changing from.
+/// The voters of a configuration, plus the outgoing voters during joint consensus.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct JointConfig {
-    /// The voters, or the voters to be.
+    /// The current voters, or the new voters during joint consensus.
     pub incoming: MajorityConfig,
-    /// The voters that were; empty unless the configuration is changing.
+    /// The previous voters. Empty unless the configuration is joint.
     pub outgoing: MajorityConfig,
 }
 
 impl JointConfig {
-    /// Whether the configuration is changing.
     pub fn is_joint(&self) -> bool {
         !self.outgoing.is_empty()
     }
 
-    /// Whether `id` votes in either half.
+    /// Returns whether `id` is a voter in either half.
     pub fn contains(&self, id: u64) -> bool {
         self.incoming.contains(id) || self.outgoing.contains(id)
     }
 
-    /// The voters of both halves, each once and in order.
+    /// Returns the union of both halves.
     pub fn ids(&self) -> MajorityConfig {
         MajorityConfig(&self.incoming.0 | &self.outgoing.0)
     }
 
-    /// The greatest index that both halves have committed.
+    /// Returns the highest index committed in both halves.
     pub fn committed_index(&self, acked: impl Fn(u64) -> Option<u64>) -> u64 {
         let incoming = self.incoming.committed_index(&acked);
         incoming.min(self.outgoing.committed_index(&acked))
     }
 
-    /// How the vote stands: won when both halves are, lost when either is.
+    /// Returns `Won` if both halves are won, `Lost` if either is lost, and otherwise `Pending`.
     pub fn vote_result(&self, vote: impl Fn(u64) -> Option<bool>) -> VoteResult {
         use VoteResult::{Lost, Pending, Won};
         match (self.incoming.vote_result(&vote), self.outgoing.vote_result(&vote)) {
@@ -47,7 +46,7 @@ impl JointConfig {
         }
     }
 
-    /// A drawing of what each voter has acknowledged.
+    /// Renders each voter's acknowledged index as an ASCII chart.
     pub fn describe(&self, acked: impl Fn(u64) -> Option<u64>) -> String {
         self.ids().describe(acked)
     }
@@ -67,8 +66,8 @@ impl fmt::Display for JointConfig {
 mod tests {
     use super::*;
 
-    /// Every pair of quorums of a joint configuration shares a voter, and the order of its halves
-    /// does not matter.
+    /// Any two quorums of a joint configuration share a voter, and the order of the halves does not
+    /// matter.
     #[test]
     fn quorums_intersect_and_halves_are_equal() {
         let mut rng = orrery_sim::Rng::new(9);

@@ -1,4 +1,4 @@
-//! A set of voters that decides by majority.
+//! MajorityConfig: a set of voters that decides by majority.
 //!
 //! Models etcd-io/raft `quorum/majority.go`.
 
@@ -8,31 +8,28 @@ use std::fmt;
 use super::VoteResult;
 use orrery_sim::SharedSort;
 
-/// Up to how many voters the committed index is found without allocating.
+/// Maximum number of voters for which the committed index is computed without allocating.
 const ON_STACK: usize = 7;
 
-/// Voters, of whom more than half must agree.
+/// A set of voters, more than half of which form a quorum.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MajorityConfig(pub BTreeSet<u64>);
 
 impl MajorityConfig {
-    /// Whether `id` votes here.
     pub fn contains(&self, id: u64) -> bool {
         self.0.contains(&id)
     }
 
-    /// Whether nobody votes here.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The voters in order.
+    /// Returns the voter IDs in ascending order.
     pub fn to_vec(&self) -> Vec<u64> {
         self.0.iter().copied().collect()
     }
 
-    /// The greatest index that a majority has acknowledged, given what each voter has; `u64::MAX`
-    /// when nobody votes.
+    /// Returns the highest index acknowledged by a majority, or `u64::MAX` if there are no voters.
     pub fn committed_index(&self, acked: impl Fn(u64) -> Option<u64>) -> u64 {
         let count = self.0.len();
         if count == 0 {
@@ -53,7 +50,7 @@ impl MajorityConfig {
         indexes[count - (count / 2 + 1)]
     }
 
-    /// How the vote stands, given what each voter said.
+    /// Returns the result of a vote. `vote` returns `None` for a voter that has not responded.
     pub fn vote_result(&self, vote: impl Fn(u64) -> Option<bool>) -> VoteResult {
         if self.0.is_empty() {
             return VoteResult::Won;
@@ -76,8 +73,8 @@ impl MajorityConfig {
         }
     }
 
-    /// A drawing of what each voter has acknowledged: a bar as long as the number of voters it is
-    /// ahead of.
+    /// Renders each voter's acknowledged index as an ASCII bar, whose length is the number of
+    /// voters with a lower index.
     pub fn describe(&self, acked: impl Fn(u64) -> Option<u64>) -> String {
         if self.0.is_empty() {
             return "<empty majority quorum>".to_owned();
@@ -123,8 +120,7 @@ impl fmt::Display for MajorityConfig {
 mod tests {
     use super::*;
 
-    /// Counting how many voters have reached each index gives the same as sorting, through sizes
-    /// on both sides of what fits on the stack.
+    /// Counting the voters at each index agrees with sorting, for sizes below and above `ON_STACK`.
     #[test]
     fn committed_index_is_what_a_majority_has_reached() {
         let mut rng = orrery_sim::Rng::new(5);

@@ -1,8 +1,7 @@
-//! Who must agree: majorities, and the joint majorities of a change of configuration.
+//! Quorums: simple majorities, and the joint majorities used during a configuration change.
 //!
-//! Models etcd-io/raft `quorum/`. Invariant: any two quorums of one configuration share a voter,
-//! and an empty majority agrees to everything, so that one half of a joint configuration may be
-//! absent.
+//! Models etcd-io/raft `quorum/`. Invariant: any two quorums of one configuration share a voter. An
+//! empty majority agrees to everything, so one half of a joint configuration may be absent.
 
 mod joint;
 mod majority;
@@ -12,14 +11,14 @@ use std::fmt;
 pub use joint::JointConfig;
 pub use majority::MajorityConfig;
 
-/// How a vote stands.
+/// The state of a vote.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum VoteResult {
-    /// Neither a quorum of yes nor of no has been reached.
+    /// The outcome depends on votes not yet received.
     Pending,
-    /// A quorum of no has been reached.
+    /// A quorum of yes votes is no longer possible.
     Lost,
-    /// A quorum of yes has been reached.
+    /// A quorum has voted yes.
     Won,
 }
 

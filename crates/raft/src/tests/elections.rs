@@ -1,10 +1,9 @@
-//! Terms, votes and roles: sections 5.1, 5.2, 5.4 and 9.6 of the thesis.
+//! Leader election tests: sections 5.1, 5.2, 5.4 and 9.6 of the Raft thesis.
 
 use super::*;
 use Role::{Candidate, Follower, Leader, PreCandidate};
 use orrery_sim::Fingerprint;
 
-/// A vote goes to one candidate a term, and only to one whose log is not behind.
 #[test]
 fn votes_are_given_once_and_to_logs_that_are_not_behind() {
     let check = |vote, log: &[u64], candidate: (u64, u64), granted: bool| {
@@ -70,11 +69,11 @@ fn a_majority_elects() {
     check(4, &[(2, yes)], Candidate, 2);
 }
 
-/// In a joint configuration, both halves elect and both commit.
+/// A joint configuration needs a majority of both halves to elect and to commit.
 #[test]
 fn both_halves_decide() {
     let state = ConfState { voters_outgoing: vec![1, 2, 3], ..ConfState::of_voters([1, 4, 5]) };
-    // The last of the answers is the one that decides.
+    // In each list, the last response completes the quorum.
     let check = |voters: &[u64], holders: &[u64]| {
         let storage = storage(state.clone(), &[]);
         let mut one = RawNode::new(config(1), storage, Rng::new(1)).unwrap();
@@ -97,7 +96,7 @@ fn both_halves_decide() {
     check(&[2, 3, 4], &[4, 5, 2]);
 }
 
-/// The timeout lies in E..2E, is drawn anew in every term, and differs between nodes.
+/// The timeout is in `election_tick..2 * election_tick` and is re-randomized in every term.
 #[test]
 fn timeouts_are_drawn_anew() {
     let mut follower = node(config(2), 3, &[]);
@@ -142,7 +141,7 @@ fn a_leader_is_followed_and_a_later_term_joined() {
     check(candidate, MessageType::MsgHeartbeatResp, 9, Follower, NONE, 9);
 }
 
-/// A pre-vote changes nobody's term, and only a majority lets the term begin.
+/// A pre-vote changes no terms. The real election starts only after a majority grants it.
 #[test]
 fn pre_votes_disturb_nobody() {
     let pre = |id, terms| {
@@ -155,14 +154,14 @@ fn pre_votes_disturb_nobody() {
     assert_eq!(cluster.node(2).role(), PreCandidate);
     cluster.lost = |message| message.from == 3;
     cluster.settle();
-    assert_eq!(cluster.roles()[1], (PreCandidate, 1), "1 refused, 3 was not heard");
+    assert_eq!(cluster.roles()[1], (PreCandidate, 1), "1 rejected, 3 is muted");
     cluster.lost = |_| false;
     cluster.elect(1);
     assert_eq!(cluster.roles(), [(Leader, 2), (Follower, 2), (Follower, 2)]);
 }
 
-/// Who hears a leader does not vote for others, unless the leader wants it; a leader that hears
-/// too few steps down.
+/// Followers with an active leader ignore vote requests, and a leader without an active quorum
+/// steps down.
 #[test]
 fn quorum_checks_make_a_lease() {
     let checked = |id| {
@@ -173,9 +172,9 @@ fn quorum_checks_make_a_lease() {
     cluster.elect(1);
     cluster.node(2).campaign().unwrap();
     cluster.settle();
-    assert_eq!(cluster.roles()[0], (Leader, 2), "nobody listened");
+    assert_eq!(cluster.roles()[0], (Leader, 2), "the vote requests were ignored");
     assert_eq!(cluster.roles()[1], (Candidate, 3));
-    // Its answer to a heartbeat shows the leader that there is a later term.
+    // The candidate's response to a heartbeat reveals the higher term to the leader.
     cluster.node(1).tick();
     cluster.settle();
     assert_eq!(cluster.roles()[0], (Follower, 3));
@@ -188,10 +187,9 @@ fn quorum_checks_make_a_lease() {
         cluster.node(1).tick();
         cluster.settle();
     }
-    assert_eq!(cluster.roles()[0], (Follower, 2), "heard by nobody");
+    assert_eq!(cluster.roles()[0], (Follower, 2), "no quorum is active");
 }
 
-/// A learner votes, and does not stand.
 #[test]
 fn learners_vote_and_do_not_stand() {
     let state = ConfState { learners: vec![2], ..ConfState::of_voters([1]) };
@@ -214,7 +212,7 @@ fn learners_vote_and_do_not_stand() {
     assert!(!work(&mut learner)[0].reject);
 }
 
-/// A node does not stand while a change of configuration waits to be applied.
+/// A node does not campaign while a configuration change is unapplied.
 #[test]
 fn changes_come_before_elections() {
     let change = ConfChangeV2 {
@@ -237,7 +235,7 @@ fn changes_come_before_elections() {
     assert_eq!((one.role(), one.conf_state().voters), (Candidate, vec![1, 2]));
 }
 
-/// What was promised is kept over a stop; what was not stored is not.
+/// Persisted state survives a restart, and unstable entries do not.
 #[test]
 fn a_restart_takes_what_is_stored() {
     let mut cluster = Cluster::of(3);
@@ -251,10 +249,10 @@ fn a_restart_takes_what_is_stored() {
     let again = RawNode::new(config(1), one.into_storage(), Rng::new(9)).unwrap();
     assert_eq!((again.term(), again.vote(), again.role()), (term, vote, Follower));
     assert_eq!((again.last_index(), again.commit_index()), (3, 3));
-    assert_eq!(again.applied_index(), 1, "what follows the snapshot is applied again");
+    assert_eq!(again.applied_index(), 1, "entries after the snapshot are reapplied");
 }
 
-/// A clone goes on the same, and does not disturb what it was cloned from.
+/// A clone behaves identically and does not affect the original.
 #[test]
 fn clones_go_on_the_same() {
     let mut cluster = Cluster::of(3);

@@ -1,9 +1,9 @@
-//! Logs: how they are brought to followers, stored, committed and replaced. Sections 5.3, 5.4.2
-//! and 7 of the paper.
+//! Log replication, persistence, commit and snapshot tests: sections 5.3, 5.4.2 and 7 of the Raft
+//! paper.
 
 use super::*;
 
-/// However a follower's log differs, it becomes the leader's (figure 7 of the paper).
+/// A follower's log converges to the leader's, however it diverged (figure 7 of the paper).
 #[test]
 fn followers_logs_become_the_leaders() {
     let leader: &[u64] = &[1, 1, 4, 4, 5, 5, 6, 6, 6];
@@ -13,7 +13,8 @@ fn followers_logs_become_the_leaders() {
             node(config(2), 3, follower),
             node(config(3), 3, &[]),
         ]);
-        // A first attempt that nobody hears: its term may have been another's.
+        // The first campaign's messages are discarded, because a follower may already be in that
+        // term.
         cluster.node(1).campaign().unwrap();
         work(cluster.node(1));
         cluster.elect(1);
@@ -32,7 +33,7 @@ fn followers_logs_become_the_leaders() {
     check(&[1, 1, 2, 2, 2, 3, 3, 3, 3, 3]);
 }
 
-/// Entries of former terms are committed only by one of the leader's own (figure 8).
+/// Entries of earlier terms are committed only through an entry of the leader's term (figure 8).
 #[test]
 fn only_entries_of_the_own_term_are_counted() {
     let mut leader = node(config(1), 3, &[2]);
@@ -49,7 +50,8 @@ fn only_entries_of_the_own_term_are_counted() {
     assert_eq!(answer(MessageType::MsgAppResp, 3), 3, "of term 3");
 }
 
-/// A leader's entries, its commit index and a follower's acknowledgement leave once stored.
+/// With async storage writes, a follower acknowledges and applies entries only after persisting
+/// them.
 #[test]
 fn nothing_is_acknowledged_before_it_is_stored() {
     let asynchronous = Config { async_storage_writes: true, ..config(2) };
@@ -70,7 +72,7 @@ fn nothing_is_acknowledged_before_it_is_stored() {
     let answers = kinds(&ready.messages[0].responses);
     let acknowledged = (MessageType::MsgAppResp, 1);
     assert_eq!(answers, [acknowledged, (MessageType::MsgStorageAppendResp, 2)]);
-    // It is committed, and is not applied before it is stored.
+    // The entry is committed, but is not applied until it is persisted.
     assert!(ready.committed_entries.is_empty() && !follower.has_ready());
     follower.storage_mut().append(&ready.entries);
     follower.step(ready.messages[0].responses[1].clone()).unwrap();
@@ -79,8 +81,8 @@ fn nothing_is_acknowledged_before_it_is_stored() {
     assert_eq!(ready.committed_entries.len(), 1);
 }
 
-/// News that entries are stored is worth nothing in a later term: a write under way may replace
-/// them, and reading storage would show what it is about to lose.
+/// A storage response from an earlier term is ignored. An in-progress write may overwrite its
+/// entries, so reading them from storage could return the wrong ones.
 #[test]
 fn entries_stay_in_memory_while_a_write_may_replace_them() {
     let asynchronous = Config { async_storage_writes: true, ..config(2) };
@@ -100,22 +102,22 @@ fn entries_stay_in_memory_while_a_write_may_replace_them() {
         let work = ready.messages.last().unwrap();
         (ready.entries.clone(), work.responses.last().unwrap().clone())
     };
-    // The same entry arrives, is replaced, and arrives again before anything is stored.
+    // The same entry arrives, is replaced, and arrives again before anything is persisted.
     let writes = [append(1, 1, 1), append(3, 2, 2), append(1, 3, 1)];
     let mut offsets = Vec::new();
     for (entries, stored) in writes {
         follower.storage_mut().append(&entries);
         follower.step(stored).unwrap();
         offsets.push(follower.log_view().unstable_offset);
-        assert_eq!(follower.term_at(2), Some(1), "what the log says never changes back");
+        assert_eq!(follower.term_at(2), Some(1), "the log never shows a stale entry");
     }
-    assert_eq!(offsets, [2, 2, 3], "only the last write ends it");
+    assert_eq!(offsets, [2, 2, 3], "only the last write makes the entry stable");
     let lines = said(&mut follower);
     let ignored = lines.iter().filter(|line| line.contains("ignored entry appends"));
     assert_eq!(ignored.count(), 2);
 }
 
-/// A follower that lacks the beginning of the log gets a snapshot, and the rest after it.
+/// A follower that needs compacted entries gets a snapshot, then the remaining entries.
 #[test]
 fn a_snapshot_takes_the_place_of_the_beginning() {
     let mut cluster = Cluster::of(3);
@@ -133,7 +135,7 @@ fn a_snapshot_takes_the_place_of_the_beginning() {
     said(cluster.node(1));
     said(cluster.node(3));
 
-    // While the owner is making one, none is sent.
+    // No snapshot is sent while the application is still creating one.
     cluster.node(1).set_snapshot_source(SnapshotSource::InTheMaking);
     cluster.node(1).tick();
     cluster.settle();
@@ -152,7 +154,7 @@ fn a_snapshot_takes_the_place_of_the_beginning() {
     assert!(cluster.node(1).progress().all(|(_, p)| p.state == ProgressState::Replicate));
 }
 
-/// A snapshot that brings nothing new changes nothing but the commit index.
+/// A snapshot that is not restored changes at most the commit index.
 #[test]
 fn old_snapshots_are_ignored() {
     let check = |last: (u64, u64), state: ConfState, commit, acknowledged, said_last: &str| {
@@ -185,7 +187,7 @@ fn old_snapshots_are_ignored() {
     check((2, 9), ConfState::of_voters([1, 3]), 2, 2, stranger);
 }
 
-/// A change of configuration that a snapshot has overtaken on the way to be applied does nothing.
+/// A configuration change superseded by a pending snapshot is ignored.
 #[test]
 fn a_snapshots_configuration_is_not_undone() {
     let mut follower = node(config(2), 3, &[]);
@@ -212,7 +214,7 @@ fn a_snapshots_configuration_is_not_undone() {
     assert_eq!(state.voters, [1, 2, 7]);
 }
 
-/// A leader sends no more than a message may hold, and no more messages than may be in flight.
+/// A leader respects the message size limit and the in-flight message limit.
 #[test]
 fn sending_is_limited() {
     let check = |size_per_msg_max, inflight_msgs_max, expected: &[usize]| {
@@ -230,7 +232,7 @@ fn sending_is_limited() {
         };
         cluster.node(1).step(proposal).unwrap();
         let mut mail = work(cluster.node(1));
-        // An answer to what was sent before opens the window for all that fits.
+        // Acknowledging the first message lets the leader fill the in-flight window.
         let answer = Message {
             from: 2,
             to: 1,
@@ -249,7 +251,8 @@ fn sending_is_limited() {
     check(20, 100, &[2, 2, 2]);
 }
 
-/// What contradicts what is stored stops a node for good: here it has lost what it had stored.
+/// A node halts permanently when a leader contradicts its storage. Here it has lost persisted
+/// entries.
 #[test]
 fn a_contradiction_halts() {
     let mut follower = node(config(2), 3, &[]);

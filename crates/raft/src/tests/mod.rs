@@ -1,4 +1,4 @@
-//! Nodes put through what the paper and etcd-io/raft's own unit tests ask of them.
+//! Raft unit tests, based on the paper and on etcd-io/raft's own tests.
 
 mod elections;
 mod logs;
@@ -12,21 +12,21 @@ use orrery_sim::Rng;
 type Node = RawNode<Bytes>;
 type Mail = Message<Bytes>;
 
-/// A cluster in which everything stored, applied and sent is so at once, and nothing else happens.
+/// A test cluster in which persisting, applying and sending are instantaneous, and nodes tick only
+/// on request.
 struct Cluster {
     nodes: Vec<Node>,
-    /// Which messages get lost.
+    /// The predicate that selects messages to drop.
     lost: fn(&Mail) -> bool,
 }
 
-/// How the members are set up, unless a test says otherwise: no pre-votes and no quorum checks,
-/// which have tests of their own.
+/// Returns the default test configuration. PreVote and CheckQuorum are off, since they have their
+/// own tests.
 fn config(id: u64) -> Config {
     Config { pre_vote: false, check_quorum: false, log_level: Level::Debug, ..Config::new(id) }
 }
 
-/// What a member has stored: a snapshot up to index 1 with this configuration, and entries of
-/// these terms from index 2 on.
+/// Builds storage with a snapshot of `conf_state` at index 1, and entries of `terms` from index 2.
 fn storage(conf_state: ConfState, terms: &[u64]) -> Storage<Bytes> {
     let mut storage = Storage::from_snapshot(Arc::new(Snapshot {
         last: EntryId { term: 1, index: 1 },
@@ -51,8 +51,8 @@ fn node(config: Config, voters: u64, terms: &[u64]) -> Node {
     RawNode::new(config, storage, Rng::new(config.id)).unwrap()
 }
 
-/// Stores and applies everything a node wants stored and applied, and gives what it sends. A
-/// snapshot of what was applied is always at hand.
+/// Processes every `Ready` and returns the outgoing messages. Also offers a snapshot of the applied
+/// state.
 fn work(node: &mut Node) -> Vec<Mail> {
     let mut mail = Vec::new();
     while node.has_ready() {
@@ -78,12 +78,12 @@ fn work(node: &mut Node) -> Vec<Mail> {
     mail
 }
 
-/// What a node has said, and forgets by that.
+/// Drains the node's log lines as strings.
 fn said(node: &mut Node) -> Vec<String> {
     node.drain_lines().map(|line| line.to_string()).collect()
 }
 
-/// The types of these messages, with their receivers.
+/// Returns the type and recipient of each message.
 fn kinds(mail: &[Mail]) -> Vec<(MessageType, u64)> {
     mail.iter().map(|message| (message.kind, message.to)).collect()
 }
@@ -97,7 +97,7 @@ impl Cluster {
         Self { nodes, lost: |_| false }
     }
 
-    /// Voters 1, 2, … with nothing in their logs.
+    /// Creates voters `1..=voters` with empty logs.
     fn of(voters: u64) -> Self {
         Self::new((1..=voters).map(|id| node(config(id), voters, &[])).collect())
     }
@@ -122,14 +122,14 @@ impl Cluster {
         }
     }
 
-    /// Makes `id` stand for election, and everybody vote.
+    /// Makes `id` campaign and asserts that it wins.
     fn elect(&mut self, id: u64) {
         self.node(id).campaign().unwrap();
         self.settle();
         assert_eq!(self.node(id).role(), Role::Leader);
     }
 
-    /// Role and term of each.
+    /// Returns each node's role and term.
     fn roles(&self) -> Vec<(Role, u64)> {
         self.nodes.iter().map(|node| (node.role(), node.term())).collect()
     }

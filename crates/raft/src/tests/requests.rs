@@ -1,4 +1,4 @@
-//! What owners ask for: proposals, changes of configuration, reads, transfers of leadership.
+//! Tests of application requests: proposals, configuration changes, reads and leadership transfers.
 
 use super::*;
 
@@ -16,16 +16,15 @@ fn proposals_reach_the_leader_or_are_dropped() {
     let stubborn = Config { disable_proposal_forwarding: true, ..config(3) };
     cluster.nodes[2] = node(stubborn, 3, &[]);
     let dropped = Err(StepError::ProposalDropped);
-    assert_eq!(cluster.node(1).propose(data("x")), dropped, "nobody leads");
+    assert_eq!(cluster.node(1).propose(data("x")), dropped, "there is no leader");
     cluster.elect(1);
     cluster.node(2).propose(data("x")).unwrap();
     cluster.settle();
     assert_eq!(cluster.commits(), [3, 3, 3]);
 
-    assert_eq!(cluster.node(3).propose(data("x")), dropped, "it is not passed on");
+    assert_eq!(cluster.node(3).propose(data("x")), dropped, "forwarding is disabled");
 }
 
-/// Messages that only a node itself may send, and answers from strangers, are refused.
 #[test]
 fn what_cannot_come_from_there_is_refused() {
     let check = |kind, from, expected| {
@@ -41,8 +40,8 @@ fn what_cannot_come_from_there_is_refused() {
     check(MessageType::MsgVote, 9, Ok(()));
 }
 
-/// Too much that is not applied yet makes a leader drop proposals; what raft itself proposes, and
-/// the first of any size, it takes.
+/// A leader drops proposals beyond the uncommitted size limit. It always accepts empty entries, and
+/// a first proposal of any size.
 #[test]
 fn too_much_uncommitted_is_dropped() {
     let limited = Config { uncommitted_size_max: 10, ..config(1) };
@@ -59,7 +58,7 @@ fn too_much_uncommitted_is_dropped() {
     assert_eq!(leader.propose(data("x")), Ok(()));
 }
 
-/// One change at a time, and only one that fits; what does not fit becomes an empty entry.
+/// A change must be valid and the only pending one. Otherwise it becomes an empty entry.
 #[test]
 fn changes_that_do_not_fit_become_empty() {
     use ConfChangeTransition::{Auto, JointExplicit};
@@ -91,7 +90,7 @@ fn changes_that_do_not_fit_become_empty() {
     check(&[], "", true, "not in joint state; refusing empty conf change");
 }
 
-/// A joint configuration is entered when several members change, and left when that is applied.
+/// A multi-member change enters a joint configuration, which is left once the change is applied.
 #[test]
 fn a_joint_configuration_is_left_automatically() {
     let mut cluster = Cluster::of(3);
@@ -111,7 +110,7 @@ fn a_joint_configuration_is_left_automatically() {
     assert!(all.contains(leaving), "{all}");
 }
 
-/// A leader that is removed goes on leading without appending, or steps down if it is to.
+/// A removed leader drops proposals, and steps down if `step_down_on_removal` is set.
 #[test]
 fn a_removed_leader_appends_nothing() {
     for steps_down in [false, true] {
@@ -130,7 +129,7 @@ fn a_removed_leader_appends_nothing() {
     }
 }
 
-/// A read is answered at a commit index that a quorum confirms to be the latest.
+/// A read is served at a commit index that a quorum confirms to be current.
 #[test]
 fn reads_wait_for_a_quorum() {
     let reads = |node: &mut Node| node.ready().read_states;
@@ -139,7 +138,7 @@ fn reads_wait_for_a_quorum() {
     cluster.node(1).read_index(7);
     assert!(cluster.node(1).waiting_reads().map(|read| read.request).eq([7]));
     let mail = work(cluster.node(1));
-    assert_eq!(mail.len(), 2, "each follower is asked");
+    assert_eq!(mail.len(), 2, "one heartbeat per follower");
     for heartbeat in mail {
         assert_eq!(heartbeat.context, Context::Read(1));
         let to = heartbeat.to;
@@ -151,7 +150,7 @@ fn reads_wait_for_a_quorum() {
     assert_eq!(reads(cluster.node(1)), [state], "once");
     cluster.node(1).advance();
 
-    // A follower asks its leader, and gets the answer itself.
+    // A follower forwards the request to the leader and receives the response.
     cluster.node(2).read_index(8);
     cluster.lost = |message| message.kind == MessageType::MsgReadIndexResp;
     let asked = work(cluster.node(2)).remove(0);
@@ -167,8 +166,7 @@ fn reads_wait_for_a_quorum() {
     assert_eq!(reads(cluster.node(2))[0].request, 8);
 }
 
-/// A leader that has committed nothing yet does not know what others have, not even if it is the
-/// only voter.
+/// A new leader's commit index may be stale until its first commit, even if it is the only voter.
 #[test]
 fn reads_wait_for_the_first_commit() {
     let mut only = node(config(1), 1, &[1, 1]);
@@ -187,7 +185,8 @@ fn reads_wait_for_the_first_commit() {
     assert_eq!(found, [expected]);
 }
 
-/// With a lease, a leader answers alone, and followers do not forget it.
+/// With lease-based reads, the leader responds without a quorum and followers ignore
+/// `MsgForgetLeader`.
 #[test]
 fn a_lease_answers_at_once() {
     let leased = |id| {
@@ -208,7 +207,7 @@ fn a_lease_answers_at_once() {
     assert_eq!((free.node(2).leader(), free.node(2).term()), (NONE, 2));
 }
 
-/// Leadership goes to a follower that has the whole log, at once or as soon as it has.
+/// Leadership is transferred as soon as the transferee's log is up to date.
 #[test]
 fn leadership_is_handed_over() {
     let leader = |cluster: &Cluster| {
@@ -220,11 +219,11 @@ fn leadership_is_handed_over() {
     cluster.node(1).transfer_leader(2);
     cluster.settle();
     assert_eq!(leader(&cluster), Some((2, 3)));
-    // Asked of a follower.
+    // The request is made on a follower.
     cluster.node(1).transfer_leader(3);
     cluster.settle();
     assert_eq!(leader(&cluster), Some((3, 4)));
-    // One that has to be caught up first. Meanwhile nothing is proposed.
+    // The transferee must catch up first. Proposals are dropped in the meantime.
     cluster.lost = |message| message.to == 1;
     cluster.node(3).propose(data("x")).unwrap();
     cluster.settle();
@@ -236,7 +235,7 @@ fn leadership_is_handed_over() {
     cluster.node(3).tick();
     cluster.settle();
     assert_eq!(leader(&cluster), Some((1, 5)));
-    // One that never answers: the leader gives up after an election timeout.
+    // The transferee never responds, so the leader aborts after an election timeout.
     cluster.lost = |message| message.to == 2;
     cluster.node(1).transfer_leader(2);
     (0..10).for_each(|_| cluster.node(1).tick());
@@ -244,7 +243,7 @@ fn leadership_is_handed_over() {
     assert_eq!(cluster.node(1).propose(data("y")), Ok(()));
 }
 
-/// Founders start with the same log, in which each was added.
+/// The initial members start with the same log, which adds each of them.
 #[test]
 fn a_cluster_is_founded() {
     let founder = |id| {
@@ -257,7 +256,7 @@ fn a_cluster_is_founded() {
     assert_eq!(cluster.node(1).entry(2).unwrap().to_string(), "1/2 EntryConfChange v2");
     let ready = cluster.node(1).clone().ready();
     let stored = ready.hard_state.unwrap();
-    assert_eq!((stored.term, stored.commit), (1, 3), "the founding is stored too");
+    assert_eq!((stored.term, stored.commit), (1, 3), "bootstrap state is persisted");
     assert_eq!((ready.entries.len(), ready.committed_entries.len()), (3, 3));
     cluster.settle();
     assert_eq!(cluster.commits(), [3, 3, 3]);

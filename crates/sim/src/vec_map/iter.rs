@@ -2,7 +2,7 @@
 
 use std::slice;
 
-/// Iterates over entries in the order of their keys.
+/// An iterator over entries in key order.
 pub struct Iter<'a, K, V> {
     front: slice::Iter<'a, (K, V)>,
     middle: slice::Iter<'a, Vec<(K, V)>>,
@@ -25,7 +25,7 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
     type Item = (&'a K, &'a V);
 
     fn next(&mut self) -> Option<Self::Item> {
-        // Only a sole chunk can be empty, so one refill is enough.
+        // A chunk is empty only if it is the only one, so one refill is enough.
         if self.front.len() == 0
             && let Some(chunk) = self.middle.next()
         {

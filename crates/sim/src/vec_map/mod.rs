@@ -1,11 +1,13 @@
-//! An ordered map in sorted vectors, with the interface of `BTreeMap` and a fraction of its code.
+//! An ordered map backed by sorted vectors, with the interface of `BTreeMap` and a fraction of its
+//! code size.
 //!
-//! Every `BTreeMap` type adds about 10 kB to the engine's download.
-//! A small map here is one sorted vector. A large one is a vector of such chunks, so that an insert
-//! moves few entries however many a user's input makes. Cloning copies everything: state that grows
-//! with the cluster belongs in [`Map`](crate::Map).
+//! Every `BTreeMap` instantiation adds about 10 kB to the engine's download. A small map here is
+//! one sorted vector. A large one is a vector of such chunks, so an insert moves few entries
+//! however large user input makes the map. Cloning copies everything: state that grows with the
+//! cluster belongs in [`Map`](crate::Map).
 //!
-//! Invariant: keys ascend within and across chunks, and only a sole chunk may be empty.
+//! Invariant: keys ascend within and across chunks, and a chunk may be empty only if it is the only
+//! one.
 
 mod iter;
 mod set;
@@ -26,14 +28,14 @@ const CHUNK_MAX: usize = 32;
 /// The index of a chunk, and an index within that chunk.
 type Position = (usize, usize);
 
-/// An ordered map. Its methods behave like their namesakes on `BTreeMap`.
+/// An ordered map whose methods behave like those of `BTreeMap`.
 #[derive(Clone)]
 pub struct VecMap<K, V> {
     chunks: Vec<Vec<(K, V)>>,
     len: usize,
 }
 
-/// The place of a key in a map, occupied or not.
+/// A map entry, either occupied or vacant.
 pub struct Entry<'a, K, V> {
     map: &'a mut VecMap<K, V>,
     key: K,
@@ -93,7 +95,7 @@ impl<K, V> VecMap<K, V> {
         self.len = self.chunks.iter().map(Vec::len).sum();
     }
 
-    /// Inserts an entry and returns the position at which it ends up.
+    /// Inserts an entry and returns its final position.
     fn insert_at(&mut self, (chunk, at): Position, entry: (K, V)) -> Position {
         if self.chunks.is_empty() {
             self.chunks = vec![Vec::new()];
@@ -112,7 +114,8 @@ impl<K, V> VecMap<K, V> {
     fn remove_at(&mut self, (chunk, at): Position) -> (K, V) {
         self.len -= 1;
         let entry = self.chunks[chunk].remove(at);
-        // The last chunk keeps its allocation: work queues empty and refill all the time.
+        // The only remaining chunk keeps its allocation, because work queues empty and refill
+        // constantly.
         if self.chunks[chunk].is_empty() && self.len > 0 {
             self.chunks.remove(chunk);
         }
@@ -191,7 +194,7 @@ impl<K: Ord, V> VecMap<K, V> {
         }
     }
 
-    /// Returns the position of `key`, or else the position at which it belongs.
+    /// Returns `Ok` with the position of `key`, or `Err` with its insertion position.
     fn search<Q: Ord + ?Sized>(&self, key: &Q) -> Result<Position, Position>
     where
         K: Borrow<Q>,

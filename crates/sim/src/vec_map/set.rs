@@ -7,7 +7,7 @@ use std::ops::RangeBounds;
 
 use super::{Iter, VecMap};
 
-/// An ordered set. Its methods behave like their namesakes on `BTreeSet`.
+/// An ordered set whose methods behave like those of `BTreeSet`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct VecSet<K>(VecMap<K, ()>);
 

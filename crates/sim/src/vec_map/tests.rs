@@ -1,4 +1,4 @@
-//! `VecMap` and `VecSet` against the collections of the standard library.
+//! Differential tests of `VecMap` and `VecSet` against the standard collections.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,7 @@ fn random_operations_give_the_results_of_a_btree_map() {
         let (mut rng, mut ours, mut theirs) = (Rng::new(keys), VecMap::new(), BTreeMap::new());
         for step in 0..6000_u64 {
             let key = rng.below(keys);
-            // The map grows and shrinks in turns, so chunks are split and emptied.
+            // The map alternately grows and shrinks, so chunks are split and emptied.
             match rng.below(8) + if step / 1000 % 2 == 0 { 0 } else { 5 } {
                 0..=3 => assert_eq!(ours.insert(key, step), theirs.insert(key, step)),
                 4..=5 => {

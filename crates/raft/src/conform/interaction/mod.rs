@@ -1,7 +1,7 @@
-//! Scripts of nodes that exchange messages: what each command does.
+//! InteractionEnv: runs the commands of scripts in which nodes exchange messages.
 //!
-//! Models etcd-io/raft `rafttest/interaction_env*.go`. All messages under way are in one list;
-//! they move only when a command says so.
+//! Models etcd-io/raft `rafttest/interaction_env*.go`. All in-flight messages are in one list and
+//! are delivered only by explicit commands.
 
 mod setup;
 mod work;
@@ -17,7 +17,7 @@ use crate::{
     MessageType, RawNode, Role, Snapshot,
 };
 
-/// The nodes of a script, and the messages under way between them.
+/// The nodes of a script and the messages in flight between them.
 #[derive(Default)]
 pub struct Env {
     members: Vec<Member>,
@@ -25,17 +25,16 @@ pub struct Env {
     output: Output,
 }
 
-/// A node, and what its storage has to do.
+/// A node and the work queued for its storage threads.
 struct Member {
     node: RawNode<Bytes>,
     append_work: VecDeque<Message<Bytes>>,
     apply_work: VecDeque<Message<Bytes>>,
-    /// The state of its machine after the last entry applied. What the entries say is not kept:
-    /// no output shows it.
+    /// A snapshot as of the last applied entry. Entry data is not kept, because no output shows it.
     applied: Arc<Snapshot<Bytes>>,
 }
 
-/// What a command fails with: a sentence that is part of its output, or nonsense in the script.
+/// A command failure: either an error that is part of the expected output, or a malformed script.
 enum Failure {
     Said(String),
     Nonsense(String),
@@ -46,7 +45,7 @@ type Done = Result<(), Failure>;
 impl Runner for Env {
     fn run(&mut self, command: &Command) -> Result<String, String> {
         let done = self.execute(command);
-        // Errors are told even when everything else is left out.
+        // Errors are printed even when all other output is suppressed.
         let is_quiet = self.output.is_quiet();
         match done {
             Ok(()) => {}
@@ -107,12 +106,12 @@ impl Env {
             }),
             "send-snapshot" => self.send_snapshot(args),
             "propose" => self.with_node(args, |node, args| {
-                let data = args.get(1).ok_or_else(|| nonsense("there is nothing to propose"))?;
+                let data = args.get(1).ok_or_else(|| nonsense("missing the data to propose"))?;
                 said(node.propose(Bytes::from(data.key.as_str())))
             }),
             "propose-conf-change" => self.propose_conf_change(command),
             "report-unreachable" => self.with_node(args, |node, args| {
-                let other = args.get(1).ok_or_else(|| nonsense("who is unreachable?"))?;
+                let other = args.get(1).ok_or_else(|| nonsense("missing the peer ID"))?;
                 node.report_unreachable(number(&other.key)?);
                 Ok(())
             }),
@@ -120,20 +119,20 @@ impl Env {
         }
     }
 
-    /// The position of the node with this id.
+    /// Parses a node ID and returns its index in `members`.
     fn at(&self, id: &str) -> Result<usize, Failure> {
         let at = (number(id)? as usize).wrapping_sub(1);
         let exists = at < self.members.len();
         exists.then_some(at).ok_or_else(|| nonsense(format!("there is no node {id}")))
     }
 
-    /// The positions of the nodes that the arguments without values name.
+    /// Returns the indexes of the nodes named by the positional arguments.
     fn named(&self, args: &[Arg]) -> Result<Vec<usize>, Failure> {
         let plain = args.iter().filter(|arg| arg.values.is_empty());
         plain.map(|arg| self.at(&arg.key)).collect()
     }
 
-    /// Does something with the node that the first argument names.
+    /// Runs `act` on the node named by the first argument.
     fn with_node(
         &mut self,
         args: &[Arg],
@@ -142,7 +141,7 @@ impl Env {
         self.on_node(self.at(&first(args)?.key)?, |node| act(node, args))
     }
 
-    /// Does something with one node, and prints what it says.
+    /// Runs `act` on one node and prints the node's log lines.
     fn on_node<R>(&mut self, at: usize, act: impl FnOnce(&mut RawNode<Bytes>) -> R) -> R {
         let node = &mut self.members[at].node;
         let result = act(node);
@@ -150,8 +149,8 @@ impl Env {
         result
     }
 
-    /// Does something with each of the nodes that the arguments name; with a title and indented
-    /// when there are several.
+    /// Runs `act` on each node named in `args`. With several nodes, each node's output is indented
+    /// under a title.
     fn each_node(
         &mut self,
         args: &[Arg],
@@ -169,7 +168,7 @@ impl Env {
         Ok(())
     }
 
-    /// Prints a title, and below it, indented, what `act` prints.
+    /// Prints a title, followed by the indented output of `act`.
     fn titled(&mut self, at: usize, doing: &str, act: impl FnOnce(&mut Self) -> Done) -> Done {
         self.output.println(format_args!("> {} {doing}", at + 1));
         self.indented(act)
@@ -233,7 +232,7 @@ impl Env {
 
     fn compact(&mut self, args: &[Arg]) -> Done {
         let at = self.at(&first(args)?.key)?;
-        let to = args.get(1).ok_or_else(|| nonsense("up to where?"))?;
+        let to = args.get(1).ok_or_else(|| nonsense("missing the index to compact to"))?;
         let compacted = self.members[at].node.storage_mut().compact(number(&to.key)?);
         said(compacted)?;
         self.raft_log(at)
@@ -241,7 +240,7 @@ impl Env {
 
     fn send_snapshot(&mut self, args: &[Arg]) -> Done {
         let [from, to] = self.named(args)?[..] else {
-            return Err(nonsense("from whom to whom?"));
+            return Err(nonsense("expected a sender and a recipient"));
         };
         let sender = &self.members[from];
         let message = Message {
@@ -290,7 +289,7 @@ impl Env {
     }
 }
 
-/// Makes an error part of the output.
+/// Converts an error into command output.
 fn said<T>(result: Result<T, impl std::fmt::Display>) -> Result<T, Failure> {
     result.map_err(|error| Failure::Said(error.to_string()))
 }
@@ -316,7 +315,7 @@ fn flag(text: &str) -> Result<bool, Failure> {
     }
 }
 
-/// The value of the argument `key`.
+/// Returns the first value of the argument `key`.
 fn value<'a>(args: &'a [Arg], key: &str) -> Result<&'a str, Failure> {
     let named = args.iter().find(|arg| arg.key == key);
     let value = named.and_then(|arg| arg.values.first());

@@ -1,7 +1,7 @@
-//! How the nodes of a script come to be.
+//! `add-nodes`: creates and configures the nodes of a script.
 //!
 //! Models etcd-io/raft `rafttest/interaction_env_handler_add_nodes.go`: no limits, an election
-//! timeout of three ticks, and a first snapshot in place of the log.
+//! timeout of three ticks, and an initial snapshot instead of a log.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -46,7 +46,7 @@ impl Env {
             }
         }
         if is_founded {
-            // 1 would be the index of the first entry.
+            // The snapshot index must exceed 1, which is the index of the first entry.
             if snapshot.last.index <= 1 {
                 let problem = "index must be specified as > 1 due to bootstrap";
                 return Err(Failure::Said(problem.to_owned()));

@@ -1,4 +1,4 @@
-//! How the nodes of a script get on: storing, applying, sending, receiving.
+//! `process-ready`, `deliver-msgs`, `stabilize` and the storage thread commands.
 //!
 //! Models etcd-io/raft `rafttest/interaction_env_handler_{process_ready,process_append_thread,
 //! process_apply_thread,deliver_msgs,stabilize}.go`.
@@ -12,19 +12,19 @@ use crate::{
     APPEND_THREAD, APPLY_THREAD, Bytes, Entry, HardState, Message, Snapshot, SnapshotSource,
 };
 
-/// One kind of work that waits for a node's storage.
+/// An accessor for one of a node's storage work queues.
 type Work = fn(&Member) -> &VecDeque<Message<Bytes>>;
 
-/// Which messages to deliver to whom, or to drop.
+/// A filter that selects the messages to deliver or drop.
 struct Delivery<'a> {
     to: u64,
     is_dropped: bool,
-    /// Only those of the type of this name.
+    /// The message type name to match, or `None` for all types.
     kind: Option<&'a str>,
 }
 
 impl Delivery<'_> {
-    /// A node's messages to itself and to its storage never get lost.
+    /// Returns whether `message` matches. Local messages are never dropped.
     fn covers(&self, message: &Message<Bytes>) -> bool {
         message.to == self.to
             && !(self.is_dropped && message.is_local())
@@ -33,7 +33,8 @@ impl Delivery<'_> {
 }
 
 impl Env {
-    /// Does what a node wants done; with asynchronous writes, hands it to the node's storage.
+    /// Processes a node's `Ready`. With async storage writes, queues the work for its storage
+    /// threads.
     pub(super) fn process_ready(&mut self, at: usize) -> Done {
         let ready = self.on_node(at, |node| node.ready());
         self.output.print(&ready);
@@ -75,7 +76,7 @@ impl Env {
         self.process(work, |env, work| env.apply(at, &work.entries))
     }
 
-    /// Does one piece of a storage's work, and sends the responses.
+    /// Processes one storage message and sends its responses.
     fn process(
         &mut self,
         mut work: Message<Bytes>,
@@ -159,7 +160,7 @@ impl Env {
         Ok(())
     }
 
-    /// Delivers or drops messages, and says how many.
+    /// Delivers or drops the matching messages and returns their count.
     fn deliver(&mut self, delivery: &Delivery<'_>) -> usize {
         let all = std::mem::take(&mut self.messages);
         let (covered, others) = all.into_iter().partition(|message| delivery.covers(message));
@@ -180,7 +181,7 @@ impl Env {
         count
     }
 
-    /// Lets nodes work until there is nothing left to do, all others standing still.
+    /// Runs the named nodes (by default, all) until they have no work left. Other nodes do not run.
     pub(super) fn stabilize(&mut self, args: &[Arg]) -> Done {
         let mut nodes = self.named(args)?;
         if nodes.is_empty() {
@@ -230,7 +231,7 @@ impl Env {
         }
     }
 
-    /// Has a storage do all its work of one kind. Says whether there was none.
+    /// Drains one storage work queue. Returns whether it was already empty.
     fn work_off(
         &mut self,
         at: usize,
