@@ -1,9 +1,9 @@
-//! What has to be done for a pod to be as it should.
+//! computePodActions: decides which containers of a pod to start and kill.
 //!
 //! Models pkg/kubelet/kuberuntime/kuberuntime_manager.go computePodActions and
 //! kuberuntime_container.go computeInitContainerActions.
 //!
-//! Invariant: pure; it looks at spec, runtime and probes and does nothing.
+//! Invariant: this module is pure; it reads the spec, runtime and probe state and changes nothing.
 
 use super::container::{Memory, all, first_ephemeral, is_sidecar, spec_hash};
 use super::cri::{self, PodRuntime};
@@ -11,34 +11,32 @@ use super::probe::ProbeKind;
 use orrery_api::restarts::{RESTART_ALL, restarts_after, rule_after};
 use orrery_api::types::{Container, PodSpec};
 
-/// What has to be done, in this order.
+/// The actions that bring a pod to its spec, in execution order.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Actions {
-    /// The sandbox is gone and what is left has to be stopped first.
+    /// True if the sandbox is dead and its remains must be stopped first.
     pub clean_up: bool,
-    /// A sandbox has to be made.
     pub sandbox: bool,
-    /// Containers to stop, by number, and why.
+    /// Indices of the containers to kill, with the reason.
     pub kill: Vec<(usize, KillReason)>,
-    /// Containers to start, by number, in this order.
+    /// Indices of the containers to start, in order.
     pub start: Vec<usize>,
 }
 
-/// Why a container has to be stopped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum KillReason {
-    /// It is not what the spec says any longer.
+    /// The container's spec hash has changed.
     Outdated,
-    /// It can have the resources it is to have only from its start.
+    /// An in-place resize requires a restart.
     Resized,
-    /// A probe has given it up, and may grant a grace of its own, in seconds.
+    /// A probe failed. Carries the probe's own grace period in seconds, if set.
     Unhealthy(ProbeKind, Option<i64>),
-    /// It is there for others, which are all done.
+    /// The container is a sidecar and all app containers have finished.
     Unneeded,
 }
 
 impl Actions {
-    /// Starts these containers anew, which run, unless that is done already.
+    /// Kills and restarts these running containers, skipping those already due to start.
     pub fn restart(&mut self, containers: &[usize], reason: KillReason) {
         for at in containers.iter().filter(|at| !self.start.contains(at)).collect::<Vec<_>>() {
             self.kill.push((*at, reason));
@@ -47,7 +45,7 @@ impl Actions {
     }
 }
 
-/// What has to be done for a pod.
+/// Computes the actions that bring a pod to its spec.
 pub fn compute(spec: &PodSpec, runtime: Option<&PodRuntime>, memory: &[Memory]) -> Actions {
     let empty = PodRuntime::default();
     let runtime = runtime.unwrap_or(&empty);
@@ -63,7 +61,7 @@ pub fn compute(spec: &PodSpec, runtime: Option<&PodRuntime>, memory: &[Memory]) 
     actions
 }
 
-/// Once no app container runs or is to run again, the sidecars are stopped, the last first.
+/// Kills the sidecars in reverse order once no app container is running or due to start.
 fn end_sidecars(spec: &PodSpec, runtime: &PodRuntime, actions: &mut Actions) {
     let apps = spec.init_containers.len()..first_ephemeral(spec);
     let runs = spec.containers.iter().any(|app| runtime.is_running(&app.name));
@@ -76,8 +74,8 @@ fn end_sidecars(spec: &PodSpec, runtime: &PodRuntime, actions: &mut Actions) {
     actions.kill = running.map(|(at, _)| (at, KillReason::Unneeded)).rev().collect();
 }
 
-/// Whether a container is to be started when it does not run, `latest` being its last run.
-/// Models kubecontainer.ShouldContainerBeRestarted.
+/// Returns whether a container should be started, given its `latest` instance. Models
+/// kubecontainer.ShouldContainerBeRestarted.
 pub fn should_start(
     spec: &PodSpec,
     container: &Container,
@@ -89,13 +87,13 @@ pub fn should_start(
         return false;
     }
     let Some(ending) = latest.exited() else { return true };
-    // An init container that has ended well is done.
+    // An init container that succeeded does not run again.
     let is_done = is_init && !is_sidecar(container) && ending.code == 0;
     !is_done && restarts_after(spec, container, ending.code)
 }
 
-/// Whether a container has ended so that all are to be started anew, init containers first. Models
-/// ShouldAllContainersRestart.
+/// Returns whether a container's exit matches a rule that restarts all containers, init containers
+/// first. Models ShouldAllContainersRestart.
 pub fn restarts_all(spec: &PodSpec, runtime: &PodRuntime) -> bool {
     all(spec).filter(|container| !container.restart_policy_rules.is_empty()).any(|container| {
         let ending = runtime.latest(&container.name).and_then(cri::Container::exited);
@@ -104,7 +102,8 @@ pub fn restarts_all(spec: &PodSpec, runtime: &PodRuntime) -> bool {
     })
 }
 
-/// What was added while the pod ran is started at once, whatever the others do, and never again.
+/// Returns the ephemeral containers that have never run. They start regardless of the other
+/// containers and never restart.
 fn ephemeral(spec: &PodSpec, runtime: &PodRuntime) -> Vec<usize> {
     let added = all(spec).enumerate().skip(first_ephemeral(spec));
     added
@@ -113,7 +112,8 @@ fn ephemeral(spec: &PodSpec, runtime: &PodRuntime) -> Vec<usize> {
         .collect()
 }
 
-/// Without a living sandbox everything begins anew, init containers included.
+/// Computes the actions for a pod without a ready sandbox: it starts over, init containers
+/// included.
 fn anew(spec: &PodSpec, runtime: &PodRuntime) -> Actions {
     let has_run = !runtime.containers().is_empty();
     if spec.restart_policy == "Never" && has_run {
@@ -134,7 +134,7 @@ fn anew(spec: &PodSpec, runtime: &PodRuntime) -> Actions {
     Actions { clean_up: runtime.sandbox.is_some(), sandbox: true, start, ..Actions::default() }
 }
 
-/// Whether the app containers may run; adds what has to be done until they may.
+/// Adds the actions for init containers, and returns whether the app containers may run.
 fn init_containers(
     spec: &PodSpec,
     runtime: &PodRuntime,
@@ -156,7 +156,7 @@ fn init_containers(
     };
     keep_sidecars(spec, runtime, memory, actions);
     let init = &inits[reached];
-    let latest = runtime.latest(&init.name).expect("it has been reached");
+    let latest = runtime.latest(&init.name).expect("the init container exists");
     let is_done = match is_sidecar(init) {
         true => latest.is_running() && has_started(&memory[reached], latest),
         false => latest.exited().is_some_and(|ending| ending.code == 0),
@@ -172,13 +172,13 @@ fn init_containers(
     false
 }
 
-/// Whether a container of this name has been made within the sandbox that lives. Runs before it
-/// belong to sandboxes that are gone.
+/// Returns whether the named container was created in the current sandbox rather than an earlier
+/// one.
 fn is_of_sandbox(runtime: &PodRuntime, name: &str) -> bool {
     runtime.latest(name).is_some_and(|latest| runtime.is_of_sandbox(latest))
 }
 
-/// Sidecars run until the pod ends: starts those that do not, stops those that are given up.
+/// Restarts sidecars that have exited, and kills those that are unhealthy or outdated.
 fn keep_sidecars(spec: &PodSpec, runtime: &PodRuntime, memory: &[Memory], actions: &mut Actions) {
     for (at, init) in spec.init_containers.iter().enumerate().filter(|(_, c)| is_sidecar(c)) {
         if is_of_sandbox(runtime, &init.name) {
@@ -194,7 +194,7 @@ fn app_containers(spec: &PodSpec, runtime: &PodRuntime, memory: &[Memory], actio
     }
 }
 
-/// Starts a container that should run and does not, stops one that should not run as it does.
+/// Starts a container that should be running, or kills one that is outdated or unhealthy.
 fn keep(
     spec: &PodSpec,
     (at, container): (usize, &Container),
@@ -215,7 +215,7 @@ fn keep(
     let (reason, restarts) = match verdict {
         _ if running.spec_hash != spec_hash(container) => (KillReason::Outdated, true),
         Some((probe, grace)) => {
-            // Rules are about how a container has ended, and it runs.
+            // Restart rules match exit codes, so they do not apply to a running container.
             let policy = container.restart_policy.as_ref().unwrap_or(&spec.restart_policy);
             let restarts = is_init || *policy != "Never";
             (KillReason::Unhealthy(probe, grace), restarts)
@@ -260,12 +260,12 @@ mod tests {
         }
     }
 
-    /// A runtime with a sandbox and these containers: by name, with the code they ended with.
+    /// Builds a runtime with a sandbox and these containers, each a name and an optional exit code.
     fn runtime(spec: &PodSpec, containers: &[(&str, Option<i32>)]) -> Runtime {
         let mut runtime = Runtime::new([10, 244, 1]);
-        runtime.run_sandbox(POD, false).expect("there are addresses");
-        let reference = Reference::parse("nginx").expect("it is a name");
-        let image = resolve(&reference).expect("it exists");
+        runtime.run_sandbox(POD, false).expect("a pod IP is free");
+        let reference = Reference::parse("nginx").expect("a valid image reference");
+        let image = resolve(&reference).expect("the image exists");
         let stored = runtime.images.store(&reference, &image);
         for (name, code) in containers {
             let known = all(spec).find(|container| container.name == *name);

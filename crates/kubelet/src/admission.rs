@@ -1,7 +1,7 @@
-//! Whether a node takes a pod that was bound to it.
+//! Kubelet pod admission: decides whether the node accepts a pod that is bound to it.
 //!
-//! Models pkg/kubelet/lifecycle/predicate.go with pkg/scheduler AdmissionCheck: what is free, the
-//! node's labels and name, ports, taints that evict. Of several reasons the first is told.
+//! Models pkg/kubelet/lifecycle/predicate.go with pkg/scheduler AdmissionCheck: free resources,
+//! node labels and name, host ports and NoExecute taints. Only the first failure is reported.
 //!
 //! Invariant: pure.
 
@@ -9,7 +9,7 @@ use super::container::{all, is_sidecar};
 use orrery_api::Str;
 use orrery_api::types::{Container, Node, ObjectMeta, PodSpec, ResourceList, Taint};
 
-/// What a pod asks for as a whole.
+/// A pod's total resource requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Requests {
     cpu_milli: i64,
@@ -17,10 +17,10 @@ pub struct Requests {
     storage: i64,
 }
 
-/// Why a node does not take a pod: a reason, and a message.
+/// The reason and message of a failed admission.
 pub type Refusal = (&'static str, String);
 
-/// Whether a node takes a pod beside the others that are on it.
+/// Checks whether the node admits `pod` in addition to the `others` already on it.
 pub fn check(
     pod: &PodSpec,
     node: (&ObjectMeta, &Node),
@@ -45,13 +45,14 @@ pub fn check(
 }
 
 impl Requests {
-    /// Whether it asks for more of anything that can be resized.
+    /// Returns whether the CPU or memory request (the resizable ones) exceeds that of `other`.
     pub fn exceeds(self, other: Self) -> bool {
         self.cpu_milli > other.cpu_milli || self.memory > other.memory
     }
 
-    /// Containers run side by side, init containers one after another before them, sidecars from
-    /// their turn to the end. Models component-helpers/resource PodRequests.
+    /// Computes a pod's effective requests. App containers run together, init containers one at a
+    /// time before them, and sidecars from their start to the end. Models
+    /// component-helpers/resource PodRequests.
     pub fn of(spec: &PodSpec) -> Self {
         let own = |container: &Container| Self::read(&container.resources.requests);
         let mut sum = spec.containers.iter().map(own).fold(Self::default(), Self::plus);
@@ -129,7 +130,7 @@ fn fits(pod: &PodSpec, allocatable: &ResourceList, others: &[&PodSpec]) -> Resul
     Ok(())
 }
 
-/// Models nodeports Fits; addresses of the machine are not told apart.
+/// Returns whether the pod's host ports are free, ignoring `hostIP`. Models nodeports Fits.
 fn ports_free(pod: &PodSpec, others: &[&PodSpec]) -> bool {
     let wanted = host_ports(pod);
     let mut taken = others.iter().flat_map(|other| host_ports(other));
@@ -244,7 +245,7 @@ mod tests {
             let value = |text: &str| text.split(',').map(Value::from).collect::<Vec<_>>();
             let term = |text: &str| {
                 let [key, operator, values] = text.split(' ').collect::<Vec<_>>()[..] else {
-                    panic!("a term has three words")
+                    panic!("a term has three tokens")
                 };
                 let requirement = Value::map([
                     ("key", key.into()),

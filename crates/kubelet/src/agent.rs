@@ -1,4 +1,4 @@
-//! The kubelet itself: what it hears, and whom it hands that to.
+//! The kubelet's sync loop: dispatches inputs to the node agent, the pod workers and the server.
 //!
 //! Models pkg/kubelet/kubelet.go (syncLoop, HandlePodAdditions, HandlePodReconcile …).
 
@@ -23,7 +23,7 @@ use orrery_api::{Key, Resource, Typed};
 use orrery_client::{Client, Delta, Inbound, Informer, Progress};
 use orrery_sim::{Address, Duration, Map, Rng, SharedSort, Time, VecSet};
 
-/// The agent of one node.
+/// The kubelet of one node.
 #[derive(Clone, Debug)]
 pub struct Kubelet {
     pub(super) host: Host,
@@ -31,20 +31,20 @@ pub struct Kubelet {
     pub(super) workers: Map<Uid, Arc<PodWorker>>,
     pub(super) pods: Informer,
     nodes: Informer,
-    /// Pods that wait for resources.
+    /// Pods with a pending resize.
     pub(super) resizing: VecSet<Uid>,
-    /// Static pods, and whether the object of each is being made.
+    /// Static pods, each with whether a request to create its mirror pod is in flight.
     pub(super) statics: Vec<(Uid, bool)>,
-    /// Static pods that wait for others of their name to end.
+    /// Static pods waiting for a predecessor of the same name to terminate.
     pub(super) awaited: Vec<Typed<Pod>>,
-    /// What apiservers ask of the node.
+    /// Serves log, exec and port requests from apiservers.
     pub(super) server: Server,
-    /// The version of what several pods see, as they know it.
+    /// The version of the shared disks that pods were last notified of.
     pub(super) seen: u64,
 }
 
 impl Kubelet {
-    /// A kubelet that has not started yet, on a machine with this runtime.
+    /// Creates a kubelet on top of `runtime`, without starting it.
     pub fn new(config: Config, server: Address, rng: Rng, runtime: Runtime) -> Self {
         let on_node = FieldSelector::equal("spec.nodeName", config.name.clone());
         let own = FieldSelector::equal("metadata.name", config.name.clone());
@@ -65,24 +65,24 @@ impl Kubelet {
         }
     }
 
-    /// What runs on the machine.
+    /// Returns the machine's container runtime.
     pub fn runtime(&self) -> &Runtime {
         &self.host.runtime
     }
 
-    /// What the node is.
     pub fn config(&self) -> &Config {
         &self.host.config
     }
 
-    /// Stops the kubelet. What runs goes on: another kubelet can be made from the runtime.
+    /// Stops the kubelet and returns its runtime. Containers keep running, and a new kubelet can
+    /// take them over.
     pub fn stop(self) -> Runtime {
         self.host.runtime
     }
 
-    /// Does what `input` asks for.
+    /// Handles one input.
     pub fn handle(&mut self, now: Time, input: Input, out: &mut Out) {
-        debug_assert_eq!(now, out.now(), "the outbox was opened for another time");
+        debug_assert_eq!(now, out.now(), "the outbox was opened at a different time");
         match input {
             Input::Start => self.start(out),
             Input::Message(message) => self.on_message(message, out),
@@ -219,7 +219,7 @@ impl Kubelet {
         }
     }
 
-    /// The answer to a request came; none when the connection broke.
+    /// Handles the result of a request. `response` is `None` if the connection was lost.
     fn on_outcome(&mut self, token: Token, response: Option<&Response>, out: &mut Out) {
         let Self { agent, host, .. } = self;
         match token {
@@ -241,7 +241,7 @@ impl Kubelet {
                 worker.on_delete_response(response, host);
             }),
             Token::Mirror(uid) => {
-                // Should it have failed, the next heartbeat tries again.
+                // If the request failed, the next heartbeat retries it.
                 if let Some(entry) = self.statics.iter_mut().find(|(known, _)| *known == uid) {
                     entry.1 = false;
                 }
@@ -276,7 +276,7 @@ impl Kubelet {
     fn on_pods_progress(&mut self, progress: Progress, out: &mut Out) {
         match progress {
             Progress::Changed(mut deltas) => {
-                // Those that have been here longest have the first claim to the node.
+                // The oldest pods are admitted first.
                 deltas.shared_sort_by_key(|delta| delta.object().meta().creation_timestamp);
                 self.on_pods(deltas, out);
                 self.clean_up(out);
@@ -354,7 +354,8 @@ impl Kubelet {
         });
     }
 
-    /// Why the node does not take a pod. What has run here before is not asked again.
+    /// Runs admission and returns the rejection, if any. Pods already in the runtime are not
+    /// checked again.
     fn refusal(&self, pod: &Typed<Pod>) -> Option<admission::Refusal> {
         let node = self.agent.node()?;
         let is_known = self.host.runtime.pod(pod.uid()).is_some();
@@ -367,8 +368,7 @@ impl Kubelet {
             .or_else(|| admission::check(&pod.spec, (node.meta(), node), &others).err())
     }
 
-    /// What is left in the runtime of pods that are gone for good.
-    /// Models HandlePodCleanups.
+    /// Removes orphaned pods from the runtime. Models HandlePodCleanups.
     fn clean_up(&mut self, out: &mut Out) {
         let is_orphan = |uid: &Uid| !self.workers.contains_key(uid);
         let orphans: Vec<Uid> = self.host.runtime.pods().filter(is_orphan).collect();
@@ -385,12 +385,12 @@ impl Kubelet {
         }
     }
 
-    /// Sends what could not be sent. Models status_manager.go syncBatch.
+    /// Retries pending status updates and deletions. Models status_manager.go syncBatch.
     fn send_owed(&mut self, out: &mut Out) {
         if !std::mem::take(&mut self.host.owes_status) {
             return;
         }
-        // Whether a pod is to be deleted still is known by who hears of it.
+        // Only a live watch shows whether a pod is still marked for deletion.
         let is_following = self.pods.is_following();
         self.host.owes_status = !is_following;
         let uids: Vec<Uid> = self.workers.keys().copied().collect();
@@ -404,7 +404,7 @@ impl Kubelet {
         }
     }
 
-    /// Lets the workers of running pods whose names begin so do something.
+    /// Calls `action` on the worker of each running pod whose name starts with `prefix`.
     fn each_named(
         &mut self,
         prefix: &str,
@@ -420,7 +420,7 @@ impl Kubelet {
         }
     }
 
-    /// Lets the worker of a pod do something; forgets it when nothing is left of the pod.
+    /// Runs a closure on a pod's worker, then drops the worker if the pod is stopped and removed.
     pub(super) fn work(
         &mut self,
         uid: Uid,
@@ -436,7 +436,7 @@ impl Kubelet {
             let refers = std::mem::take(&mut Arc::make_mut(worker).refers);
             self.host.leave(&refers, out);
             self.workers.remove(&uid);
-            // A manifest that has come back meanwhile goes on with what there is.
+            // A static pod whose manifest was restored in the meantime reuses the runtime state.
             if !self.awaited.iter().any(|pod| pod.uid() == uid) {
                 self.host.runtime.remove(uid);
             }

@@ -1,33 +1,32 @@
-//! How long to wait before trying again what failed: containers that end, images that cannot be
-//! pulled.
+//! Exponential back-off for container restarts and image pulls.
 //!
-//! Models client-go/util/flowcontrol/backoff.go with the kubelet's figures (pkg/kubelet/kubelet.go
+//! Models client-go/util/flowcontrol/backoff.go with the kubelet's values (pkg/kubelet/kubelet.go
 //! containerBackOff, imageBackOff).
 
 use orrery_sim::{Duration, Time};
 
-/// What has gone well for so long begins anew.
+/// The time without a failure after which the back-off resets.
 const MEMORY: Duration = Duration::from_secs(600);
 
-/// How long waits are.
+/// The bounds of a back-off.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Waits {
-    /// The first; it doubles with each failure.
+    /// The initial delay, doubled after each failure.
     pub first: Duration,
-    /// The longest.
+    /// The maximum delay.
     pub longest: Duration,
 }
 
 impl Waits {
-    /// Those of a kubelet that is told nothing.
+    /// The kubelet's defaults.
     pub const USUAL: Self =
         Self { first: Duration::from_secs(10), longest: Duration::from_secs(300) };
-    /// Those of containers with the feature gate ReduceDefaultCrashLoopBackOffDecay.
+    /// The container restart delays with the feature gate ReduceDefaultCrashLoopBackOffDecay.
     pub const REDUCED: Self =
         Self { first: Duration::from_secs(1), longest: Duration::from_secs(60) };
 }
 
-/// What is remembered of earlier failures of one thing.
+/// The back-off state of one container or image.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Backoff(Option<Entry>);
 
@@ -38,24 +37,23 @@ struct Entry {
 }
 
 impl Backoff {
-    /// Whether to wait still at `now` after a failure at `failed`: until when, and how long the
-    /// wait is in all. Models IsInBackOffSince.
+    /// Returns the end and total length of the back-off for a failure at `failed`, or `None` if it
+    /// is over at `now`. Models IsInBackOffSince.
     pub fn waits_since(&self, failed: Time, now: Time) -> Option<(Time, Duration)> {
         let entry = self.0.filter(|entry| !entry.is_forgotten(failed))?;
         let until = failed + entry.wait;
         (now < until).then_some((until, entry.wait))
     }
 
-    /// Whether to wait still at `now` after the failure that was noted last.
-    /// Models IsInBackOffSinceUpdate.
+    /// Returns the end of the back-off for the last recorded failure, or `None` if it is over at
+    /// `now`. Models IsInBackOffSinceUpdate.
     pub fn waits(&self, now: Time) -> Option<Time> {
         let entry = self.0.filter(|entry| !entry.is_forgotten(now))?;
         let until = entry.updated + entry.wait;
         (now < until).then_some(until)
     }
 
-    /// Notes at `now` a failure that happened at `failed`: the next wait is twice as long.
-    /// Models Next.
+    /// Records at `now` a failure that happened at `failed`, doubling the delay. Models Next.
     pub fn note(&mut self, failed: Time, now: Time, waits: Waits) {
         let known = self.0.filter(|entry| !entry.is_forgotten(failed));
         let wait = known.map_or(waits.first, |entry| entry.wait * 2).min(waits.longest);
@@ -77,7 +75,7 @@ mod tests {
         Time::from_secs(10_000 + secs)
     }
 
-    /// A container that ends as soon as it is started: the waits before each start.
+    /// Checks the delay before each start of a container that exits immediately.
     #[test]
     fn the_first_restart_is_immediate_and_later_ones_wait_twice_as_long() {
         let (mut backoff, mut now, mut waits) = (Backoff::default(), at(0), Vec::new());

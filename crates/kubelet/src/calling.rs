@@ -1,8 +1,7 @@
-//! Programs in containers that talk to others: what they ask leaves the node here, and what came of
-//! it returns.
+//! Pod network traffic: queues outbound calls from programs in containers and delivers the results.
 //!
-//! Models no part of the kubelet: packets of a pod go past it. It stands between them because it
-//! runs what containers run. Who is reached, and how, is decided by the cluster's network.
+//! Models no part of the kubelet, which pod traffic bypasses. The code is here because this crate
+//! runs the containers' programs. The cluster network does the routing.
 
 use std::sync::Arc;
 
@@ -17,24 +16,24 @@ use orrery_programs::net::Heard;
 use orrery_sim::VecMap;
 use orrery_workload as workload;
 
-/// A program that wants something of somebody.
+/// An outbound network call from a program in a container.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Call {
-    /// The number that the answer is to carry.
+    /// The ID to pass back with the result.
     pub number: u32,
-    /// The pod it runs in.
+    /// The calling pod.
     pub pod: Key,
-    /// The image of its container: programs of one name differ.
+    /// The calling container's image, since programs of the same name differ between images.
     pub image: Str,
-    /// What it wants.
+    /// The request.
     pub call: workload::Call,
 }
 
-/// What programs on a node have asked of others.
+/// The outstanding outbound calls of a node's pods.
 #[derive(Clone, Default, Debug)]
 pub struct Calls {
     next: u32,
-    /// Those that nobody has taken yet.
+    /// IDs of the calls that the cluster network has not taken yet.
     made: Vec<u32>,
     open: VecMap<u32, Open>,
 }
@@ -47,7 +46,7 @@ struct Open {
 }
 
 impl Calls {
-    /// Programs in a pod have asked something of others.
+    /// Queues calls made by programs in `pod`.
     pub fn add(&mut self, pod: Uid, calls: Vec<workload::Call>) {
         for call in calls {
             self.next = self.next.wrapping_add(1);
@@ -56,19 +55,19 @@ impl Calls {
         }
     }
 
-    /// Everybody who still waits asks again, as packets are sent again.
+    /// Requeues every outstanding call, like a retransmission.
     pub fn repeat(&mut self) {
         self.made = self.open.keys().copied().collect();
     }
 }
 
 impl Kubelet {
-    /// A pod that is bound to the node.
+    /// Returns a pod bound to this node.
     pub fn pod(&self, key: &Key) -> Option<&Object> {
         self.pods.get(key)
     }
 
-    /// The pod on the node that has an address, and does not share it.
+    /// Returns the non-terminal pod on this node that has the IP address `ip`.
     pub fn pod_at(&self, ip: &str) -> Option<&Object> {
         self.pods.objects().iter().find(|object| {
             let pod = object.get::<Pod>();
@@ -76,8 +75,8 @@ impl Kubelet {
         })
     }
 
-    /// The pod that a port of the machine itself leads to, and at which of its own ports: the pod
-    /// shares the machine's network, or asks for this port of it. Models the portmap plugin.
+    /// Returns the pod and container port behind a host port, through `hostNetwork` or `hostPort`.
+    /// Models the portmap plugin.
     pub fn pod_at_port(&self, port: u16) -> Option<(Key, u16)> {
         let mut pods = self.pods.objects().iter();
         pods.find_map(|object| {
@@ -91,14 +90,14 @@ impl Kubelet {
         })
     }
 
-    /// Whom the programs of a pod ask for names.
+    /// Returns a pod's DNS resolver configuration.
     pub fn resolver(&self, pod: Uid) -> Option<Arc<Resolver>> {
         let worker = self.workers.get(&pod)?;
         let read = || Resolver::parse(&resolv_conf(&worker.pod)).into();
         Some(worker.resolver.get_or_init(read).clone())
     }
 
-    /// What programs have asked of others since this was last taken.
+    /// Takes the calls queued since the last time.
     pub fn take_calls(&mut self) -> Vec<Call> {
         let calls = &mut self.host.runtime.calls;
         let made = std::mem::take(&mut calls.made);
@@ -117,7 +116,7 @@ impl Kubelet {
         taken
     }
 
-    /// Says what came of a call. Its program learns of it with [`crate::Timer::Heard`] of
+    /// Stores the result of a call. The program receives it when [`crate::Timer::Heard`] fires with
     /// the same number.
     pub fn hear(&mut self, number: u32, heard: Heard) {
         if let Some(open) = self.host.runtime.calls.open.get_mut(&number) {
@@ -125,7 +124,7 @@ impl Kubelet {
         }
     }
 
-    /// A program learns what came of its call.
+    /// Delivers the result of a call to its program.
     pub(super) fn on_heard(&mut self, number: u32, out: &mut Out) {
         let Some(Open { pod, call, heard: Some(heard) }) =
             self.host.runtime.calls.open.remove(&number)

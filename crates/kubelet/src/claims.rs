@@ -1,5 +1,5 @@
-//! Where the volumes of a pod lie that outlive it: claims lead to volumes, and those to disks,
-//! which have to be attached first, or to folders of the machine.
+//! The volume manager: resolves a pod's claims to PersistentVolumes, and those to attached disks or
+//! host directories.
 //!
 //! Models pkg/kubelet/volumemanager and the SetUp of pkg/volume's csi, hostpath and local.
 
@@ -11,19 +11,20 @@ use orrery_api::{Key, Object, Resource, Status, Str, Value, volumes};
 use orrery_sim::{Duration, SharedSort, Time};
 use orrery_workload::MACHINE;
 
-/// How often it is looked whether a disk is there.
+/// The interval for polling whether a disk is attached.
 const LOOK: Duration = Duration::from_millis(300);
 
-/// Why a volume cannot be mounted yet.
+/// The reason a volume cannot be mounted yet.
 pub(super) enum Hold {
-    /// Somebody else has to do something first.
+    /// A lookup or attachment is pending; check again after this delay.
     Waits(Duration),
-    /// Something is wrong, as the event says.
+    /// The mount failed with this event message.
     Fails(String),
 }
 
 impl Hold {
-    /// The same for the whole pod, which has these volumes: the claim of one cannot be followed.
+    /// Wraps a failure to resolve the claim of `volume` in the pod-level message, which lists `all`
+    /// volumes.
     fn of(self, volume: &str, all: &[Value]) -> Self {
         let Self::Fails(why) = self else { return self };
         let mut all: Vec<&str> = all.iter().map(|it| it.at("name").text()).collect();
@@ -36,27 +37,28 @@ impl Hold {
     }
 }
 
-/// Where a volume of a pod lies.
+/// The backing storage of a pod's volume.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Location {
-    /// The name of the volume in the pod.
+    /// The volume's name in the pod.
     pub volume: Str,
-    /// The disk.
+    /// The disk's ID.
     pub disk: Str,
-    /// The part of it that is meant.
+    /// The directory on the disk; empty for its root.
     pub part: Str,
 }
 
-/// A pod's way to what it mounts.
+/// Resolves the volumes of one pod.
 struct Search<'a> {
     host: &'a mut Host,
     out: &'a mut Out,
-    /// What was true before then may have changed.
+    /// Lookups older than this are stale.
     since: Time,
 }
 
 impl PodWorker {
-    /// Finds out where the volumes lie that outlive the pod, and waits for their disks.
+    /// Resolves the pod's persistent volumes and checks its inline ones. Fails while a disk is not
+    /// attached.
     pub(super) fn find_volumes(&mut self, host: &mut Host, out: &mut Out) -> Result<(), Hold> {
         let pod = self.pod.clone();
         let since = *self.searching.get_or_insert(out.now());
@@ -84,12 +86,12 @@ impl PodWorker {
     }
 }
 
-/// What the mount of a volume fails with.
+/// Builds a `MountVolume.SetUp` failure.
 fn failed(volume: &str, why: impl std::fmt::Display) -> Hold {
     Hold::Fails(format!("MountVolume.SetUp failed for volume \"{volume}\" : {why}"))
 }
 
-/// The time that was so long ago.
+/// Returns `now - by`, saturating at zero.
 pub(super) fn before(now: Time, by: Duration) -> Time {
     Time::from_micros(now.as_micros().saturating_sub(by.as_micros() as u64))
 }
@@ -99,12 +101,12 @@ impl Search<'_> {
         self.get_since(self.since, what)
     }
 
-    /// An object as it was at a moment, or later.
+    /// Returns an object as read at `at` or later.
     fn get_since(&mut self, at: Time, what: Reference) -> Result<Result<Object, Status>, Hold> {
         self.host.look_up(what, at, self.out).ok_or(Hold::Waits(HEAR))
     }
 
-    /// A volume that the pod itself describes.
+    /// Validates an inline `hostPath` or `csi` volume.
     fn own(&mut self, volume: &Value) -> Result<Option<(Str, Str)>, Hold> {
         let name = volume.at("name").text();
         let path = volume.at_path(&["hostPath", "path"]).text();
@@ -145,7 +147,7 @@ impl Search<'_> {
         Ok(None)
     }
 
-    /// Whether the machine has at a path what a manifest says. Models hostPathTypeChecker.
+    /// Checks that a host path has the given `hostPath.type`. Models hostPathTypeChecker.
     fn check(&mut self, path: &str, kind: &str) -> Result<(), &'static str> {
         if !matches!(kind, "Directory" | "File" | "Socket" | "CharDevice" | "BlockDevice") {
             return Ok(());
@@ -167,7 +169,7 @@ impl Search<'_> {
         self.host.runtime.drivers.iter().any(|driver| driver.name == name)
     }
 
-    /// The volume that a claim has got.
+    /// Returns the PersistentVolume bound to a claim.
     fn claimed(&mut self, key: &Key) -> Result<Object, Hold> {
         let problem = |why: String| Hold::Fails(format!("error processing PVC {key}: {why}"));
         let claim =
@@ -190,7 +192,7 @@ impl Search<'_> {
         })
     }
 
-    /// Where a volume lies.
+    /// Returns the disk and the directory on it that back a PersistentVolume.
     fn place(&mut self, volume: &Object, disks: &mut Vec<Str>) -> Result<Option<(Str, Str)>, Hold> {
         let (name, value) = (volume.name(), volume.to_value());
         let spec = value.at("spec");
@@ -219,8 +221,8 @@ impl Search<'_> {
         Ok(Some((disk.into(), Str::default())))
     }
 
-    /// A disk of a driver: it has to be attached, and the node's status has to say that the node
-    /// uses it, before it is mounted.
+    /// Checks that a CSI volume can be mounted: it must be attached and listed in the node's
+    /// `volumesInUse`.
     fn disk(&mut self, (name, csi): (&str, &Value), disks: &mut Vec<Str>) -> Result<(), Hold> {
         let driver = csi.at("driver").text();
         let known = self.get((Resource::CSIDRIVERS, Key::new("", driver)))?;
@@ -233,7 +235,7 @@ impl Search<'_> {
             }
             let attachment = volumes::attachment_name(csi, &self.host.config.name);
             let key = Key::new("", &attachment);
-            // Whether it is attached now is what matters.
+            // The attachment state must be fresh.
             let now = before(self.out.now(), LOOK);
             let attachment = self.get_since(now, (Resource::VOLUMEATTACHMENTS, key))?;
             let is_attached = attachment.is_ok_and(|attachment| {

@@ -1,68 +1,68 @@
-//! What a node is, and how long its work takes.
+//! Kubelet configuration, and the simulated durations of node operations.
 //!
-//! Models pkg/kubelet/apis/config/types.go as far as it matters here.
+//! Models the relevant parts of pkg/kubelet/apis/config/types.go.
 
 use orrery_api::types::{Pod, ResourceList, Taint};
 use orrery_api::{List, Str, StrMap, Typed};
 use orrery_sim::Duration;
 
-/// What a node is.
+/// The configuration of a node and its kubelet.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Config {
-    /// Its name.
+    /// The node name.
     pub name: Str,
-    /// Its address on the machines' network.
+    /// The node's IP address.
     pub address: Str,
-    /// What the addresses of its pods begin with, until its Node says otherwise.
+    /// The first three octets of pod IPs, until the Node has a `podCIDR`.
     pub pod_network: [u8; 3],
-    /// Labels beside those that a kubelet sets by itself.
+    /// Labels in addition to the kubelet's defaults.
     pub labels: StrMap,
-    /// Annotations beside those that a kubelet sets by itself.
+    /// Annotations in addition to the kubelet's defaults.
     pub annotations: StrMap,
-    /// The taints it registers with.
+    /// The taints that the node registers with.
     pub taints: List<Taint>,
-    /// What the machine has: `cpu`, `memory`, `ephemeral-storage` and `pods`.
+    /// The machine's `cpu`, `memory`, `ephemeral-storage` and `pods`.
     pub capacity: ResourceList,
-    /// The pods of its manifest directory.
+    /// The pods in the static pod manifest directory.
     pub static_pods: List<Typed<Pod>>,
-    /// The names of those manifests whose processes live elsewhere. Whether they run is told by
-    /// [`Input::Process`](super::Input::Process).
+    /// Names of the static pods whose processes are simulated outside the runtime.
+    /// [`Input::Process`](super::Input::Process) reports whether they run.
     pub processes: &'static [&'static str],
-    /// Whether it runs with `--cloud-provider=external`: what the node is, a cloud says.
+    /// True with `--cloud-provider=external`, where a cloud controller initializes the node.
     pub is_external: bool,
-    /// The version of the kubelet, such as `1.36.2`.
+    /// The kubelet version, such as `1.36.2`.
     pub version: Str,
-    /// How long containers that have ended wait for their next start.
+    /// The container restart back-off.
     pub restarts: super::Waits,
-    /// How long its work takes.
+    /// The durations of node operations.
     pub costs: Costs,
 }
 
-/// How long work on a node takes.
+/// The simulated durations of node operations.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Costs {
-    /// Until a pod's volumes are mounted. Upstream looks every 300 ms whether they are
-    /// (volume_manager.go podAttachAndMountRetryInterval).
+    /// Mounting a pod's volumes. Upstream polls every 300 ms (volume_manager.go
+    /// podAttachAndMountRetryInterval).
     pub volumes: Duration,
-    /// To make a sandbox with its network: containerd and the bridge plugin take 200 to 300 ms on
-    /// an ordinary machine.
+    /// Creating a sandbox and its network: containerd and the bridge plugin take 200 to 300 ms on a
+    /// typical machine.
     pub sandbox: Duration,
-    /// To make a container: about 40 ms, most of it preparing a snapshot.
+    /// Creating a container: about 40 ms, mostly to prepare a snapshot.
     pub create: Duration,
-    /// To start one: about 60 ms, most of it runc.
+    /// Starting a container: about 60 ms, mostly in runc.
     pub start: Duration,
-    /// To stop a sandbox: tearing its network down takes about 100 ms.
+    /// Stopping a sandbox: network teardown takes about 100 ms.
     pub stop_sandbox: Duration,
-    /// To ask a registry for a token and a manifest: what pulling an image takes that is already
-    /// there, 0.7 to 1.2 s with Docker Hub in events of real clusters.
+    /// Fetching a token and a manifest from a registry, which is the whole pull for a cached image.
+    /// Events of real clusters show 0.7 to 1.2 s for Docker Hub.
     pub registry_latency: Duration,
-    /// How much longer that may take.
+    /// The maximum random addition to `registry_latency`.
     pub registry_jitter: Duration,
-    /// How fast images are pulled and unpacked: 72 MB of nginx in about 3 s, as real clusters on
-    /// ordinary lines tell in their events.
+    /// The pull and unpack rate. Events of real clusters on typical links show about 3 s for
+    /// nginx's 72 MB.
     pub registry_bytes_per_second: u64,
-    /// Until a fresh machine's pod network is set up: the agent of the network plugin has to start
-    /// and write its configuration.
+    /// Setting up the pod network on a new machine: the network plugin's agent must start and write
+    /// its configuration.
     pub network_setup: Duration,
 }
 

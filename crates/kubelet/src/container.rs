@@ -1,4 +1,5 @@
-//! What a pod worker remembers of one container beside what the runtime knows.
+//! Per-container state that a pod worker keeps outside the runtime, and helpers for container
+//! specs.
 
 pub use orrery_workload::is_sidecar;
 use std::sync::Arc;
@@ -11,77 +12,70 @@ use orrery_api::types::{Container, PodSpec, ResourceRequirements};
 use orrery_api::{Codec, Fields, Object, Quantity, Str, Value};
 use orrery_sim::{Fingerprint, Time};
 
-/// What a pod worker remembers of one container.
+/// A pod worker's in-memory state for one container.
 #[derive(Clone, Default, Debug)]
 pub struct Memory {
-    /// Why it was not started when that was last tried. Models reasonCache.
+    /// The reason the last start attempt failed. Models reasonCache.
     pub waiting: Option<Waiting>,
-    /// How long to wait before it is started again.
     pub crash: Backoff,
-    /// The last pull of its image, if it failed.
+    /// The last image pull, if it failed.
     pub pull: Option<FailedPull>,
-    /// Its probes, while it runs.
+    /// The probes of the running instance.
     pub prober: Option<Box<Prober>>,
-    /// The config maps and secrets there were when it started.
+    /// The referenced ConfigMaps and Secrets as of the container's start.
     pub given: Option<Arc<[Object]>>,
-    /// When it is told to stop.
+    /// The time at which SIGTERM is sent.
     pub term_at: Option<Time>,
-    /// The channel of what runs before it is told to stop, while that waits for others.
+    /// The exec channel of a preStop hook that is blocked on a network call.
     pub pre_stop: Option<u32>,
-    /// When it will be killed at the latest, once it has been told to stop.
+    /// The time at which SIGKILL is sent, once termination has begun.
     pub kill_at: Option<Time>,
-    /// The fields of its status that follow from its spec.
+    /// The status fields derived from the spec.
     pub extras: Rest,
 }
 
-/// A port of a container, which may go by its name.
+/// Resolves a port number or a named container port.
 pub fn port_named(value: &Value, container: &Container) -> Option<u16> {
     let named = || container.ports.iter().find(|port| port.name == value.text());
     let number = value.as_int().or_else(|| Some(i64::from(named()?.container_port)));
     number.and_then(|port| u16::try_from(port).ok())
 }
 
-/// Why a container waits.
+/// The reason and message of a waiting container.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Waiting {
-    /// The reason, such as `CrashLoopBackOff`.
     pub reason: &'static str,
-    /// In more words.
     pub message: Str,
 }
 
-/// A pull that failed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FailedPull {
-    /// Of which image.
     pub image: Str,
-    /// How long to wait before the next.
     pub backoff: Backoff,
-    /// What the runtime said.
+    /// The runtime's error message.
     pub error: Str,
 }
 
 impl Memory {
-    /// Of a container with this spec.
     pub fn new(spec: &Container) -> Self {
         Self { extras: extras(spec), ..Self::default() }
     }
 }
 
-/// All containers of a pod, init containers first, those that were added while it ran last: the
-/// numbering that workers use.
+/// Iterates over a pod's init, app and ephemeral containers. Workers index containers in this
+/// order.
 pub fn all(spec: &PodSpec) -> impl DoubleEndedIterator<Item = &Container> {
     let own = spec.init_containers.iter().chain(spec.containers.iter());
     own.chain(spec.ephemeral_containers.iter())
 }
 
-/// The number of the first container that was added while the pod ran.
+/// Returns the index of the first ephemeral container.
 pub fn first_ephemeral(spec: &PodSpec) -> usize {
     spec.init_containers.len() + spec.containers.len()
 }
 
-/// A hash of what makes a running container outdated when it changes.
-/// Models kubecontainer.HashContainer, which looks at name and image alone.
+/// Hashes the fields whose change restarts a container. Models kubecontainer.HashContainer, which
+/// covers only the name and image.
 pub fn spec_hash(container: &Container) -> u64 {
     let mut hash = Fingerprint::new();
     hash.str(&container.name);
@@ -89,8 +83,8 @@ pub fn spec_hash(container: &Container) -> u64 {
     hash.finish()
 }
 
-/// What a status repeats of a container's spec: the mounts, the resources, the user.
-/// Models kubelet_pods.go convertToAPIContainerStatuses.
+/// Returns the status fields derived from a container's spec: mounts, resources and user. Models
+/// kubelet_pods.go convertToAPIContainerStatuses.
 pub fn extras(spec: &Container) -> Rest {
     let mut fields = Fields::new();
     let mounts: Vec<Value> = spec.volume_mounts.iter().map(mount_status).collect();
@@ -110,7 +104,7 @@ pub fn extras(spec: &Container) -> Rest {
     fields.into()
 }
 
-/// What the status of a pod says of its resources as a whole. Models generateAPIPodStatus and
+/// Returns the pod-level resource fields of the status. Models generateAPIPodStatus and
 /// convertToAPIPodLevelResourcesStatus.
 pub fn amounts(spec: &PodSpec) -> Rest {
     let (asked, most) = (pod_requests(spec), pod_limits(spec));

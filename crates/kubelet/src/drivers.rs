@@ -1,8 +1,8 @@
-//! The storage drivers of a node, and which disks it uses.
+//! CSI driver registration and the node's `volumesInUse`.
 //!
-//! Models pkg/volume/csi/nodeinfomanager: the node's CSINode lists its drivers, and the node's
-//! status the disks that its pods need. Departure: the status tells of these at once, and not with
-//! the next heartbeat.
+//! Models pkg/volume/csi/nodeinfomanager: the CSINode lists the node's drivers, and the node status
+//! lists the volumes that its pods need. Departure: the status is updated immediately, not with the
+//! next heartbeat.
 
 use super::Kubelet;
 use super::host::{Host, Out, Token};
@@ -13,15 +13,12 @@ use orrery_sim::SharedSort;
 
 const CSI_NODES: Resource = Resource::CSINODES;
 
-/// How far the CSINode is.
+/// The sync state of the node's CSINode object.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub enum Listed {
-    /// It does not say what is so.
     #[default]
     No,
-    /// It is being written.
     Soon,
-    /// It says what is so.
     Yes,
 }
 
@@ -39,7 +36,7 @@ fn listed(driver: &volumes::Driver) -> Value {
 }
 
 impl Kubelet {
-    /// A driver has registered, or has gone.
+    /// Handles the registration or removal of a driver.
     pub(super) fn on_driver(&mut self, driver: volumes::Driver, is_there: bool, out: &mut Out) {
         let drivers = &mut self.host.runtime.drivers;
         drivers.retain(|known| known.name != driver.name);
@@ -48,7 +45,7 @@ impl Kubelet {
         self.list_drivers(out);
     }
 
-    /// Writes the CSINode if it does not say what is so.
+    /// Creates or patches the CSINode if it is stale.
     pub(super) fn list_drivers(&mut self, out: &mut Out) {
         let Some(uid) = self.agent.registered_uid().filter(|_| self.host.listed == Listed::No)
         else {
@@ -84,7 +81,7 @@ impl Kubelet {
         self.host.listed = Listed::Soon;
     }
 
-    /// The CSINode has been written, or has not.
+    /// Handles the response to a CSINode write.
     pub(super) fn on_listed(&mut self, response: Option<&Response>, out: &mut Out) {
         let result = response.map(|response| &response.result);
         let is_there = match result {
@@ -99,7 +96,7 @@ impl Kubelet {
         }
     }
 
-    /// Notes which disks the node's pods need, for its next status.
+    /// Recomputes `volumesInUse` for the next node status update.
     pub(super) fn note_disks(&mut self) {
         let workers = self.workers.values().filter(|worker| worker.stage != Stage::Stopped);
         let mut disks: Vec<Str> = workers.flat_map(|worker| worker.disks.iter().cloned()).collect();

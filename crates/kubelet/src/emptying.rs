@@ -1,12 +1,12 @@
-//! Taking away all that a kubelet has had run, past the API.
+//! `kubeadm reset`: removes all pods from the machine, bypassing the API.
 //!
-//! Models what `kubeadm reset` asks of the container runtime when the kubelet has been stopped.
+//! Models the container runtime calls that `kubeadm reset` makes after stopping the kubelet.
 
 use super::Kubelet;
 use orrery_sim::Map;
 
 impl Kubelet {
-    /// Leaves nothing of any pod on the machine.
+    /// Removes every pod from the runtime and drops its worker.
     pub fn empty(&mut self) {
         let runtime = &mut self.host.runtime;
         for pod in runtime.pods().collect::<Vec<_>>() {

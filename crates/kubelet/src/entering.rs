@@ -1,6 +1,7 @@
-//! Looking into containers: what is in them is gone through only from then on.
+//! Lazy execution: a well-known program is only interpreted once something inspects its pod. Also
+//! keeps the files that containers see up to date.
 //!
-//! Models no part of the kubelet: it keeps what nobody looks at from costing anything.
+//! Models no part of the kubelet; it keeps unobserved containers from costing anything.
 
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ use orrery_sim::{Duration, Time};
 use orrery_workload::{self as workload, Scene};
 
 impl Kubelet {
-    /// Something that pods refer to has changed.
+    /// Notifies the pods that reference a changed object.
     pub(super) fn on_object(&mut self, what: &Reference, out: &mut Out) {
         let refers = |worker: &&Arc<PodWorker>| worker.refers.contains(what);
         let uids: Vec<Uid> = self.workers.values().filter(refers).map(|it| it.uid()).collect();
@@ -25,34 +26,34 @@ impl Kubelet {
         }
     }
 
-    /// Pods see what others have written.
+    /// Notifies pods of writes to shared disks.
     pub(super) fn on_shared(&mut self, out: &mut Out) {
         let version = self.host.runtime.disks.shared_version();
         if std::mem::replace(&mut self.seen, version) != version {
             for uid in self.host.runtime.sharing() {
                 self.work(uid, out, PodWorker::on_touched);
             }
-            // What they have written in their turn they have heard of.
+            // Writes made in reaction to the notification do not trigger another one.
             self.seen = self.host.runtime.disks.shared_version();
         }
     }
 }
 
 impl PodWorker {
-    /// What the container of this number is made from beside its manifest.
+    /// Returns the Services, ConfigMaps and Secrets that container `at` is configured from.
     pub fn given(&self, at: usize, host: &Host) -> Given {
         let known = self.memory[at].given.clone();
         let objects = known.unwrap_or_else(|| host.objects.snapshot(&self.refers));
         Given { services: host.objects.services().cloned().unwrap_or_default(), objects }
     }
 
-    /// The config maps and secrets that its volumes are made of.
+    /// Returns the ConfigMaps and Secrets that back the pod's volumes.
     pub fn mounted(&self, host: &Host) -> Arc<[Object]> {
         self.mounted.clone().unwrap_or_else(|| host.objects.snapshot(&self.refers))
     }
 
-    /// Something that it refers to has changed: its volumes will be written again when the pod is
-    /// looked at the next time, as happens about once a minute. Models syncFrequency.
+    /// Schedules a volume refresh for the next periodic sync, in about a minute, because a
+    /// referenced object changed. Models syncFrequency.
     pub fn on_object(&mut self, host: &mut Host, out: &mut Out) {
         const RESYNC: Duration = Duration::from_secs(60);
         if self.mounted.is_some() && self.refresh_due.is_none() {
@@ -61,7 +62,7 @@ impl PodWorker {
         }
     }
 
-    /// What a program finds around it in a container.
+    /// Builds the process environment of container `at`.
     pub(super) fn scene(&self, at: usize, host: &mut Host, started: Time) -> Scene {
         let mut disks = std::mem::take(&mut host.runtime.disks);
         let scene = surroundings::scene(self, at, host, &mut disks, started);
@@ -69,7 +70,7 @@ impl PodWorker {
         scene
     }
 
-    /// Somebody looks into its containers: what runs in them is gone through from now on.
+    /// Starts interpreting the programs in the pod's running containers.
     pub fn enter(&self, host: &mut Host) {
         let Some(runtime) = host.runtime.pod(self.uid()) else {
             return;
@@ -87,12 +88,12 @@ impl PodWorker {
         for (at, started) in all {
             let scene = self.scene(at, host, started);
             let words = workload::words(nth(&self.pod.spec, at), &scene.env);
-            // It runs already, so that it can be run is known.
+            // The container is already running, so its command is known to be executable.
             _ = host.runtime.start_inside(self.uid(), scene, &words, &Input::Nothing);
         }
     }
 
-    /// Writes into its volumes what has changed of what they are made of.
+    /// Rewrites the volumes whose sources have changed.
     pub(super) fn write_volumes(&mut self, host: &mut Host, now: Time) {
         if surroundings::refresh(self, host, now) {
             host.runtime.within(self.uid(), now, |_, _| ());

@@ -1,8 +1,7 @@
-//! Pods that take more of the node's disk than they may: they have to go.
+//! Local storage eviction: evicts pods that exceed an `emptyDir` or `ephemeral-storage` limit.
 //!
-//! Models pkg/kubelet/eviction/eviction_manager.go localStorageEviction. What a pod takes is looked
-//! at about once a minute, and only where something runs in it that could write and there is a
-//! limit.
+//! Models pkg/kubelet/eviction/eviction_manager.go localStorageEviction. Usage is measured about
+//! once a minute, and only for pods that have a limit and run a program that could write.
 
 use super::container::all;
 use super::cri::Runtime;
@@ -14,15 +13,14 @@ use orrery_api::types::Uid;
 use orrery_api::{Quantity, Str};
 use orrery_sim::Duration;
 
-/// How often volumes are measured. Models volumeStatsAggPeriod.
+/// The interval between usage measurements. Models volumeStatsAggPeriod.
 const PERIOD: Duration = Duration::from_secs(60);
-/// How long a pod that has to go gets to end. Models immediateEvictionGracePeriodSeconds.
+/// The grace period of an evicted pod. Models immediateEvictionGracePeriodSeconds.
 const GRACE: Duration = Duration::from_secs(1);
-/// What limits of the disk are called.
 const STORAGE: &str = "ephemeral-storage";
 
 impl PodWorker {
-    /// Something runs in the pod that could write more than it may.
+    /// Schedules a usage check if the pod has a storage limit.
     pub(super) fn watch_storage(&mut self, host: &mut Host, out: &Out) {
         let spec = &self.pod.spec;
         let is_bounded = !spec.volumes.iter().all(|it| it.at("emptyDir").at("sizeLimit").is_null())
@@ -32,7 +30,7 @@ impl PodWorker {
         }
     }
 
-    /// Measures what the pod takes.
+    /// Measures the pod's storage usage and evicts the pod if it exceeds a limit.
     pub(super) fn look_at_storage(&mut self, host: &mut Host, out: &mut Out) {
         self.storage_due = None;
         if self.stage != Stage::Running {
@@ -43,7 +41,7 @@ impl PodWorker {
         self.evict(why, GRACE, host, out);
     }
 
-    /// Ends the pod because the node cannot bear it.
+    /// Fails the pod with reason `Evicted` and begins to stop it.
     pub(super) fn evict(&mut self, why: String, grace: Duration, host: &mut Host, out: &mut Out) {
         self.say(out, PodRecord::Evicted);
         host.warning(out, &self.reference(), "Evicted", why.clone());
@@ -51,7 +49,8 @@ impl PodWorker {
         self.begin_stopping(grace, host, out);
     }
 
-    /// How many bytes of the node's disk each container has written, and under no name its volumes.
+    /// Returns the bytes on the node's disk per container, and per `emptyDir` volume under an empty
+    /// name.
     pub(super) fn on_disk(&self, runtime: &Runtime) -> Vec<(Str, u64)> {
         let (uid, spec) = (self.uid(), &self.pod.spec);
         if runtime.pod(uid).and_then(|pod| pod.inside()).is_none() {
@@ -68,7 +67,7 @@ impl PodWorker {
             .collect()
     }
 
-    /// What there is too much of in the pod, if there is.
+    /// Returns the eviction message if the pod exceeds a storage limit.
     fn overfull(&self, runtime: &Runtime) -> Option<String> {
         let (uid, spec) = (self.uid(), &self.pod.spec);
         let mut in_volumes = 0;
@@ -105,7 +104,7 @@ impl PodWorker {
     }
 }
 
-/// How many bytes a container has written beside its volumes.
+/// Returns the bytes that a container has written outside its volumes.
 fn written(runtime: &Runtime, pod: Uid, name: &str) -> u64 {
     let inside = runtime.pod(pod).and_then(|pod| pod.inside());
     inside.map_or(0, |inside| inside.written(name))

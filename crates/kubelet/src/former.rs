@@ -1,9 +1,8 @@
-//! What a kubelet remembers of pods that it has nothing left of.
+//! Terminated pods: the state that the kubelet keeps after dropping a pod's worker.
 //!
-//! Models pkg/kubelet/pod_workers.go podSyncStatuses, by which a pod that has ended here does not
-//! begin again, and the back-offs of containers, which belong to the identity of their pod: a
-//! manifest that is put back as it was has the identity it had. Invariant: a kubelet that starts
-//! anew remembers nothing.
+//! Models pkg/kubelet/pod_workers.go podSyncStatuses, which keeps a terminated pod from starting
+//! again, and the container back-offs, which are keyed by pod UID: a static pod manifest that is
+//! restored unchanged gets its old UID. Invariant: none of this survives a kubelet restart.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -14,14 +13,13 @@ use super::status;
 use super::worker::{PodWorker, Stage};
 use orrery_api::types::{PodStatus, Uid};
 
-/// How many pods are remembered.
+/// The maximum number of pods remembered.
 const FORMERS_MAX: usize = 32;
 
-/// The pods that are remembered, the latest last. Shared with checkpoints until it changes.
+/// Recently terminated pods, oldest first. Shared copy-on-write with checkpoints.
 #[derive(Clone, Default, Debug)]
 pub struct Formers(Arc<VecDeque<(Uid, Former)>>);
 
-/// What is remembered of a pod.
 #[derive(Clone, Debug)]
 pub struct Former {
     status: Arc<PodStatus>,
@@ -29,7 +27,7 @@ pub struct Former {
 }
 
 impl Formers {
-    /// Nothing is left of a pod but this.
+    /// Remembers the last status and back-offs of a worker that is being dropped.
     pub fn keep(&mut self, worker: &PodWorker) {
         let status = Arc::new(worker.report.status().clone());
         let crashes = worker.memory.iter().map(|memory| memory.crash).collect();
@@ -47,8 +45,7 @@ impl Formers {
 }
 
 impl PodWorker {
-    /// A static pod that was here before goes on with its back-offs, and finds what is left of its
-    /// sandbox.
+    /// Restores the back-offs of a static pod that ran here before, and emits `SandboxChanged`.
     pub fn recall_crashes(&mut self, host: &mut Host, out: &mut Out) {
         let Some(former) = host.formers.get(self.uid()).cloned() else { return };
         let message = "Pod sandbox changed, it will be killed and re-created.";
@@ -58,8 +55,8 @@ impl PodWorker {
         }
     }
 
-    /// Whether the pod has ended here before, as one has that a restored database brings back: then
-    /// it stays ended, and says so.
+    /// Returns whether the pod already terminated on this node, as after an etcd restore. If so,
+    /// keeps it stopped and reports a terminal status.
     pub fn recall_end(&mut self, host: &mut Host, out: &mut Out) -> bool {
         let Some(former) = host.formers.get(self.uid()) else { return false };
         let mut status = (*former.status).clone();

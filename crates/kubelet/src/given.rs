@@ -1,7 +1,7 @@
-//! The config maps and secrets that pods refer to, each followed by its name.
+//! The ConfigMap and Secret manager: watches each object that the node's pods reference, by name.
 //!
-//! Models pkg/kubelet/util/manager/watch_based_manager.go. Invariant: what no pod of the node
-//! refers to is not followed.
+//! Models pkg/kubelet/util/manager/watch_based_manager.go. Invariant: a ConfigMap or Secret is
+//! watched only while a pod on the node references it.
 
 use std::sync::Arc;
 
@@ -13,17 +13,16 @@ use orrery_api::{Collection, Key, Object, Resource, Str, Typed, Value};
 use orrery_client::{Client, Informer};
 use orrery_sim::{Map, Rng};
 
-/// The number of what follows the Services.
+/// The watch ID reserved for Services.
 const SERVICES: u32 = 0;
-/// What every namespace has, and what is not followed for that.
+/// The ConfigMap that every namespace has, and that is therefore not watched.
 pub const ROOT_CA: &str = "kube-root-ca.crt";
-/// How many objects one pod may refer to.
+/// The maximum number of objects watched for one pod.
 const OBJECTS_MAX: usize = 64;
 
-/// An object that is referred to.
 pub type Reference = (Resource, Key);
 
-/// The objects that are followed.
+/// The watched objects, by watch ID.
 #[derive(Clone, Default, Debug)]
 pub struct Objects {
     all: Map<u32, Arc<Followed>>,
@@ -34,32 +33,28 @@ pub struct Objects {
 struct Followed {
     what: Reference,
     informer: Informer,
-    /// How many pods refer to it.
+    /// The number of pods that reference the object.
     users: u32,
 }
 
-/// What is known of an object.
 #[derive(Clone, Copy, Debug)]
 pub enum Known<'a> {
-    /// Nothing yet.
+    /// The object's informer has not synced yet.
     Unsure,
-    /// That there is none.
     Missing,
-    /// It.
     Here(&'a Object),
 }
 
-/// What a container was made from beside its own manifest, as it was then.
+/// A snapshot of the API objects that a container is configured from.
 #[derive(Clone, Default, Debug)]
 pub struct Given {
-    /// The Services there were.
     pub services: Collection,
-    /// The config maps and secrets it refers to.
+    /// The referenced ConfigMaps and Secrets.
     pub objects: Arc<[Object]>,
 }
 
 impl Given {
-    /// What is in a config map or secret: names and texts; nothing if it is not there.
+    /// Returns the keys and decoded values of a ConfigMap or Secret, or `None` if it is missing.
     pub fn data(&self, resource: Resource, key: &Key) -> Option<Vec<(String, Str)>> {
         if resource == Resource::CONFIGMAPS && key.name() == ROOT_CA {
             let text = "-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n";
@@ -81,7 +76,7 @@ impl Given {
 }
 
 impl Objects {
-    /// A pod refers to these objects from now on.
+    /// Adds a reference to each object, starting a watch for new ones.
     pub fn follow(&mut self, wanted: &[Reference], client: &mut Client<Token>, out: &mut Out) {
         for what in wanted {
             if let Some(number) = self.number(what) {
@@ -113,7 +108,7 @@ impl Objects {
         self.all.insert(number, Followed { what, informer, users: 1 }.into());
     }
 
-    /// Somebody is to see the Services: they are followed from now on.
+    /// Starts watching Services, unless already watching.
     pub fn follow_services(&mut self, client: &mut Client<Token>, out: &mut Out) {
         if !self.all.contains_key(&SERVICES) {
             let selection = Selection::all(Resource::SERVICES);
@@ -121,13 +116,13 @@ impl Objects {
         }
     }
 
-    /// The Services, once they are known.
+    /// Returns the Services once their informer has synced.
     pub fn services(&self) -> Option<&Collection> {
         let known = self.all.get(&SERVICES).filter(|known| known.informer.is_synced());
         known.map(|known| known.informer.objects())
     }
 
-    /// A pod is gone.
+    /// Drops a reference to each object, stopping the watches that are no longer needed.
     pub fn leave(&mut self, wanted: &[Reference], client: &mut Client<Token>, out: &mut Out) {
         for what in wanted {
             let Some(number) = self.number(what) else { continue };
@@ -145,7 +140,6 @@ impl Objects {
         self.all.iter().find(|(_, known)| known.what == *what).map(|(number, _)| *number)
     }
 
-    /// What is known of an object.
     pub fn get(&self, what: &Reference) -> Known<'_> {
         let found = self.number(what).and_then(|number| self.all.get(&number));
         let Some(known) = found.filter(|known| known.informer.is_synced()) else {
@@ -154,7 +148,7 @@ impl Objects {
         known.informer.get(&what.1).map_or(Known::Missing, Known::Here)
     }
 
-    /// The answer to a list or watch came; none when the connection broke.
+    /// Handles a list or watch response. `response` is `None` if the connection was lost.
     pub fn on_response(
         &mut self,
         number: u32,
@@ -172,7 +166,7 @@ impl Objects {
         }
     }
 
-    /// A watch ended.
+    /// Restarts a closed watch.
     pub fn on_closed(
         &mut self,
         number: u32,
@@ -187,9 +181,9 @@ impl Objects {
         }
     }
 
-    /// Asks again for what could not be had.
+    /// Restarts the informers that are waiting after a failure.
     pub fn retry(&mut self, client: &mut Client<Token>, out: &mut Out) {
-        // Only those that wait are touched: changing another would copy what checkpoints share.
+        // Touching any other entry would copy state that is shared with checkpoints.
         let waiting = self.all.iter().filter(|(_, known)| known.informer.is_waiting());
         let numbers: Vec<u32> = waiting.map(|(number, _)| *number).collect();
         for number in numbers {
@@ -199,14 +193,14 @@ impl Objects {
         }
     }
 
-    /// Something has happened to an object. Returns which.
+    /// Applies watch events and returns the object that they concern.
     pub fn on_events(&mut self, number: u32, events: &[WatchEvent]) -> Option<Reference> {
         let known = Arc::make_mut(self.all.get_mut(&number)?);
         known.informer.on_events(events);
         Some(known.what.clone())
     }
 
-    /// These objects as they are now.
+    /// Returns the current versions of those objects that exist.
     pub fn snapshot(&self, wanted: &[Reference]) -> Arc<[Object]> {
         let found = wanted.iter().filter_map(|what| match self.get(what) {
             Known::Here(object) => Some(object.clone()),
@@ -216,7 +210,7 @@ impl Objects {
     }
 }
 
-/// The objects that a pod refers to.
+/// Returns the ConfigMaps and Secrets that a pod references.
 pub fn references(pod: &Typed<Pod>) -> Vec<Reference> {
     let (mut all, namespace) = (Vec::new(), pod.key().namespace().to_owned());
     let mut need = |resource, name: &Value| {
@@ -244,12 +238,12 @@ pub fn references(pod: &Typed<Pod>) -> Vec<Reference> {
     all
 }
 
-/// A list in a container's manifest.
+/// Returns the items of a list field in a container's spec.
 pub fn items<'a>(container: &'a Container, name: &str) -> &'a [Value] {
     container.other(name).map_or(&[], Value::items)
 }
 
-/// The config maps and secrets that volumes are made of.
+/// Returns the ConfigMap and Secret sources of a pod's volumes, including projected ones.
 pub fn volume_sources(spec: &PodSpec) -> Vec<(Resource, &Value)> {
     let kinds = [("configMap", Resource::CONFIGMAPS), ("secret", Resource::SECRETS)];
     let mut all = Vec::new();
@@ -263,14 +257,15 @@ pub fn volume_sources(spec: &PodSpec) -> Vec<(Resource, &Value)> {
     all
 }
 
-/// Something is not heard of yet.
+/// The error for an object whose informer has not synced yet.
 pub struct Unsure;
 
-/// The kinds of objects that are referred to, as the kubelet words them.
+/// The referenced kinds, in both spellings that the kubelet's messages use.
 const KINDS: [(&str, &str, Resource); 2] =
     [("configmap", "ConfigMap", Resource::CONFIGMAPS), ("secret", "Secret", Resource::SECRETS)];
 
-/// An object that something refers to, if it is there; an optional one need not be.
+/// Looks up a referenced object. The inner result is an error if a required object is missing, and
+/// `None` if the reference is optional or absent.
 fn needed<'a>(
     objects: &'a Objects,
     (resource, namespace, name): (Resource, &str, &str),
@@ -291,13 +286,13 @@ fn needed<'a>(
     })
 }
 
-/// Whether an object has something under a key.
+/// Returns whether `data` or `binaryData` contains `key`.
 fn has_key(object: &Object, key: &str) -> bool {
     let value = object.to_value();
     ["data", "binaryData"].iter().any(|part| !value.at(part).at(key).is_null())
 }
 
-/// Why the variables of a container cannot be set, if that is so. Models
+/// Returns an error message if a container's environment references a missing object or key. Models
 /// makeEnvironmentVariables.
 pub fn missing_in_env(
     pod: &Typed<Pod>,
@@ -331,8 +326,8 @@ pub fn missing_in_env(
     Ok(None)
 }
 
-/// Why a volume cannot be set up, if something that it is made of is missing: its name and the
-/// reason. Models the SetUp of pkg/volume/configmap and secret.
+/// Returns the volume name and an error message if a volume references a missing object or key.
+/// Models the SetUp of pkg/volume/configmap and secret.
 pub fn missing_in_volume(
     pod: &Typed<Pod>,
     objects: &Objects,

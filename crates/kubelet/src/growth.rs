@@ -1,7 +1,7 @@
-//! File systems grow with the disks that they are on.
+//! Node volume expansion: grows a file system after its volume was resized.
 //!
-//! Models NodeExpandVolume of pkg/volume/util/operationexecutor: about once a minute the kubelet
-//! looks whether a claim has been given more than its file system has.
+//! Models NodeExpandVolume of pkg/volume/util/operationexecutor: about once a minute, the kubelet
+//! checks for claims in state `NodeResizePending`.
 
 use super::Kubelet;
 use super::claims::before;
@@ -12,11 +12,11 @@ use orrery_api::{Key, Resource, Value, volumes};
 use orrery_sim::Duration;
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
-/// How old what is known of a claim may be.
+/// The maximum age of a cached claim.
 const AGE: Duration = Duration::from_secs(50);
 
 impl Kubelet {
-    /// Looks after the volumes of pods that run.
+    /// Completes the pending file system resizes of running pods.
     pub(super) fn grow_volumes(&mut self, out: &mut Out) {
         let uses_disks = |worker: &&std::sync::Arc<super::worker::PodWorker>| {
             worker.stage == Stage::Running && !worker.disks.is_empty() && !worker.has_volumes
@@ -56,7 +56,7 @@ impl Kubelet {
                     part: Part::Status,
                     patch: Patch::Merge(Value::map([("status", grown)])),
                 };
-                // Should it fail, the claim says so still when it is looked at again.
+                // If the patch fails, the claim is still pending at the next check.
                 self.host.client.call(out, call, Token::Lookup(0));
             }
         }

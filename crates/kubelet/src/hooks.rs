@@ -1,7 +1,7 @@
-//! What is to be done beside a container, once it has started or before it stops.
+//! Container lifecycle hooks: postStart and preStop.
 //!
-//! Models pkg/kubelet/lifecycle/handlers.go. A hook that asks nobody outside its pod is known from
-//! its beginning; any other is waited for.
+//! Models pkg/kubelet/lifecycle/handlers.go. The result of a hook that stays within its pod is
+//! computed up front; a hook that makes network calls is awaited.
 
 use super::container::port_named;
 use super::host::{Host, Out};
@@ -13,27 +13,26 @@ use orrery_api::{HttpRequest, Value};
 use orrery_sim::{Duration, Time};
 use orrery_workload::{self as workload, Foreseen, Outcome};
 
-/// How long a hook may take that is not bounded by anything else.
+/// The timeout of a hook that has no other deadline.
 pub(super) const LONGEST: Duration = Duration::from_secs(3600);
-/// What asking a container's own server takes.
+/// The duration of an `httpGet` hook.
 const HTTP: Duration = Duration::from_millis(20);
 
-/// How a hook goes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Hooked {
-    /// It takes so long, and goes well or not.
+    /// The hook's duration and whether it succeeds.
     Takes(Duration, bool),
-    /// Its program, which is on this channel, waits for others.
+    /// The hook's process, on this exec channel, is blocked on a network call.
     Asks(u32),
 }
 
-/// The hook of this name that a container has.
+/// Returns a container's lifecycle hook by name.
 pub(super) fn hook<'a>(container: &'a Container, name: &str) -> Option<&'a Value> {
     container.other("lifecycle").map(|all| all.at(name)).filter(|hook| !hook.is_null())
 }
 
 impl PodWorker {
-    /// What is to be done once a container has started begins.
+    /// Starts a container's postStart hook, if it has one.
     pub(super) fn begin_hook(&mut self, at: usize, host: &mut Host, out: &mut Out) {
         let spec = self.pod.spec.clone();
         let Some(hook) = hook(nth(&spec, at), "postStart") else { return };
@@ -42,7 +41,7 @@ impl PodWorker {
         self.take(Step::Hook(at, hooked), takes, out);
     }
 
-    /// Does what a hook says.
+    /// Runs a `sleep`, `httpGet` or `exec` hook.
     pub(super) fn run_hook(
         &mut self,
         (at, hook): (usize, &Value),
@@ -67,7 +66,8 @@ impl PodWorker {
         }
     }
 
-    /// Asks a server of the pod for a page; any answer will do. Another machine is taken to answer.
+    /// Runs an `httpGet` hook against the pod; any response is a success. A hook with an explicit
+    /// `host` is assumed to succeed.
     fn visit_own(&self, (at, get): (usize, &Value), host: &mut Host, now: Time) -> bool {
         let port = port_named(get.at("port"), nth(&self.pod.spec, at));
         let Some(port) = port.filter(|_| get.at("host").text().is_empty()) else {
@@ -83,7 +83,7 @@ impl PodWorker {
         answer.flatten().is_some()
     }
 
-    /// What was to be done once a container had started is done.
+    /// Handles the end of a postStart hook, killing the container if it failed.
     pub(super) fn on_hook(&mut self, at: usize, hooked: Hooked, host: &mut Host, out: &mut Out) {
         let is_good = match hooked {
             Hooked::Takes(_, is_good) => is_good,
@@ -101,7 +101,7 @@ impl PodWorker {
         }
     }
 
-    /// Somebody outside the pod has answered: a hook may have waited for that.
+    /// Checks whether hooks that were blocked on a network call have finished.
     pub(super) fn look_at_hooks(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
         if let Some(Step::Hook(at, Hooked::Asks(channel))) = self.step
@@ -126,7 +126,8 @@ impl PodWorker {
         }
     }
 
-    /// With what code the program of a hook has ended; `is_late` ends one that still runs.
+    /// Returns the exit code of a hook's process, or `None` while it runs. `timed_out` kills a
+    /// process that is still running.
     fn hook_end(&self, channel: u32, is_late: bool, host: &mut Host, out: &Out) -> Option<i32> {
         let ended =
             host.runtime.within(self.uid(), out.now(), |inside, _| inside.ended(channel, is_late));

@@ -1,5 +1,5 @@
-//! What all pods of a node share: the runtime, the clients, the one who tells events, the queue of
-//! image pulls.
+//! State shared by all pod workers of a node: the runtime, the API clients, the event recorder and
+//! the image pull queue.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -17,94 +17,85 @@ use orrery_api::{List, Str};
 use orrery_client::{Client, Identity, Recorder, Source};
 use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 
-/// How often the kubelet asks the runtime what has changed. Models genericPlegRelistPeriod.
+/// The PLEG relist period. Models genericPlegRelistPeriod.
 const RELIST: Duration = Duration::from_secs(1);
-/// How much longer than planned a wait may be: half as long again.
-/// Models pod_workers.go workerBackOffPeriodJitterFactor.
+/// The maximum jitter as a fraction of a delay: 50%. Models pod_workers.go
+/// workerBackOffPeriodJitterFactor.
 const JITTER: (u32, u32) = (1, 2);
 
-/// How many events wait for a server.
+/// The maximum number of events queued for resending.
 const UNTOLD_MAX: usize = 200;
 
-/// Where a kubelet puts its effects.
+/// The kubelet's outbox.
 pub type Out = Outbox<Message, Timer, Record>;
 
-/// What a request of a kubelet was for.
+/// The purpose of a request, used to route its response.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Token {
-    /// The pods of the node.
+    /// The list or watch of the node's pods.
     Pods,
-    /// The node's own object.
+    /// The list or watch of the Node object.
     Node,
-    /// Registering the node.
+    /// Node registration.
     Register,
-    /// The status of the node.
+    /// A node status patch.
     NodeStatus,
-    /// The node's lease.
+    /// A read or write of the node's Lease.
     Lease,
-    /// The status of a pod.
+    /// A pod status patch.
     Status(Uid),
-    /// The end of a pod.
+    /// A pod's final deletion.
     Delete(Uid),
-    /// The object that stands for a static pod.
+    /// The creation of a mirror pod.
     Mirror(Uid),
-    /// An event.
+    /// An event, or another request whose result is not needed.
     Event,
-    /// What pods refer to, by its number.
+    /// The list or watch of a referenced object, by watch ID.
     Object(u32),
-    /// An object that is read once, by its number.
+    /// A one-off GET, by lookup ID.
     Lookup(u32),
-    /// The node's list of drivers.
+    /// A write of the CSINode.
     CsiNode,
 }
 
-/// What all pods of a node share.
+/// State shared by all pod workers of a node.
 #[derive(Clone, Debug)]
 pub struct Host {
-    /// What the node is.
     pub config: Arc<Config>,
-    /// What runs on it.
     pub runtime: Runtime,
-    /// Asks the apiserver.
+    /// The main API client.
     pub client: Client<Token>,
-    /// What its pods refer to.
+    /// The watched ConfigMaps, Secrets and Services.
     pub objects: Objects,
-    /// What has been read once.
+    /// The results of one-off GETs.
     pub lookups: Lookups,
-    /// Whether the node's CSINode says which drivers it has.
     pub listed: Listed,
-    /// Whether a disk has come to be needed, or is so no longer, since the node's status told of
-    /// them.
+    /// True if `volumesInUse` may have changed since the last node status update.
     pub has_other_disks: bool,
-    /// Luck.
     pub rng: Rng,
-    /// When the kubelet started.
+    /// The kubelet's start time.
     pub started: Time,
-    /// The machine's address, as pods show it.
+    /// The node's IP address, as in a pod's `status.hostIPs`.
     pub host_ips: List<HostIp>,
-    /// Who pulls an image.
     pub puller: Puller,
-    /// Whether the status of some pod is still to be sent with the next heartbeat.
+    /// True if the next heartbeat must retry a pod's status update or deletion.
     pub owes_status: bool,
-    /// Pods that nothing is left of.
     pub formers: Formers,
-    /// Pods whose turn it has become.
+    /// Pods that have just reached the front of the pull queue.
     woken: Vec<Uid>,
     teller: Client<Token>,
-    /// Shared with checkpoints until something is told again.
+    /// Shared copy-on-write with checkpoints.
     recorder: Arc<Recorder>,
 }
 
-/// The queue of image pulls: one at a time. Models pkg/kubelet/images/puller.go
-/// serialImagePuller.
+/// The queue that serializes image pulls. Models pkg/kubelet/images/puller.go serialImagePuller.
 #[derive(Clone, Default, Debug)]
 pub struct Puller {
-    /// Who pulls, and after it who waits to.
+    /// The pod that is pulling, followed by those that are waiting.
     queue: VecDeque<Uid>,
 }
 
 impl Host {
-    /// What the pods of a node share when its kubelet starts.
     pub fn new(config: Arc<Config>, server: Address, rng: Rng, runtime: Runtime) -> Self {
         let identity = || Identity {
             user: format!("system:node:{}", config.name).into(),
@@ -135,24 +126,24 @@ impl Host {
         }
     }
 
-    /// The client that tells events.
+    /// Returns the client that sends events.
     pub fn teller(&mut self) -> &mut Client<Token> {
         &mut self.teller
     }
 
-    /// Tells again what no server has heard. Models recordToSink.
+    /// Resends events that were lost with a connection. Models recordToSink.
     pub fn tell_again(&mut self, out: &mut Out) {
         self.teller.send_lost(out, UNTOLD_MAX);
     }
 
-    /// The answer to an event came.
+    /// Handles the response to an event write.
     pub fn on_told(&mut self, response: &Response) {
         if response.result.is_err() {
             Arc::make_mut(&mut self.recorder).on_response(response);
         }
     }
 
-    /// Tells that something of interest happened.
+    /// Emits a Normal event.
     pub fn normal(
         &mut self,
         out: &mut Out,
@@ -164,7 +155,7 @@ impl Host {
         Arc::make_mut(&mut self.recorder).normal(&mut self.teller, out, object, told, Token::Event);
     }
 
-    /// Tells that something went wrong.
+    /// Emits a Warning event.
     pub fn warning(
         &mut self,
         out: &mut Out,
@@ -182,57 +173,57 @@ impl Host {
         );
     }
 
-    /// A pod refers to these objects from now on.
+    /// Watches the objects that a pod references.
     pub fn follow(&mut self, refers: &[Reference], out: &mut Out) {
         self.objects.follow(refers, &mut self.client, out);
     }
 
-    /// A pod that referred to these objects is gone.
+    /// Releases the objects that a removed pod referenced.
     pub fn leave(&mut self, refers: &[Reference], out: &mut Out) {
         self.objects.leave(refers, &mut self.client, out);
     }
 
-    /// Containers are to see the Services.
+    /// Starts watching Services, for containers' environment variables.
     pub fn follow_services(&mut self, out: &mut Out) {
         self.objects.follow_services(&mut self.client, out);
     }
 
-    /// When the kubelet next asks the runtime what has changed, after `time`.
+    /// Returns the time of the first PLEG relist after `time`.
     pub fn relist_after(&self, time: Time) -> Time {
         let micros = RELIST.as_micros() as u64;
         let rounds = time.since(self.started).as_micros() as u64 / micros + 1;
         self.started + Duration::from_micros(rounds * micros)
     }
 
-    /// A pod has pulled, or does not want to any longer: it is the next one's turn.
+    /// Removes a pod from the pull queue and wakes the next one.
     pub fn leave_puller(&mut self, pod: Uid) {
         self.woken.extend(self.puller.leave(pod));
     }
 
-    /// A pod whose turn it has become.
+    /// Takes a pod that may now begin its pull.
     pub fn take_woken(&mut self) -> Option<Uid> {
         self.woken.pop()
     }
 
-    /// A wait that is a little longer than planned, so that not everything happens at once.
+    /// Adds random jitter to `wait`, so that retries do not coincide.
     pub fn jittered(&mut self, wait: Duration) -> Duration {
         wait + self.rng.up_to(wait * JITTER.0 / JITTER.1)
     }
 
-    /// Whether pods can have addresses at `now`.
+    /// Returns whether the pod network is ready at `now`.
     pub fn is_network_ready(&self, now: Time) -> bool {
         self.runtime.trouble(now) != Some(NETWORK_NOT_READY)
     }
 }
 
 impl Puller {
-    /// A pod wants to pull; says whether it is its turn at once.
+    /// Queues a pod and returns whether it may pull immediately.
     pub fn join(&mut self, pod: Uid) -> bool {
         self.queue.push_back(pod);
         self.queue.len() == 1
     }
 
-    /// A pod has pulled, or does not want to any longer; whose turn it is now, if that changed.
+    /// Removes a pod and returns the new front of the queue, if that changed.
     pub fn leave(&mut self, pod: Uid) -> Option<Uid> {
         let was_first = self.queue.front() == Some(&pod);
         self.queue.retain(|waiting| *waiting != pod);
@@ -249,7 +240,7 @@ mod tests {
         let mut puller = Puller::default();
         let pod = |n: u128| Uid(n);
         assert_eq!([1, 2, 3, 4].map(|n| puller.join(pod(n))), [true, false, false, false]);
-        assert_eq!(puller.leave(pod(2)), None, "it gave up waiting");
+        assert_eq!(puller.leave(pod(2)), None, "a waiting pod left the queue");
         assert_eq!(puller.leave(pod(1)), Some(pod(3)));
         assert_eq!(puller.leave(pod(9)), None);
         assert_eq!(puller.leave(pod(3)), Some(pod(4)));

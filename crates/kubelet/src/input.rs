@@ -1,4 +1,4 @@
-//! What a kubelet hears of its machine, its clock and the API.
+//! Kubelet inputs: messages from the API, timers, and changes on the machine.
 
 use std::sync::Arc;
 
@@ -10,65 +10,61 @@ use orrery_api::{List, Str, Typed, volumes};
 use orrery_programs::files::Entry;
 use orrery_sim::Address;
 
-/// What a kubelet hears.
+/// An input to the kubelet.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// Its process starts.
+    /// The kubelet process starts.
     Start,
-    /// An apiserver says something.
+    /// A response or watch event from an apiserver.
     Message(ToClient),
-    /// The connection to the apiserver is gone.
+    /// The connection to the apiserver was lost.
     Disconnected,
-    /// An apiserver asks something of the node.
+    /// A request from an apiserver to the kubelet's server.
     Asked(Address, ToNode),
-    /// An apiserver that asked something has gone.
+    /// An apiserver closed its connection to the kubelet's server.
     HungUp(Address),
-    /// Something it asked to be reminded of.
+    /// A timer fired.
     Timer(Timer),
-    /// The process behind a static pod, by the name of its manifest, runs now or does so no
-    /// longer.
+    /// The external process of a static pod started or stopped.
     Process {
-        /// Which.
+        /// The manifest name.
         name: Str,
-        /// Whether it runs.
         running: bool,
     },
-    /// The containers of running pods whose names begin so end with this code.
+    /// Makes the app containers of running pods exit.
     Finish {
-        /// How the names begin.
+        /// The prefix of the pod names.
         prefix: Str,
-        /// The code.
+        /// The exit code.
         code: i32,
     },
-    /// The process of a static pod has been started, and will end by itself.
+    /// The external process of a static pod was started and is going to fail.
     Failure {
-        /// Which.
+        /// The manifest name.
         name: Str,
-        /// Why.
         failure: Arc<Failure>,
     },
-    /// There are other manifests in the directory of static pods.
+    /// The new contents of the static pod manifest directory.
     Manifests(List<Typed<Pod>>),
-    /// containerd runs now, or does so no longer.
+    /// containerd started (`true`) or stopped.
     Containerd(bool),
-    /// The pod network is configured otherwise now.
+    /// The CNI configuration changed.
     Network(Plugins),
-    /// A storage driver has registered, or has gone.
+    /// A CSI driver registered (`true`) or was removed.
     Driver(volumes::Driver, bool),
-    /// Somebody on the machine has changed its files: these are all there are now.
+    /// A user changed files on the machine. Carries the complete new file tree.
     Files(Vec<(Str, Entry)>),
-    /// Somebody on the machine has killed a container.
+    /// A user on the machine killed a container.
     Killed {
-        /// Of which pod.
         pod: Uid,
-        /// Its name.
+        /// The container name.
         container: Str,
     },
-    /// The containers of pods whose names begin so fail their probes, or do so no longer.
+    /// Injects or clears probe failures in running pods.
     Sicken {
-        /// How the names begin.
+        /// The prefix of the pod names.
         prefix: Str,
-        /// Whether they fail.
+        /// True to make the probes fail.
         sick: bool,
     },
 }

@@ -1,7 +1,7 @@
-//! What runs on a machine, for who is logged in there and looks past the API.
+//! Node-local access to pods and containers, for tools that run on the machine and bypass the API.
 //!
-//! Models what containerd keeps beside its containers: labels that say to which pod they belong,
-//! and logs in /var/log/pods.
+//! Models what containerd keeps alongside its containers: the labels that tie them to a pod, and
+//! the logs in /var/log/pods.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use orrery_programs::files::Entry;
 use orrery_sim::{Duration, Time};
 use orrery_workload::{Disks, Foreseen};
 
-/// A pod of which there is something on the machine.
+/// A pod that has state in the machine's runtime.
 #[derive(Clone, Copy, Debug)]
 pub struct Seen<'a> {
     worker: &'a PodWorker,
@@ -25,39 +25,38 @@ pub struct Seen<'a> {
 }
 
 impl<'a> Seen<'a> {
-    /// Its namespace and name.
+    /// Returns the pod's namespace and name.
     pub fn key(&self) -> &'a Key {
         &self.worker.about.pod
     }
 
-    /// Which it is.
     pub fn uid(&self) -> Uid {
         self.worker.uid()
     }
 
-    /// The pod as its kubelet has it.
+    /// Returns the kubelet's copy of the pod.
     pub fn pod(&self) -> &'a Typed<Pod> {
         &self.worker.pod
     }
 
-    /// Its UID, as folders and labels have it.
+    /// Returns the UID as it appears in directory names and labels.
     pub fn uid_text(&self) -> String {
         self.uid().to_string()
     }
 
-    /// Its sandbox.
     pub fn sandbox(&self) -> Option<&'a Sandbox> {
         self.runtime.sandbox.as_ref()
     }
 
-    /// When that was made.
+    /// Returns the earliest of the pod's and its containers' start times, which stands in for the
+    /// sandbox's creation time.
     pub fn since(&self) -> Time {
         let began = self.worker.report.status().start_time.map(|at| at.time());
         let first = self.runtime.containers().iter().filter_map(|run| run.times());
         first.map(|(started, _)| started).chain(began).min().unwrap_or_default()
     }
 
-    /// The containers of it that wait to be started: their names, why, and that in more words.
+    /// Returns the name, reason and message of each waiting container.
     pub fn waiting(&self) -> impl Iterator<Item = (&'a Str, &'static str, &'a Str)> + use<'a> {
         let all = self.worker.about.containers.iter().zip(&self.worker.memory);
         all.filter_map(|(name, memory)| {
@@ -66,14 +65,14 @@ impl<'a> Seen<'a> {
         })
     }
 
-    /// The runs of its containers that are left, the oldest first.
+    /// Returns the container instances that have not been removed, oldest first.
     pub fn containers(&self) -> impl Iterator<Item = &'a Container> + use<'a> {
         self.runtime.containers().iter().filter(|run| !run.is_removed)
     }
 }
 
 impl Kubelet {
-    /// The pods of which there is something on the machine.
+    /// Returns the pods that have state in the runtime.
     pub fn seen(&self) -> impl Iterator<Item = Seen<'_>> {
         self.workers.values().filter_map(|worker| {
             let runtime = self.host.runtime.pod(worker.uid())?;
@@ -81,7 +80,7 @@ impl Kubelet {
         })
     }
 
-    /// The containers whose identity begins so, with their pods.
+    /// Returns the containers whose ID starts with `id`, with their pods.
     pub fn containers_called<'a>(
         &'a self,
         id: &'a str,
@@ -91,8 +90,8 @@ impl Kubelet {
         all.filter(move |(_, run)| is_meant(run.id))
     }
 
-    /// Runs a program in a container, past the API: what it has printed, and its exit code. One
-    /// that takes longer than a person waits is left alone.
+    /// Runs a command in a container, bypassing the API, and returns its output and exit code. A
+    /// command that takes over 10 s or blocks on the network yields no output and code 0.
     pub fn run_in(&mut self, pod: Uid, container: &str, words: &[Str], now: Time) -> (String, i32) {
         const PATIENCE: Duration = Duration::from_secs(10);
         if let Some(worker) = self.workers.get(&pod) {
@@ -105,7 +104,7 @@ impl Kubelet {
         }
     }
 
-    /// Somebody has killed a container, past the API.
+    /// Handles a container that a user killed on the machine.
     pub(super) fn on_killed(&mut self, pod: Uid, container: &str, out: &mut Out) {
         self.work(pod, out, |worker, host, out| {
             if let Some(at) = worker.position(container) {
@@ -117,27 +116,28 @@ impl Kubelet {
         });
     }
 
-    /// containerd runs now, or does so no longer. The kubelet looks every few seconds.
+    /// Handles containerd starting or stopping. The node status follows after a delay, since the
+    /// kubelet polls.
     pub(super) fn on_containerd(&mut self, runs: bool, out: &mut Out) {
         let (lost, found) = (Duration::from_secs(30), Duration::from_secs(8));
         self.set_containerd(runs, out.now());
         out.timer(if runs { found } else { lost }, Timer::Network);
     }
 
-    /// The pod network is configured otherwise now.
+    /// Handles a change of the CNI configuration.
     pub(super) fn on_network(&mut self, plugins: Plugins, out: &mut Out) {
         let is_there = plugins != Plugins::Missing;
         self.host.runtime.plugins = plugins;
         out.timer(Duration::from_secs(if is_there { 0 } else { 5 }), Timer::Network);
     }
 
-    /// containerd runs from now on, or does so no longer.
+    /// Marks containerd as running or stopped.
     pub fn set_containerd(&mut self, runs: bool, now: Time) {
         let runtime = &mut self.host.runtime;
         runtime.stopped_at = (!runs).then(|| runtime.stopped_at.unwrap_or(now));
     }
 
-    /// A call of the CRI that is under way, and for which pod.
+    /// Returns the pod and method name of a CRI call in progress.
     pub fn runtime_call(&self) -> Option<(&Key, &'static str)> {
         self.workers.values().find_map(|worker| {
             let call = match worker.step.as_ref()? {
@@ -153,67 +153,67 @@ impl Kubelet {
         })
     }
 
-    /// Lets the programs in all pods run up to now, so that their logs are written.
+    /// Advances the programs in all pods to `now`, so that their logs are complete.
     pub fn catch_up(&mut self, now: Time) {
         for pod in self.host.runtime.entered().collect::<Vec<_>>() {
             self.host.runtime.within(pod, now, |_, _| ());
         }
     }
 
-    /// Somebody has pulled an image on the machine.
+    /// Adds an image that a user pulled on the machine.
     pub fn add_image(&mut self, name: &str) {
         self.host.runtime.images.preload(name);
     }
 
-    /// The disks that hold the volumes of its pods.
+    /// Returns the disks that back the pods' volumes.
     pub fn disks(&mut self) -> &mut Disks {
         &mut self.host.runtime.disks
     }
 
-    /// What there is on the machine, if pods have changed any of it since this was last taken.
+    /// Returns the machine's files, if pods have changed them since the last call.
     pub fn take_files(&mut self) -> Option<Vec<(Str, Entry)>> {
         let disks = &mut self.host.runtime.disks;
         disks.has_changed_machine().then(|| disks.take_machine())
     }
 
-    /// Since when it runs, or ran.
+    /// Returns the time at which the kubelet last started.
     pub fn started(&self) -> Time {
         self.host.started
     }
 
-    /// Since when no API server answers it, if none does.
+    /// Returns the time since which Lease renewals have been failing, if they are.
     pub fn cut_off(&self) -> Option<Time> {
         self.agent.cut_off()
     }
 
-    /// How the kubelet is set up.
+    /// Returns the shared configuration.
     pub fn settings(&self) -> &Arc<Config> {
         &self.host.config
     }
 
-    /// Whether anything is to be done with processes that live elsewhere.
+    /// Returns whether there are pending requests to start or stop external processes.
     pub fn has_asked(&self) -> bool {
         self.host.runtime.processes.has_asked()
     }
 
-    /// These processes that live elsewhere run as soon as their containers are started.
+    /// Registers external processes that start as soon as their containers do.
     pub fn expect_processes(&mut self, names: &[&'static str]) {
         for name in names {
             self.host.runtime.processes.expect(&Str::new_static(name));
         }
     }
 
-    /// What is to be done with processes that live elsewhere: which are to start and which to end.
+    /// Takes the pending requests to start (`true`) or stop external processes.
     pub fn take_asked(&mut self) -> Vec<(Str, bool)> {
         self.host.runtime.processes.take_asked()
     }
 
-    /// The machine loses its power.
+    /// Simulates a power loss.
     pub fn power_off(&mut self, now: Time) {
         self.host.runtime.power_off(now);
     }
 
-    /// What the log of a run of a container holds by `now`, as containerd writes it down.
+    /// Returns a container instance's log up to `now`, in containerd's file format.
     pub fn log_file(&self, pod: Uid, run: &Container, now: Time) -> Str {
         let lines = self.lines_of(pod, run, now).into_iter();
         let line = |line: super::server::Line| {

@@ -1,23 +1,23 @@
-//! The node agent, and the pretend container runtime it runs pods with.
+//! The kubelet and the simulated container runtime that runs its pods.
 //!
 //! Models cmd/kubelet and pkg/kubelet of Kubernetes v1.36.
 //!
 //! ```text
-//!   apiserver ──▶ Kubelet (agent) ──┬─▶ NodeAgent (node): registering, heartbeats, status
-//!                                   └─▶ PodWorker (worker), one a pod
-//!                                         sync    passes: look, decide (actions), act
-//!                                         start   back-off, image, create, start
-//!                                         stop    grace, sidecars, sandbox
-//!                                         report  status to the API
-//!                                         probe   startup, liveness, readiness
-//!                                  Server (server): logs, exec, ports, when apiservers ask
-//!                     Host (host): what they share ──▶ cri::Runtime ──▶ workload ──▶ programs
+//!   apiserver ──▶ Kubelet (sync_loop) ─┬─▶ NodeAgent (node): registration, heartbeats, status
+//!                                      └─▶ PodWorker (worker), one per pod
+//!                                            sync            observe, compute actions, act
+//!                                            start           back-off, image, create, start
+//!                                            stop            grace period, sidecars, sandbox
+//!                                            status_manager  status to the API
+//!                                            probe           startup, liveness, readiness
+//!                                     Server (server): logs, exec and ports for apiservers
+//!                    Host (host): shared state ──▶ cri::Runtime ──▶ workload ──▶ programs
 //! ```
 //!
-//! Bare clusters have no kubelets but [`StandIns`], which play all nodes at once.
+//! Bare clusters have no kubelets; [`StandIns`] fakes all their nodes at once.
 //!
-//! Invariant: what runs on a machine is kept by its [`cri::Runtime`] alone; a kubelet can be
-//! dropped at any moment and another one made from the same runtime goes on where it was.
+//! Invariant: only [`cri::Runtime`] holds what runs on a machine. A kubelet can be dropped at any
+//! time, and a new one created from the same runtime resumes its work.
 
 mod actions;
 mod admission;

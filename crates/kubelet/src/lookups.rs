@@ -1,7 +1,7 @@
-//! Objects that the kubelet reads when it needs them, and then forgets: claims, their volumes and
-//! how these are attached.
+//! One-off GETs of objects that the kubelet does not watch: claims, their volumes and their
+//! attachments.
 //!
-//! Models pkg/kubelet/volumemanager/populator, which asks for them each time.
+//! Models pkg/kubelet/volumemanager/populator, which fetches them on demand.
 
 use super::given::Reference;
 use super::host::{Host, Out, Token};
@@ -9,10 +9,10 @@ use orrery_api::rpc::{Answer, Call, Part, Response};
 use orrery_api::{Object, Status};
 use orrery_sim::{Time, VecMap};
 
-/// How many answers are remembered.
+/// The maximum number of cached lookups.
 const ANSWERS_MAX: usize = 256;
 
-/// What has been asked, and what came of it.
+/// Pending and completed lookups, by ID.
 #[derive(Clone, Default, Debug)]
 pub struct Lookups {
     all: VecMap<u32, Lookup>,
@@ -22,21 +22,21 @@ pub struct Lookups {
 #[derive(Clone, Debug)]
 struct Lookup {
     what: Reference,
-    /// What came, and when.
+    /// The response and its arrival time; `None` while the request is in flight.
     answer: Option<(Time, Result<Object, Status>)>,
 }
 
 impl Lookups {
-    /// What is known of an object is true no longer.
+    /// Drops the cached result for an object.
     pub fn forget(&mut self, what: &Reference) {
         self.all.retain(|_, lookup| lookup.what != *what);
     }
 
-    /// The answer to a request came; none when the connection broke.
+    /// Handles the response to a lookup. `response` is `None` if the connection was lost.
     pub fn on_response(&mut self, number: u32, response: Option<&Response>, now: Time) {
         let answer = response.map(|response| match &response.result {
             Ok(Answer::Object(object)) => Ok(object.clone()),
-            Ok(_) => Err(Status::unavailable("no object in the answer")),
+            Ok(_) => Err(Status::unavailable("no object in the response")),
             Err(status) => Err(status.clone()),
         });
         match (self.all.get_mut(&number), answer) {
@@ -47,7 +47,8 @@ impl Lookups {
 }
 
 impl Host {
-    /// An object as it was at `since` or later; nothing while that is being asked.
+    /// Returns an object as read at `since` or later. Otherwise sends a GET, unless one is in
+    /// flight, and returns `None`.
     pub fn look_up(
         &mut self,
         what: Reference,

@@ -1,24 +1,24 @@
-//! What a kubelet asks to be reminded of.
+//! Kubelet timers.
 
 use orrery_api::types::Uid;
 
-/// What a kubelet asks to be reminded of.
+/// A kubelet timer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Timer {
-    /// To renew the lease.
+    /// Renew the Lease and run the periodic checks.
     Heartbeat,
-    /// To register again.
+    /// Retry node registration.
     Register,
-    /// That the pod network works now.
+    /// Update the node status after a change of the pod network or the runtime.
     Network,
-    /// To list or watch pods again.
+    /// Restart the pod informer.
     Pods,
-    /// To list or watch the node again.
+    /// Restart the node informer.
     Node,
-    /// To look after a pod.
+    /// Wake a pod worker.
     Pod(Uid),
-    /// To tell more of what somebody follows.
+    /// Poll a log, exec or port-forward stream.
     Stream(u32),
-    /// That a program learns what came of its call.
+    /// Deliver the result of a program's network call.
     Heard(u32),
 }

@@ -1,4 +1,5 @@
-//! Static pods and their mirrors: making the objects, making them again, following processes.
+//! Static pods and mirror pods: creates and recreates the mirrors, and tracks the pods' external
+//! processes.
 //!
 //! Models pkg/kubelet/kubelet.go HandleMirrorPod and tryReconcileMirrorPods, and
 //! pkg/kubelet/pod/mirror_client.go.
@@ -16,7 +17,7 @@ use orrery_api::types::{Pod, Uid};
 use orrery_api::{Key, Object, Resource, Str, Typed};
 
 impl Kubelet {
-    /// Takes the pods of the manifest directory.
+    /// Adds the pods in the manifest directory.
     pub(super) fn add_static_pods(&mut self, out: &mut Out) {
         let config = self.host.config.clone();
         for manifest in config.static_pods.iter() {
@@ -34,7 +35,7 @@ impl Kubelet {
         self.statics.push((uid, false));
         self.work(uid, out, |worker, host, out| {
             worker.say(out, PodRecord::Added);
-            // The process may have ended while no kubelet looked.
+            // The process may have exited while no kubelet was running.
             let name = worker.process();
             let processes = &host.runtime.processes;
             if worker.is_process && !processes.runs(&name) && !processes.waits(&name) {
@@ -42,7 +43,7 @@ impl Kubelet {
             }
             worker.begin(host, out);
         });
-        // Its object may have outlived the pod that stood there before.
+        // A mirror pod may be left over from an earlier static pod of this name.
         let key = self.workers.get(&uid).map(|worker| worker.about.pod.clone());
         let known = key.and_then(|key| self.pods.get(&key)).and_then(Object::typed::<Pod>);
         if let Some(mirror) = known.filter(|mirror| static_pods::is_mirror(mirror.meta())) {
@@ -50,8 +51,8 @@ impl Kubelet {
         }
     }
 
-    /// There are other manifests in the directory now. What one is told to end that has changed,
-    /// and its successor begins when that is over.
+    /// Handles a change of the manifest directory. Changed and removed pods are stopped; a
+    /// replacement starts once its predecessor is gone.
     pub(super) fn on_manifests(&mut self, manifests: &[Typed<Pod>], out: &mut Out) {
         let (name, now) = (self.host.config.name.clone(), out.now());
         let pods = manifests.iter().map(|it| static_pods::from_manifest(it, &name, now));
@@ -71,7 +72,7 @@ impl Kubelet {
         self.add_awaited(out);
     }
 
-    /// Takes the pods of new manifests that need not wait for others of their name.
+    /// Adds the waiting static pods whose predecessor of the same name is gone.
     pub(super) fn add_awaited(&mut self, out: &mut Out) {
         for pod in std::mem::take(&mut self.awaited) {
             let key = pod.key();
@@ -87,7 +88,7 @@ impl Kubelet {
         }
     }
 
-    /// A process that a static pod stands for runs now, or does so no longer.
+    /// Handles the start or stop of a static pod's external process.
     pub(super) fn on_process(&mut self, name: &Str, running: bool, out: &mut Out) {
         let is_expected = self.host.runtime.processes.set(name, running);
         let uid = self.worker_of(name).map(|worker| worker.uid());
@@ -96,7 +97,7 @@ impl Kubelet {
         }
     }
 
-    /// The processes end that containers of a pod stand for which has no manifest any longer.
+    /// Stops the external processes of a pod that no longer has a manifest.
     pub(super) fn end_processes(&mut self, pod: Uid) {
         let runs = self.host.runtime.pod(pod).map_or(&[][..], |pod| pod.containers());
         let known = self.host.config.processes;
@@ -109,7 +110,7 @@ impl Kubelet {
         }
     }
 
-    /// A process that was started for a static pod ends by itself.
+    /// Handles a static pod's external process that fails after it starts.
     pub(super) fn on_failure(&mut self, name: &Str, failure: &Arc<Failure>, out: &mut Out) {
         let Some(uid) = self.worker_of(name).map(|worker| worker.uid()) else { return };
         self.host.runtime.processes.wait(name);
@@ -130,7 +131,7 @@ impl Kubelet {
         self.host.client.call(out, Call::Delete { resource, key, options }, Token::Event);
     }
 
-    /// The object of a static pod changed. Models HandleMirrorPod.
+    /// Handles a change of a mirror pod, deleting it if it is stale. Models HandleMirrorPod.
     pub(super) fn on_mirror(&mut self, key: &Key, mirror: Option<Typed<Pod>>, out: &mut Out) {
         let known = self.statics.iter().map(|(uid, _)| *uid);
         let is_its = |uid: &Uid| self.workers.get(uid).is_some_and(|w| w.about.pod == *key);
@@ -151,7 +152,7 @@ impl Kubelet {
         }
     }
 
-    /// Makes the objects of static pods that have none.
+    /// Creates the missing mirror pods.
     pub(super) fn make_mirrors(&mut self, out: &mut Out) {
         let Some(node_uid) = self.agent.registered_uid().filter(|_| self.pods.is_synced()) else {
             return;
@@ -165,7 +166,7 @@ impl Kubelet {
             let former = self.pods.get(&worker.about.pod);
             let is_other = |it: &&Object| !static_pods::is_mirror_of(it.meta(), worker.pod.meta());
             if let Some(former) = former.filter(is_other).and_then(Object::typed::<Pod>) {
-                // Nobody may have answered when it was to go with its manifest.
+                // The deletion may have been lost when the old manifest was removed.
                 strays.push(former);
                 continue;
             }
@@ -181,7 +182,7 @@ impl Kubelet {
 }
 
 impl PodWorker {
-    /// The process that its containers stand for runs now, or does so no longer.
+    /// Handles the start or stop of the pod's external process.
     pub fn on_process(&mut self, runs: bool, host: &mut Host, out: &mut Out) {
         if !runs {
             self.finish(static_pods::KILLED, host, out);
@@ -191,7 +192,7 @@ impl PodWorker {
         self.on_wake(host, out);
     }
 
-    /// The process in its container ends by itself soon after its start.
+    /// Schedules the container's exit because its process fails shortly after starting.
     pub fn fail_process(&mut self, failure: &Arc<Failure>, host: &mut Host, out: &mut Out) {
         let Some(name) = self.about.containers.last().cloned() else { return };
         let uid = self.uid();
@@ -199,7 +200,7 @@ impl PodWorker {
         let begun = run.and_then(|run| Some((run.attempt, run.times()?.0)));
         let Some((attempt, started)) = begun else { return };
         if failure.code == NOT_STARTED {
-            // What was never there has no log.
+            // A process that never started has no log.
             let message = failure.lines.first().map(|(_, why)| why.into()).unwrap_or_default();
             host.runtime.leave(uid, &name, Note { reason: "StartError", message });
         } else {

@@ -1,13 +1,13 @@
-//! The node's own object and its heartbeats.
+//! Node registration, status updates and Lease heartbeats.
 //!
 //! Models pkg/kubelet/kubelet_node_status.go and
 //! component-helpers/apimachinery/lease/controller.go.
 //!
-//! Departure: the lease is renewed and the status computed at the same moment; upstream has two
-//! loops of the same period.
+//! Departure: one timer renews the Lease and computes the status; upstream has two loops with the
+//! same period.
 //!
-//! Invariant: an idle node sends one request a heartbeat, and computes its status only when
-//! something it is made of has changed or a report is due.
+//! Invariant: an idle node sends one request per heartbeat, and computes its status only when an
+//! input has changed or a report is due.
 
 use super::host::{Host, Out, Token};
 use super::node_status::{self, Transition};
@@ -19,74 +19,73 @@ use orrery_api::{Key, List, MicroTime, Object, Resource, Str, Typed};
 use orrery_client::{Client, Identity};
 use orrery_sim::{Causes, Duration, Fingerprint, Time};
 
-/// How often the lease is renewed: a quarter of its duration. Models leaseRenewInterval.
+/// The Lease renewal interval, a quarter of its duration. Models leaseRenewInterval.
 const HEARTBEAT: Duration = Duration::from_secs(10);
-/// How much longer a heartbeat may take: 4 %. Models leaseJitterFactor.
+/// The maximum heartbeat jitter, 4%. Models leaseJitterFactor.
 const HEARTBEAT_JITTER: Duration = Duration::from_millis(400);
-/// How long a lease holds. Models nodeLeaseDurationSeconds.
+/// The Lease duration. Models nodeLeaseDurationSeconds.
 const LEASE_SECS: i32 = 40;
-/// How often the status is reported when nothing changes. Models nodeStatusReportFrequency.
+/// The interval for reporting an unchanged status. Models nodeStatusReportFrequency.
 const REPORT: Duration = Duration::from_secs(300);
-/// How often what is left of containers is removed. Models ContainerGCPeriod.
+/// The container garbage collection period. Models ContainerGCPeriod.
 const COLLECTION: Duration = Duration::from_secs(60);
-/// The first wait before registering again; it doubles up to the last.
-/// Models registerWithAPIServer.
+/// The initial registration retry delay, doubled up to `MAX_RETRY`. Models registerWithAPIServer.
 const FIRST_RETRY: Duration = Duration::from_millis(100);
 const LAST_RETRY: Duration = Duration::from_secs(7);
 
-/// The node's own object and its heartbeats.
+/// Maintains the Node object and its Lease.
 #[derive(Clone, Debug)]
 pub struct NodeAgent {
-    /// Heartbeats have a client of their own, so that nothing holds them up.
+    /// A separate client, so that other requests cannot delay heartbeats.
     heartbeat: Client<Token>,
     node: Option<Typed<Node>>,
     registration: Registration,
     failures: u32,
     lease: Option<Typed<Lease>>,
     is_renewing: bool,
-    /// Since when no server answers, if none does.
+    /// The time since which Lease renewals have been failing.
     cut_off: Option<Time>,
     is_reporting: bool,
-    /// When the status has to be reported though nothing changed.
+    /// The time at which the status must be reported even if unchanged.
     report_due: Time,
-    /// When what is left of containers is removed next.
+    /// The time of the next container garbage collection.
     collection_due: Time,
-    /// What the status was last computed from.
+    /// The inputs of the last status computation.
     computed: Option<Basis>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Registration {
     Creating,
-    /// The object is there already: it is to be read.
+    /// The Node already exists and is being fetched.
     Reading,
     Done,
 }
 
-/// What a node's status is computed from.
+/// The inputs that the node status is computed from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Basis {
     revision: u64,
     images: u32,
     trouble: Option<&'static str>,
     is_short: [bool; 2],
-    /// The disks that its pods need, by a hash.
+    /// A hash of `volumesInUse`.
     disks: u64,
 }
 
 impl NodeAgent {
-    /// Since when no server answers, if none does.
+    /// Returns the time since which Lease renewals have been failing, if they are.
     pub fn cut_off(&self) -> Option<Time> {
         self.cut_off
     }
 
-    /// The agent of a node that is not registered yet.
+    /// Creates the agent of an unregistered node.
     pub fn new(host: &Host) -> Self {
         let identity = Identity {
             user: format!("system:node:{}", host.config.name).into(),
             agent: Str::new_static("kubelet"),
         };
-        // Upstream lifts the rate limit for heartbeats altogether.
+        // Upstream disables rate limiting for heartbeats.
         let heartbeat = Client::new(host.client.server(), identity, (1000, 1000), 2);
         Self {
             heartbeat,
@@ -103,23 +102,23 @@ impl NodeAgent {
         }
     }
 
-    /// The client of heartbeats.
+    /// Returns the heartbeat client.
     pub fn client(&mut self) -> &mut Client<Token> {
         &mut self.heartbeat
     }
 
-    /// The node's object as far as it is known.
+    /// Returns the last known Node object.
     pub fn node(&self) -> Option<&Typed<Node>> {
         self.node.as_ref()
     }
 
-    /// The node's identity, once it is registered.
+    /// Returns the Node's UID once the node is registered.
     pub fn registered_uid(&self) -> Option<Uid> {
         let node = self.node.as_ref().filter(|_| self.registration == Registration::Done);
         node.map(Typed::uid)
     }
 
-    /// Tells what a kubelet tells when it starts.
+    /// Emits the kubelet's startup events.
     pub fn announce(&mut self, host: &mut Host, out: &mut Out) {
         say(host, out, NodeRecord::Starting);
         self.collection_due = out.now() + COLLECTION;
@@ -131,7 +130,7 @@ impl NodeAgent {
         host.normal(out, &object, "NodeAllocatableEnforced", message);
     }
 
-    /// Tries to register. Models tryRegisterWithAPIServer.
+    /// Attempts to register the node. Models tryRegisterWithAPIServer.
     pub fn register(&mut self, host: &mut Host, out: &mut Out) {
         if self.registration == Registration::Done {
             return;
@@ -143,8 +142,8 @@ impl NodeAgent {
         host.client.call(out, Call::Create { resource, namespace, body }, Token::Register);
     }
 
-    /// The answer to registering came, none when the connection broke; after how long to try
-    /// again, if that is necessary.
+    /// Handles a registration response, `None` if the connection was lost. Returns the retry delay
+    /// if registration failed.
     pub fn on_register_response(
         &mut self,
         response: Option<&Response>,
@@ -178,7 +177,7 @@ impl NodeAgent {
         }
     }
 
-    /// The node's object as it is now; none when it is gone.
+    /// Handles a new version of the Node object; `None` means it was deleted.
     pub fn on_node(&mut self, node: Option<Typed<Node>>, host: &mut Host, out: &mut Out) {
         if let Some(prefix) = node.as_ref().and_then(|node| prefix(&node.spec.pod_cidr)) {
             host.runtime.set_network(prefix);
@@ -194,7 +193,7 @@ impl NodeAgent {
         }
     }
 
-    /// Renews the lease and looks after the status; after how long to do so again.
+    /// Renews the Lease and updates the status. Returns the delay until the next heartbeat.
     pub fn beat(&mut self, host: &mut Host, out: &mut Out) -> Duration {
         self.renew(host, out);
         self.update_status(host, out);
@@ -202,7 +201,8 @@ impl NodeAgent {
         HEARTBEAT + host.rng.up_to(HEARTBEAT_JITTER)
     }
 
-    /// Without a runtime nothing can be removed, which is told. Models StartGarbageCollection.
+    /// Emits `ContainerGCFailed` once per period while the runtime is down. Models
+    /// StartGarbageCollection.
     fn collect(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
         if now < self.collection_due {
@@ -214,7 +214,7 @@ impl NodeAgent {
         }
     }
 
-    /// The answer to a heartbeat came; none when the connection broke.
+    /// Handles a Lease response, `None` if the connection was lost.
     pub fn on_lease_response(
         &mut self,
         response: Option<&Response>,
@@ -226,12 +226,12 @@ impl NodeAgent {
             Some(Ok(Answer::Object(lease))) => {
                 (self.lease, self.cut_off) = (lease.typed(), None);
             }
-            // It has to be made, or made anew.
+            // The Lease must be created or recreated.
             Some(Err(status)) if status.is_not_found() => {
                 self.lease = None;
                 self.renew(host, out);
             }
-            // It is there already, or another one wrote it: read it, then write.
+            // The Lease exists or another client wrote it, so read it before the next write.
             Some(Err(status)) if status.is_already_exists() || status.is_conflict() => {
                 self.is_renewing = true;
                 let call = Call::Get {
@@ -249,7 +249,7 @@ impl NodeAgent {
         }
     }
 
-    /// The answer to a report came; none when the connection broke.
+    /// Handles the response to a status patch, `None` if the connection was lost.
     pub fn on_status_response(
         &mut self,
         response: Option<&Response>,
@@ -260,12 +260,13 @@ impl NodeAgent {
         if let Some(Ok(Answer::Object(object))) = response.map(|response| &response.result) {
             self.on_node(object.typed(), host, out);
         } else {
-            // The next heartbeat tries again.
+            // The next heartbeat retries.
             self.computed = None;
         }
     }
 
-    /// Computes the status if it may be another, and reports it if it is or if a report is due.
+    /// Recomputes the status if its inputs changed, and patches it if it differs or a report is
+    /// due.
     pub fn update_status(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
         let Some(node) = self.node.clone().filter(|_| !self.is_reporting) else { return };
@@ -289,7 +290,8 @@ impl NodeAgent {
         if !is_changed && now < self.report_due {
             return;
         }
-        // After a change the next report comes at a time of its own, lest all nodes report at once.
+        // After a change, the next report is randomized so that nodes do not report at the same
+        // time.
         let half = REPORT / 2;
         self.report_due = match is_changed {
             true => now + half + host.rng.up_to(REPORT),
@@ -312,7 +314,7 @@ impl NodeAgent {
 
     fn renew(&mut self, host: &mut Host, out: &mut Out) {
         if self.is_renewing {
-            // Nobody has answered since the last heartbeat: give up on that one.
+            // The previous renewal got no response, so abandon it.
             self.heartbeat.abandon(out, |token| *token == Token::Lease);
             self.lease = None;
         }
@@ -333,7 +335,8 @@ impl NodeAgent {
         self.heartbeat.call(out, call, Token::Lease);
     }
 
-    /// A lease is made before the node may be known, and gets its owner when it is.
+    /// Returns the renewed Lease. A Lease can be created before the Node, so its owner reference is
+    /// added here.
     fn renewed(&self, lease: Typed<Lease>, host: &Host, now: Option<MicroTime>) -> Typed<Lease> {
         let renewed = lease.with(|lease| {
             let spec = LeaseSpec { renew_time: now, ..(*lease.spec).clone() };
@@ -373,8 +376,7 @@ impl NodeAgent {
         Object::new(meta, Lease { spec: spec.into() })
     }
 
-    /// A node that was there before gets the labels that it lacks.
-    /// Models updateDefaultLabels.
+    /// Adds the missing labels to a Node that already existed. Models updateDefaultLabels.
     fn adopt_labels(&mut self, host: &mut Host, out: &mut Out) {
         let Some(node) = &self.node else { return };
         let wanted = node_status::labels(&host.config);
@@ -390,7 +392,7 @@ impl NodeAgent {
     }
 }
 
-/// Where the leases of nodes are. Models corev1.NamespaceNodeLease.
+/// The namespace of node Leases. Models corev1.NamespaceNodeLease.
 const LEASE_NAMESPACE: &str = "kube-node-lease";
 
 fn lease_key(host: &Host) -> Key {
@@ -401,7 +403,7 @@ fn revision(node: &Typed<Node>) -> u64 {
     Object::from(node.clone()).revision
 }
 
-/// The first three parts of an address range such as `10.244.3.0/24`.
+/// Returns the first three octets of a /24 CIDR such as `10.244.3.0/24`.
 fn prefix(cidr: &str) -> Option<[u8; 3]> {
     let (address, bits) = cidr.split_once('/')?;
     let mut parts = address.split('.').map(|part| part.parse().ok());
@@ -409,7 +411,8 @@ fn prefix(cidr: &str) -> Option<[u8; 3]> {
     (bits == "24").then_some(prefix)
 }
 
-/// Upstream's events name the node by its name in place of an identity; ours leave that out.
+/// Returns the Node reference for events. Upstream puts the node name in the UID field; this leaves
+/// it empty.
 pub(super) fn reference(host: &Host) -> ObjectReference {
     ObjectReference {
         kind: Str::new_static("Node"),

@@ -1,4 +1,4 @@
-//! What a node says of itself.
+//! Node status: builds the initial Node object and its conditions, addresses, capacity and images.
 //!
 //! Models pkg/kubelet/kubelet_node_status.go initialNode and pkg/kubelet/nodestatus/setters.go.
 //!
@@ -13,18 +13,17 @@ use orrery_api::types::{
 use orrery_api::{Format, Object, Quantity, Str, StrMap, Timestamp, Value};
 use orrery_sim::{Fingerprint, Time};
 
-/// What is kept free so that the machine itself does not run short: the hard eviction threshold
-/// of memory …
+/// The hard eviction threshold for memory in bytes, excluded from allocatable.
 const MEMORY_RESERVED: i64 = 100 << 20;
-/// … and that of disk, in percent.
+/// The hard eviction threshold for disk in percent, excluded from allocatable.
 const STORAGE_RESERVED_PERCENT: i64 = 10;
-/// The port kubelets listen on.
+/// The kubelet's listening port.
 const PORT: i64 = 10_250;
 
-/// What changed in a condition: the reason that an event tells.
+/// The event reason for a condition transition.
 pub type Transition = &'static str;
 
-/// The object by which a node registers.
+/// Builds the Node object to register.
 pub fn initial(config: &Config, runtime: &Runtime, now: Time) -> (Object, Vec<Transition>) {
     let mut transitions = Vec::new();
     let status = status(&NodeStatus::default(), config, runtime, now, &mut transitions);
@@ -48,7 +47,7 @@ pub fn initial(config: &Config, runtime: &Runtime, now: Time) -> (Object, Vec<Tr
     (Object::new(meta, node), transitions)
 }
 
-/// The labels of a node: those every kubelet sets, and those it was given.
+/// Returns the kubelet's default labels merged with the configured ones.
 pub fn labels(config: &Config) -> StrMap {
     let own = [
         ("beta.kubernetes.io/arch", "amd64"),
@@ -60,7 +59,7 @@ pub fn labels(config: &Config) -> StrMap {
     own.iter().fold(config.labels.clone(), |labels, (key, value)| labels.with(*key, *value))
 }
 
-/// The status of a node at `now`, given the one before; adds what changed in its conditions.
+/// Computes the node status at `now` from the `old` one, and appends its condition transitions.
 pub fn status(
     old: &NodeStatus,
     config: &Config,
@@ -102,8 +101,7 @@ pub fn status(
     status
 }
 
-/// Whether two statuses differ in nothing but when they were made.
-/// Models nodeStatusHasChanged.
+/// Returns whether two statuses are equal apart from heartbeat times. Models nodeStatusHasChanged.
 pub fn is_same(a: &NodeStatus, b: &NodeStatus) -> bool {
     let timeless = |status: &NodeStatus| {
         let without = |condition: &NodeCondition| NodeCondition {
@@ -116,8 +114,8 @@ pub fn is_same(a: &NodeStatus, b: &NodeStatus) -> bool {
     timeless(a) == timeless(b)
 }
 
-/// What pods may ask for: what the machine has without what it needs itself.
-/// Models cm/node_container_manager_linux.go GetNodeAllocatableAbsolute with default thresholds.
+/// Returns capacity minus the eviction thresholds. Models cm/node_container_manager_linux.go
+/// GetNodeAllocatableAbsolute with default thresholds.
 fn allocatable(capacity: &ResourceList) -> ResourceList {
     let less = |(name, quantity): (&Str, Quantity)| {
         let reserved = match name.as_str() {
@@ -152,7 +150,7 @@ fn system_info(config: &Config, runtime: &Runtime) -> NodeSystemInfo {
     NodeSystemInfo {
         machine_id: format!("{high:016x}{low:016x}").into(),
         system_uuid: uuid("system"),
-        // Another one each time the machine is switched on.
+        // The boot ID changes with every boot.
         boot_id: uuid(&format!("boot {}", runtime.boots())),
         kubelet_version: format!("v{}", config.version).into(),
         container_runtime_version: format!(
@@ -165,7 +163,7 @@ fn system_info(config: &Config, runtime: &Runtime) -> NodeSystemInfo {
     }
 }
 
-/// What all nodes are made of.
+/// Returns the system info that all nodes have in common.
 pub fn versions() -> NodeSystemInfo {
     NodeSystemInfo {
         architecture: "amd64".into(),
@@ -178,8 +176,8 @@ pub fn versions() -> NodeSystemInfo {
     }
 }
 
-/// The conditions of a node: ready unless there is trouble, and well unless it is short of memory
-/// or of room on its disk; those of others stay as they are.
+/// Computes the kubelet's conditions and preserves those of other components. `has_pressure` holds
+/// memory pressure, then disk pressure.
 pub fn conditions(
     old: &NodeStatus,
     (trouble, is_short): (Option<&'static str>, [bool; 2]),
@@ -231,7 +229,7 @@ pub fn conditions(
     };
     let (condition, changed) = condition(old, ready, now);
     own.push(condition);
-    // Of a node that was never ready nothing is told until it is.
+    // A new node that starts out not ready emits no `NodeNotReady` event.
     let was_told = old.conditions.iter().any(|condition| condition.kind == "Ready");
     let event = if trouble.is_none() { "NodeReady" } else { "NodeNotReady" };
     transitions.extend((changed && (was_told || trouble.is_none())).then_some(event));

@@ -1,8 +1,8 @@
-//! Programs that take more memory than the machine has: the kernel ends containers before the
-//! kubelet can evict anybody.
+//! The kernel OOM killer: kills containers when the machine runs out of memory before the kubelet
+//! can evict a pod.
 //!
 //! Models mm/oom_kill.c oom_badness with the adjustments of pkg/kubelet/qos/policy.go, and the
-//! kubelet's OOM watcher. Departure: the kernel looks when the kubelet does.
+//! kubelet's OOM watcher. Departure: the check runs with the kubelet's eviction check.
 
 use super::agent::Kubelet;
 use super::container::all;
@@ -15,7 +15,7 @@ use orrery_api::types::{Container, Pod, ResourceList};
 use orrery_sim::SharedSort;
 use orrery_workload::{self as workload, usage};
 
-/// How gladly the kernel ends a container when memory runs out: its `oom_score_adj`.
+/// Returns a container's `oom_score_adj`.
 pub fn adjustment(pod: &Pod, container: &Container, config: &Config) -> i64 {
     const CRITICAL: i32 = 2_000_001_000;
     match pod.status.qos_class.as_str() {
@@ -30,14 +30,15 @@ pub fn adjustment(pod: &Pod, container: &Container, config: &Config) -> i64 {
     }
 }
 
-/// The highest goes first: thousandths of the machine's memory, and the adjustment.
+/// Returns the OOM score: thousandths of the machine's memory plus the adjustment. The highest is
+/// killed first.
 fn score(bytes: u64, adjustment: i64, memory: u64) -> i64 {
     (bytes.saturating_mul(1000) / memory) as i64 + adjustment
 }
 
 impl Kubelet {
-    /// Ends containers until the programs of the others fit into `memory`. What lies on disks in
-    /// memory does not go with a program, and is left to eviction.
+    /// Kills containers until the rest fit into `memory` bytes, and returns their usage.
+    /// Memory-backed volumes outlive a process, so they are left to eviction.
     pub(super) fn kill_by_score(
         &mut self,
         mut used: Vec<Used>,
@@ -89,7 +90,7 @@ mod tests {
 
     #[test]
     fn adjustments_are_the_documented_ones() {
-        // The machine has 8Gi.
+        // The machine has 8Gi of memory.
         for (class, request, priority, expected) in [
             ("Guaranteed", "1Gi", 0, -997),
             ("BestEffort", "0", 0, 1000),

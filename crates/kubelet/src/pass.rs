@@ -1,52 +1,52 @@
-//! When a pod worker has to look at its pod again.
+//! Pod resync scheduling: decides when a pod worker syncs next, based on PLEG relists.
 //!
 //! Models pkg/kubelet/pod_workers.go (podWorkerLoop, completeWork), pkg/kubelet/pleg/generic.go and
 //! pkg/kubelet/container/cache.go.
 //!
-//! A pass looks at a list of what runs that is newer than the end of the pass before. All pods are
-//! listed once a second, and one that has been worked on without a failure is listed at once. What
-//! a list finds changed asks for a pass; what is asked for while a pass goes on comes after it. So
-//! a container that fails shows how it ended until it is started again, and `CrashLoopBackOff`
-//! where another pass happened to be asked for already.
+//! A sync needs a runtime status that is newer than the end of the previous sync. All pods are
+//! relisted once a second, and a pod whose sync acted without a failure is relisted immediately. A
+//! change found by a relist requests a sync, and a request made during a sync waits for its end. As
+//! a result, a failing container shows its terminated state until it restarts, and shows
+//! `CrashLoopBackOff` only if another sync was already requested.
 
 use orrery_sim::{Duration, Time};
 
-/// How long it takes to list one pod.
+/// The time it takes to relist one pod.
 const LIST: Duration = Duration::from_millis(20);
 
-/// What is known of the pass that goes on or was the last, and of the next.
+/// The state of the current or last sync, and of the request for the next.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Pass {
-    /// When it began: of what has happened since it knows nothing.
+    /// The start of the sync, which does not see later changes.
     pub began: Time,
-    /// When to try again what failed.
+    /// The retry time, if the sync had a failure.
     pub retry: Option<Retry>,
-    /// Whether another one has been asked for meanwhile.
+    /// True if another sync has been requested.
     pub is_wanted: bool,
-    /// Whether it has started or stopped anything.
+    /// True if the sync started or stopped anything.
     pub has_acted: bool,
-    /// From when on there is a list that is newer than its end.
+    /// The time of the first relist after the sync's end.
     fresh_at: Time,
-    /// When a list will tell what has changed since the one before.
+    /// The time of the relist that will report a pending runtime change.
     told_at: Option<Time>,
 }
 
-/// When to try again what failed.
+/// The time at which to retry a failed sync.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Retry {
-    /// At a time that is known.
     At(Time),
-    /// After a while.
+    /// After the default back-off period.
     Later,
 }
 
 impl Pass {
-    /// The pass that begins now.
+    /// Returns the state for a sync that begins at `now`.
     pub fn next(self, now: Time) -> Self {
         let is_told = self.told_at.is_some_and(|at| at <= now);
         Self {
             began: now,
-            // What the list tells that it has waited for asks for yet another one.
+            // If the relist that this sync waited for reported a change, that requests one more
+            // sync.
             is_wanted: self.is_wanted && is_told,
             told_at: self.told_at.filter(|_| !is_told),
             fresh_at: self.fresh_at,
@@ -54,8 +54,8 @@ impl Pass {
         }
     }
 
-    /// The pass is over, `next_list` being when all pods are listed next. When the next one begins,
-    /// if there has to be one.
+    /// Ends the sync and returns the start of the next one, if one is needed. `next_relist` is the
+    /// next periodic relist.
     pub fn end(&mut self, now: Time, next_list: Time) -> Option<Time> {
         self.hear(now);
         let is_listed = self.has_acted && self.retry.is_none();
@@ -66,20 +66,20 @@ impl Pass {
         if self.is_wanted { Some(self.fresh_at) } else { self.told_at }
     }
 
-    /// Somebody asks for a pass while none goes on: when it begins.
+    /// Requests a sync while none is in progress, and returns its start time.
     pub fn ask(&mut self, now: Time) -> Time {
         self.is_wanted = self.fresh_at > now;
         self.fresh_at.max(now)
     }
 
-    /// Something has changed in the runtime: when a list will tell, `next_list` being when all pods
-    /// are listed next.
+    /// Records a runtime change and returns the time of the relist that will report it.
+    /// `next_relist` is the next periodic relist.
     pub fn note_change(&mut self, now: Time, next_list: Time) -> Time {
         self.hear(now);
         *self.told_at.get_or_insert(next_list)
     }
 
-    /// What lists have told by now, in the middle of a pass.
+    /// Turns a change that a relist has reported by `now` into a sync request.
     fn hear(&mut self, now: Time) {
         if self.told_at.is_some_and(|at| at <= now) {
             (self.is_wanted, self.told_at) = (true, None);
@@ -100,7 +100,7 @@ mod tests {
         let mut pass = Pass { has_acted: true, ..Pass::default() };
         pass.note_change(at(400), at(1000));
         assert_eq!(pass.end(at(500), at(1000)), Some(at(520)));
-        assert_eq!(pass.next(at(520)).end(at(530), at(1000)), None, "one list, one pass");
+        assert_eq!(pass.next(at(520)).end(at(530), at(1000)), None, "one sync per relist");
         let mut pass = Pass { has_acted: true, retry: Some(Retry::Later), ..Pass::default() };
         pass.note_change(at(400), at(1000));
         assert_eq!(pass.end(at(500), at(1000)), Some(at(1000)));
@@ -113,7 +113,7 @@ mod tests {
         pass.note_change(at(1100), at(2000));
         assert_eq!(pass.end(at(1200), at(2000)), Some(at(1220)));
         let mut second = pass.next(at(1220));
-        assert!(second.is_wanted, "the list that it waited for has told the second change");
+        assert!(second.is_wanted, "the awaited relist reported the second change");
         assert_eq!(second.end(at(1230), at(2000)), Some(at(2000)));
         assert_eq!(second.next(at(2000)).end(at(2010), at(3000)), None);
     }

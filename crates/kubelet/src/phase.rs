@@ -1,4 +1,4 @@
-//! The phase of a pod, which follows from what its containers do.
+//! Pod phase: derives the phase from the container statuses.
 //!
 //! Models pkg/kubelet/kubelet_pods.go getPhase. Invariant: pure.
 
@@ -7,7 +7,7 @@ use super::status::{RESTARTING_ALL, has_started};
 use orrery_api::restarts::restarts_after;
 use orrery_api::types::{Container, ContainerStatus, PodSpec};
 
-/// How many containers are how.
+/// The number of containers in each state.
 #[derive(Default)]
 struct Tally {
     waiting: usize,
@@ -17,11 +17,11 @@ struct Tally {
     succeeded: usize,
     pending_inits: usize,
     pending_sidecars: usize,
-    /// Init containers that have failed and are not started again.
+    /// Init containers that failed and will not restart.
     failed_inits: usize,
 }
 
-/// The phase of a pod whose containers are like this.
+/// Computes a pod's phase from its container statuses.
 pub fn phase(
     spec: &PodSpec,
     inits: &[ContainerStatus],
@@ -44,7 +44,7 @@ pub fn phase(
         return "Pending";
     }
     match tally.stopped == tally.succeeded {
-        // Some are on their way back.
+        // Some containers will restart.
         _ if !is_ending && tally.stopped > tally.stopped_for_good => "Running",
         true => "Succeeded",
         false => "Failed",
@@ -114,8 +114,8 @@ mod tests {
         PodSettings,
     };
 
-    /// `r` runs, `s` runs and has not started, `w` waits, `b1` waits after exit 1, `t0` has ended
-    /// with 0.
+    /// Parses a status: `r` is running, `s` running but not started, `w` waiting, `b1` in back-off
+    /// after exit code 1, `t0` terminated with 0.
     fn container(notation: &str) -> ContainerStatus {
         let (kind, code) = notation.split_at(1);
         let terminated = || ContainerStateTerminated {
@@ -136,7 +136,8 @@ mod tests {
         ContainerStatus { state, last_state, started, ..ContainerStatus::default() }
     }
 
-    /// Init containers before a bar, sidecars among them in capitals, apps after it.
+    /// Checks the phase. `notation` has the init containers (sidecars in capitals), a `|`, then the
+    /// app containers.
     #[track_caller]
     fn check(policy: &str, notation: &str, is_ending: bool, expected: &str) {
         let (inits, apps) = notation.split_once('|').expect("a bar");

@@ -1,7 +1,9 @@
-//! A node whose memory or disk runs out: its kubelet says so, and evicts pods until there is room.
+//! Node-pressure eviction: when memory or disk runs low, sets the node condition and evicts pods
+//! until usage is below the threshold.
 //!
 //! Models pkg/kubelet/eviction/eviction_manager.go synchronize and helpers.go rankMemoryPressure.
-//! Departure: looked at with every heartbeat, and only where somebody could fill the memory.
+//! Departure: the check runs with each heartbeat, and measures memory only if a program could fill
+//! it.
 
 use std::cmp::Reverse;
 
@@ -16,23 +18,23 @@ use orrery_api::{Format, Key, Quantity, Str, Timestamp};
 use orrery_sim::Duration;
 use orrery_workload::{MACHINE, usage};
 
-/// With less free memory than this, pods have to go. Models memory.available of evictionHard.
+/// The free memory below which pods are evicted. Models memory.available of evictionHard.
 const THRESHOLD: Quantity = Quantity::new(100 << 20, Format::BinarySi);
-/// For how long a node speaks of its pressure. Models evictionPressureTransitionPeriod.
+/// The time for which a pressure condition persists. Models evictionPressureTransitionPeriod.
 const TRANSITION: Duration = Duration::from_secs(300);
-/// How long a pod that has to go gets to end. Models immediateEvictionGracePeriodSeconds.
+/// The grace period of an evicted pod. Models immediateEvictionGracePeriodSeconds.
 const GRACE: Duration = Duration::from_secs(1);
-/// From this priority on pods stay. Models SystemCriticalPriority.
+/// The priority from which pods are exempt from eviction. Models SystemCriticalPriority.
 const CRITICAL: i32 = 2_000_000_000;
 
-/// What can run out, in the order of `Runtime::short_until`.
+/// The monitored resources, in the order of `Runtime::short_until`.
 const RESOURCES: [&str; 2] = ["memory", "ephemeral-storage"];
 
-/// How much a container of a pod uses.
+/// A pod, a container name and the bytes that the container uses.
 type Use = (Key, Str, i64);
 
 impl Kubelet {
-    /// Looks how much is free, and evicts one pod if that is too little.
+    /// Measures free memory and disk, and evicts one pod for each that is below its threshold.
     pub(super) fn look_at_pressure(&mut self, out: &mut Out) {
         let now = out.now();
         let runtime = &mut self.host.runtime;
@@ -73,7 +75,8 @@ impl Kubelet {
         }
     }
 
-    /// Evicts a pod if pods leave less than `threshold` of the `room` that they have.
+    /// Evicts one pod if less than `threshold` of `capacity` is free. `resource_index` indexes
+    /// `RESOURCES`.
     fn relieve(
         &mut self,
         which: usize,
@@ -114,7 +117,7 @@ impl Kubelet {
         self.agent.update_status(&mut self.host, out);
     }
 
-    /// The pod that has to go first, and what its containers used.
+    /// Returns the pod to evict first, and a message about its containers' usage.
     fn victim(&self, resource: &str, used: &[Use]) -> Option<(Uid, String)> {
         let may_go = |worker: &PodWorker| {
             let priority = worker.pod.spec.priority.unwrap_or(0);
@@ -135,7 +138,8 @@ impl Kubelet {
         first.map(|(_, uid, told)| (uid, told))
     }
 
-    /// Why a node under pressure does not take a pod. Models the eviction manager's Admit.
+    /// Returns the rejection if node pressure prevents admitting the pod. Models the eviction
+    /// manager's Admit.
     pub(super) fn refusal_under_pressure(&self, pod: &Pod) -> Option<Refusal> {
         let minds_memory = || {
             let tolerations = &pod.spec.tolerations;
@@ -154,18 +158,18 @@ impl Kubelet {
     }
 }
 
-/// Bytes that can be added up, however many somebody has asked for.
+/// Caps a byte count so that sums cannot overflow, whatever the user requested.
 fn bounded(bytes: u64) -> i64 {
     bytes.min(1 << 50) as i64
 }
 
-/// The least goes first: who uses more than it requests, then the lower priority, then who is
-/// furthest above its request.
+/// Returns the eviction order, lowest first: usage above requests, then lower priority, then the
+/// largest excess.
 fn rank(used: i64, requested: i64, priority: i32) -> impl Ord {
     (used <= requested, priority, Reverse(used - requested))
 }
 
-/// What is said of a container that uses more than it asks for.
+/// Returns the message for a container that uses more than it requests.
 fn greedy(pod: &Pod, resource: &str, (_, name, used): &Use) -> Option<String> {
     let request = request(pod, name, resource)?;
     let (asked, kib) = (Quantity::new(request, Format::BinarySi), used >> 10);
@@ -177,7 +181,7 @@ fn greedy(pod: &Pod, resource: &str, (_, name, used): &Use) -> Option<String> {
     })
 }
 
-/// How much a container asks for, if there is one of this name.
+/// Returns the named container's request for `resource`, or `None` if there is no such container.
 fn request(pod: &Pod, name: &str, resource: &str) -> Option<i64> {
     let container = all(&pod.spec).find(|container| container.name == name)?;
     Some(container.resources.requests.get(resource).map_or(0, Quantity::value))
@@ -187,7 +191,7 @@ fn request(pod: &Pod, name: &str, resource: &str) -> Option<i64> {
 mod tests {
     #[test]
     fn pods_are_evicted_in_the_documented_order() {
-        // What each uses, requests, and its priority.
+        // Each tuple is usage, request and priority.
         let order = [
             (900, 100, 0),
             (150, 0, 0),

@@ -1,10 +1,10 @@
-//! Probes: whether a container has started, lives, and is ready.
+//! Startup, liveness and readiness probes.
 //!
-//! Models pkg/kubelet/prober/worker.go. A probe whose answer cannot change before a certain time
-//! is not asked again until then: a healthy container costs nothing.
+//! Models pkg/kubelet/prober/worker.go. A probe whose result cannot change before a known time is
+//! not run until then, so a healthy container costs nothing.
 //!
-//! The rounds of a probe are counted from when the pod was first worked on, whichever of its
-//! containers runs, and anew from each time it is asked out of turn.
+//! Probe periods are counted from the pod's first sync, across container restarts, and start over
+//! whenever a probe is triggered manually.
 
 use super::container::port_named;
 use super::cri::ContainerId;
@@ -14,25 +14,25 @@ use orrery_api::{Codec, Str, Value};
 use orrery_sim::{Duration, Time};
 use orrery_workload as workload;
 
-/// What a probe decides.
+/// The type of a probe.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs)] // They are Kubernetes' own words.
+#[allow(missing_docs)] // The variants are Kubernetes' own terms.
 pub enum ProbeKind {
     Startup,
     Liveness,
     Readiness,
 }
 
-/// The probes of one run of a container.
+/// The probes of one container instance.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Prober {
     container: ContainerId,
-    /// The second in which it was started.
+    /// The container's start time, truncated to seconds.
     started: Time,
     probes: Vec<Probe>,
 }
 
-/// One probe, and how it stands.
+/// One probe's configuration and state.
 #[derive(Clone, PartialEq, Debug)]
 struct Probe {
     kind: ProbeKind,
@@ -43,18 +43,17 @@ struct Probe {
     success_threshold: i64,
     failure_threshold: i64,
     grace: Option<i64>,
-    /// Its rounds are counted from here.
+    /// The time from which periods are counted.
     anchor: Time,
-    /// What counts, once a threshold has been reached.
+    /// The effective result, which changes only when a threshold is reached.
     result: Option<bool>,
-    /// What was heard last, and how often in a row.
+    /// The last attempt's result; `run` counts its consecutive occurrences.
     last: bool,
     run: i64,
     next: Option<Time>,
-    /// The channel of a program that has been run to ask and waits for others, and until when it
-    /// may.
+    /// The channel and deadline of an exec probe that is blocked on a network call.
     pending: Option<(u32, Time)>,
-    /// Whether the answer depends on others than the container.
+    /// True if the result depends on something outside the container.
     asks_others: bool,
 }
 
@@ -66,87 +65,82 @@ enum Handler {
     Exec(Vec<Str>),
 }
 
-/// What a probe has heard.
+/// The outcome of one probe attempt.
 enum Heard {
     Good,
-    /// It has failed, with what the event says.
+    /// The probe failed with this event message.
     Failed(String),
-    /// It could not be made, and why.
+    /// The probe could not be run, for this reason.
     Unclear(String),
-    /// The program that asks still waits for others.
+    /// The exec probe is still blocked on a network call.
     Nothing,
 }
 
-/// What a container is asked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Question<'a> {
-    /// For the page at a path, by HTTP.
+    /// An HTTP GET of a port and path.
     Http(u16, &'a str),
-    /// Whether anybody listens at a port.
+    /// A TCP connection to a port.
     Port(u16),
-    /// To run a program, for no longer than that.
+    /// A command and its timeout.
     Exec(&'a [Str], Duration),
 }
 
-/// What it answers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Reply {
-    /// That all is well.
     Good,
-    /// A page with this code.
+    /// An HTTP status code.
     Status(u16),
-    /// Nothing: nobody listens.
+    /// The connection was refused.
     Refused,
-    /// That something is wrong, in its own words.
+    /// The command failed with this output.
     Failed(String),
-    /// Nothing in time.
     Late,
-    /// Nothing, because it cannot be asked.
+    /// The command could not be run.
     Unclear(String),
-    /// Nothing yet: the program on this channel waits for others.
+    /// The command on this exec channel is blocked on a network call.
     Pending(u32),
 }
 
 impl Reply {
-    /// What the end of a program says.
+    /// Converts a command's exit code and output.
     pub fn of(code: i32, text: &str) -> Self {
         if code == 0 { Self::Good } else { Self::Failed(text.trim_end().to_owned()) }
     }
 }
 
-/// A container that is asked.
+/// A container that can be probed.
 pub trait Patient {
-    /// What it answers.
     fn reply(&mut self, question: Question<'_>) -> Reply;
 
-    /// What came of a program that has been waiting for others; `is_late` ends it.
+    /// Polls an exec probe that was blocked on a network call. `timed_out` kills it.
     fn ended(&mut self, channel: u32, is_late: bool) -> Reply;
 
-    /// When it may answer otherwise, if nobody changes anything.
+    /// Returns the next time at which a response may change without outside influence.
     fn next_change(&self) -> Option<Time>;
 
-    /// The address at which it is asked.
+    /// Returns the pod's IP address.
     fn address(&self) -> &str;
 
-    /// Whether it has been made to fail.
+    /// Returns whether probe failures are being injected.
     fn is_sick(&self) -> bool;
 }
 
-/// What came of a round.
+/// The results of running the probes that were due.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Round {
-    /// Probes that failed, with what the event says.
+    /// Failed probes, with the event message.
     pub failures: Vec<(ProbeKind, String)>,
-    /// Probes that could not be made, and why.
+    /// Probes that could not be run, with the reason.
     pub unclear: Vec<(ProbeKind, String)>,
-    /// Results that changed.
+    /// Effective results that changed.
     pub changes: Vec<(ProbeKind, bool)>,
 }
 
 impl ProbeKind {
     const ALL: [Self; 3] = [Self::Startup, Self::Liveness, Self::Readiness];
 
-    /// Its name as events spell it.
+    /// Returns the name used in events.
     pub fn name(self) -> &'static str {
         match self {
             Self::Startup => "Startup",
@@ -165,9 +159,9 @@ impl ProbeKind {
 }
 
 impl Prober {
-    /// The probes of a container of a pod that has been probed since `since`, which was started at
-    /// `started` and is first seen running at `now`; `None` when it has none. `was_ready` is what
-    /// its status told before, should the kubelet have been away.
+    /// Creates the prober of a container, or returns `None` if it has no probes. The pod has been
+    /// probed since `since`; the container started at `started` and is first seen running at `now`.
+    /// `was_ready` is the readiness reported before a kubelet restart.
     pub fn new(
         spec: &Container,
         container: ContainerId,
@@ -177,12 +171,12 @@ impl Prober {
         let probe =
             |kind: ProbeKind| Some(Probe { anchor: since, ..Probe::load(kind, spec, was_ready)? });
         let probes: Vec<_> = ProbeKind::ALL.into_iter().filter_map(probe).collect();
-        // Statuses know no parts of a second.
+        // Status timestamps have a resolution of one second.
         let started = Time::from_secs(started.as_secs());
         let mut prober = Self { container, started, probes };
         prober.schedule_all(now);
         for at in 0..prober.probes.len() {
-            // Whether it is ready is asked out of turn as soon as it is known to run.
+            // Readiness is probed as soon as the container is seen running.
             if prober.probes[at].kind == ProbeKind::Readiness {
                 prober.probes[at].anchor = now;
                 prober.probes[at].next = prober.next_of(at, now, None);
@@ -191,54 +185,53 @@ impl Prober {
         (!prober.probes.is_empty()).then_some(prober)
     }
 
-    /// Which run of the container they are for.
+    /// Returns the ID of the probed container instance.
     pub fn container(&self) -> ContainerId {
         self.container
     }
 
-    /// Whether the container has started as far as its startup probe knows.
+    /// Returns whether the startup probe has succeeded or is absent.
     pub fn is_started(&self) -> bool {
         self.result(ProbeKind::Startup).is_none_or(|result| result == Some(true))
     }
 
-    /// Whether the container is ready as far as its readiness probe knows.
+    /// Returns whether the readiness probe is succeeding or is absent.
     pub fn is_ready(&self) -> bool {
         self.result(ProbeKind::Readiness).is_none_or(|result| result == Some(true))
     }
 
-    /// Which probe has given the container up, and the grace it grants.
+    /// Returns the failed startup or liveness probe and its grace period in seconds.
     pub fn verdict(&self) -> Option<(ProbeKind, Option<i64>)> {
         let fatal =
             |probe: &&Probe| probe.kind != ProbeKind::Readiness && probe.result == Some(false);
         self.probes.iter().find(fatal).map(|probe| (probe.kind, probe.grace))
     }
 
-    /// Whether the container does not count as started or ready until it has been asked.
+    /// Returns whether there is a startup or readiness probe.
     pub fn holds_back(&self) -> bool {
         self.probes.iter().any(|probe| probe.kind != ProbeKind::Liveness)
     }
 
-    /// When something is to be asked next.
+    /// Returns the time at which the next probe is due.
     pub fn next(&self) -> Option<Time> {
         self.probes.iter().filter_map(|probe| probe.next).min()
     }
 
-    /// Liveness and startup are no longer asked about: the pod is being stopped.
+    /// Stops the startup and liveness probes because the pod is terminating.
     pub fn stop(&mut self) {
         self.probes.retain(|probe| probe.kind == ProbeKind::Readiness);
     }
 
-    /// Asks again from `now` on what had no reason to be asked: the patient has changed.
+    /// Reschedules idle probes from `now` because the container's state changed.
     pub fn wake(&mut self, now: Time) {
         self.schedule_all(now);
     }
 
-    /// Whether a program has to be run to ask.
     pub fn runs_programs(&self) -> bool {
         self.probes.iter().any(|probe| matches!(probe.handler, Handler::Exec(_)))
     }
 
-    /// The pod is looked at: one that is not ready is asked out of turn whether it is now. Models
+    /// Triggers a failing readiness probe ahead of its period, on a pod sync. Models
     /// UpdatePodStatus.
     pub fn hurry(&mut self, now: Time) {
         let is_started = self.is_started();
@@ -251,7 +244,7 @@ impl Prober {
         }
     }
 
-    /// Asks what is due at `now`.
+    /// Runs the probes that are due at `now`.
     pub fn ask(&mut self, now: Time, patient: &mut dyn Patient) -> Round {
         let mut round = Round::default();
         for probe in &mut self.probes {
@@ -261,7 +254,7 @@ impl Prober {
             let failure = match probe.ask(now, patient) {
                 Heard::Good => None,
                 Heard::Failed(text) => Some(text),
-                // That counts for nothing.
+                // An error does not count toward either threshold.
                 Heard::Unclear(why) => {
                     round.unclear.push((probe.kind, why));
                     continue;
@@ -289,20 +282,20 @@ impl Prober {
 
     fn schedule_all(&mut self, now: Time) {
         for at in 0..self.probes.len() {
-            // The round that begins now counts.
+            // Include a period that begins exactly now.
             let just_before = now - Duration::from_micros(1);
             self.probes[at].next = self.next_of(at, just_before, None);
         }
     }
 
-    /// When a probe is to be asked next, after `now`.
+    /// Returns the next run of probe `at` after `now`.
     fn next_of(&self, at: usize, now: Time, patient: Option<&dyn Patient>) -> Option<Time> {
         let probe = &self.probes[at];
-        // Whoever wakes it may bring the answer; by itself it waits until its time is up.
+        // A wake-up may bring the result, so poll immediately; otherwise wait for the timeout.
         if let Some((_, until)) = probe.pending {
             return Some(if patient.is_some() { until } else { now + Duration::from_micros(1) });
         }
-        // A verdict stands until there is another container, and a startup probe that has
+        // A fatal failure stands until the container is replaced, and a startup probe that
         // succeeded is done.
         let is_decided = match probe.kind {
             ProbeKind::Startup => probe.result.is_some(),
@@ -322,7 +315,7 @@ impl Prober {
 }
 
 impl Probe {
-    /// The first round at or after `time`.
+    /// Returns the first period boundary at or after `time`.
     fn round_at(&self, time: Time) -> Time {
         let behind = time.since(self.anchor).as_micros() as u64;
         let period = self.period.as_micros() as u64;
@@ -394,7 +387,7 @@ impl Probe {
         }
     }
 
-    /// Counts an answer; the result, if it changes.
+    /// Counts one attempt, and returns the effective result if it changed.
     fn hear(&mut self, good: bool) -> Option<bool> {
         self.run = if self.last == good { self.run + 1 } else { 1 };
         self.last = good;
@@ -425,7 +418,7 @@ impl Handler {
         (!exec.is_null()).then(|| Self::Exec(workload::listed(exec)))
     }
 
-    /// What Go says when nobody listens.
+    /// Returns Go's error message for a refused connection.
     fn refused(&self, address: &str) -> String {
         match self {
             Self::Http { port, path } => {
@@ -444,7 +437,7 @@ impl Handler {
         }
     }
 
-    /// The command that is run.
+    /// Returns the exec command line; empty for other handlers.
     fn command(&self) -> String {
         if let Self::Exec(argv) = self { argv.join(" ") } else { String::new() }
     }
@@ -456,7 +449,7 @@ mod tests {
     use crate::cri::Runtime;
     use orrery_api::types::ContainerSettings;
 
-    /// A server that answers from some second on, with a code, to its first page.
+    /// A server that accepts connections from second `ready` on and serves only `/`.
     struct Server {
         ready: u64,
         now: Time,
@@ -520,7 +513,7 @@ mod tests {
         Prober::new(container, id, (at(0), at(0), at(0)), false).expect("it has probes")
     }
 
-    /// Every round up to `until` seconds at which something was told: second, failures, changes.
+    /// Runs the probes for `until` seconds and returns each non-empty round with its second.
     fn rounds(
         container: &Container,
         (ready, until): (u64, u64),
@@ -584,7 +577,7 @@ mod tests {
         let missing = "HTTP probe failed with statuscode: 404";
         assert_eq!(rounds[1].1.failures, [(ProbeKind::Liveness, missing.to_owned())]);
         let secs: Vec<_> = rounds.iter().map(|(secs, _)| *secs).collect();
-        assert_eq!(secs, [0, 10, 20], "after the verdict nothing is asked");
+        assert_eq!(secs, [0, 10, 20], "probing stops after a fatal failure");
         assert_eq!(rounds[2].1.changes, [(ProbeKind::Liveness, false)]);
     }
 
@@ -609,7 +602,7 @@ mod tests {
             prober.ask(now, &mut Server { ready: 1, now, sick: false });
             asked += 1;
         }
-        assert_eq!(asked, 2, "once before it answers and once after");
+        assert_eq!(asked, 2, "once before the server is up and once after");
         let expected = [(10, Readiness, true), (60, Liveness, false), (60, Readiness, false)];
         assert_eq!(changes(&server, (1, 100), Some(33)), expected);
     }

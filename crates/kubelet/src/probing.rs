@@ -1,4 +1,4 @@
-//! Asking the probes of a pod's containers, and what follows from the answers.
+//! The probe manager: runs the probes of a pod's containers and acts on their results.
 //!
 //! Models pkg/kubelet/prober/prober_manager.go.
 
@@ -16,14 +16,14 @@ use orrery_api::{HttpRequest, Str};
 use orrery_sim::Time;
 use orrery_workload::{self as workload, Foreseen, Program};
 
-/// A running container that is asked how it is.
+/// A running container as a probe target.
 struct Asked<'a> {
     runtime: &'a mut Runtime,
     pod: Uid,
     name: &'a Str,
     program: Arc<Program>,
     started: Time,
-    /// The ports that its manifest names.
+    /// The ports declared in the container's spec.
     declared: Vec<u16>,
     now: Time,
     address: Str,
@@ -105,7 +105,8 @@ impl Patient for Asked<'_> {
 }
 
 impl PodWorker {
-    /// Sets up the probes of containers that have been started.
+    /// Creates probers for newly started containers, and triggers the readiness probes of the
+    /// others.
     pub(super) fn attach_probers(&mut self, host: &Host, now: Time) {
         let was_new = std::mem::replace(&mut self.is_new, false);
         let Some(runtime) = host.runtime.pod(self.uid()) else { return };
@@ -119,19 +120,19 @@ impl PodWorker {
                 prober.hurry(now);
                 continue;
             }
-            // A kubelet that comes back believes what it told before.
+            // A restarted kubelet trusts the readiness that it last reported.
             let was_ready = was_new && self.report.was_ready(latest);
             let since = self.probed_since.unwrap_or(now);
             let prober = Prober::new(container, latest.id, (since, started, now), was_ready);
             memory.prober = prober.map(|prober| {
-                // Its first results are told as any others.
+                // The initial probe results trigger a sync, like any other result.
                 self.pass.is_wanted |= prober.holds_back();
                 prober.into()
             });
         }
     }
 
-    /// Asks the probes that are due.
+    /// Runs the probes that are due.
     pub(super) fn ask_probes(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
         for at in 0..self.memory.len() {
@@ -151,7 +152,7 @@ impl PodWorker {
         let name = &self.about.containers[at];
         let latest = host.runtime.pod(self.uid()).and_then(|runtime| runtime.latest(name));
         let latest = latest.filter(|latest| latest.id == prober.container());
-        // It may have ended: then there is nobody to ask.
+        // The container may have exited, leaving nothing to probe.
         let Some(Run::Running { program, started, .. }) = latest.map(|latest| &latest.run) else {
             return Round::default();
         };

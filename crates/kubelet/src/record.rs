@@ -1,4 +1,4 @@
-//! What a kubelet and its runtime have to tell, in their own words.
+//! Trace records of the kubelet and its runtime, worded like their log lines.
 
 use std::fmt;
 use std::sync::Arc;
@@ -8,33 +8,29 @@ use orrery_api::types::Uid;
 use orrery_api::{Key, Resource, Str, quote};
 use orrery_sim::Fingerprint;
 
-/// Which pod on which node a record is about.
+/// The pod and node that a record concerns.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct About {
-    /// The node.
     pub node: Str,
-    /// The pod.
     pub pod: Key,
-    /// Which pod exactly.
     pub uid: Uid,
-    /// The names of its containers, init containers first.
+    /// The container names, init containers first.
     pub containers: Box<[Str]>,
 }
 
-/// Something worth telling.
+/// A kubelet trace record.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Record {
-    /// Of a node.
+    /// A record about the named node.
     Node(Str, NodeRecord),
-    /// Of a pod.
     Pod(Arc<About>, PodRecord),
-    /// Of the container of this number, init containers first.
+    /// A record about the container at this index, init containers first.
     Container(Arc<About>, u8, ContainerRecord),
 }
 
-/// Something worth telling of a node.
+/// A trace record about a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs)] // Their texts say what they are.
+#[allow(missing_docs)] // The `Display` texts describe the variants.
 pub enum NodeRecord {
     Starting,
     Registering,
@@ -46,9 +42,9 @@ pub enum NodeRecord {
     Stopped,
 }
 
-/// Something worth telling of a pod.
+/// A trace record about a pod.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[allow(missing_docs)] // Their texts say what they are.
+#[allow(missing_docs)] // The `Display` texts describe the variants.
 pub enum PodRecord {
     Added,
     Updated,
@@ -61,7 +57,7 @@ pub enum PodRecord {
     SandboxCreated,
     SandboxFailed(Arc<str>),
     SandboxStopped,
-    /// With its phase.
+    /// The status changed; carries the phase.
     StatusChanged(&'static str),
     Deleted,
     DeadlineExceeded,
@@ -70,27 +66,27 @@ pub enum PodRecord {
     Finished(i32),
 }
 
-/// Something worth telling of a container.
+/// A trace record about a container.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[allow(missing_docs)] // Their texts say what they are.
+#[allow(missing_docs)] // The `Display` texts describe the variants.
 pub enum ContainerRecord {
     Pulling(Arc<str>),
     Pulled(Arc<str>),
     PullFailed(Arc<str>),
     Created,
     Started,
-    /// Why not, as its status will tell.
+    /// The container was not started; carries the waiting reason.
     NotStarted(&'static str),
-    /// With how many seconds of grace.
+    /// The container is being killed; carries the grace period in seconds.
     Killing(u32),
-    /// With which code.
+    /// The container exited with this code.
     Exited(i32),
-    /// Which probe, and whether it went well.
+    /// A probe ran; `true` means success.
     Probed(ProbeKind, bool),
 }
 
 impl Record {
-    /// Adds it to a hash.
+    /// Feeds the record into `hash`.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         match self {
             Self::Node(node, record) => {
@@ -109,7 +105,7 @@ impl Record {
         }
     }
 
-    /// Whether it counts as something a kubelet did.
+    /// Returns whether the record counts as an action by the kubelet.
     pub fn is_action(&self) -> bool {
         match self {
             Self::Node(_, record) => *record != NodeRecord::LeaseFailed,
@@ -121,7 +117,7 @@ impl Record {
         }
     }
 
-    /// The object it is about.
+    /// Returns the object that the record concerns.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         Some(match self {
             Self::Node(node, _) => (Resource::NODES, Key::new("", node)),
@@ -129,7 +125,7 @@ impl Record {
         })
     }
 
-    /// The node that tells it.
+    /// Returns the node that emitted the record.
     pub fn node(&self) -> &Str {
         match self {
             Self::Node(node, _) => node,
@@ -240,7 +236,7 @@ impl PodRecord {
             Self::DeadlineExceeded => {
                 write!(f, "Pod {pod} was active on the node longer than the specified deadline")
             }
-            Self::Evicted => write!(f, "Pod {pod} is evicted: it takes more room than it may"),
+            Self::Evicted => write!(f, "Pod {pod} is evicted for using too much memory or disk"),
             Self::Started => write!(f, "Pod {pod} is Running"),
             Self::Finished(code) => write!(f, "Containers of {pod} exited with {code}"),
         }

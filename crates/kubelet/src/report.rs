@@ -1,10 +1,10 @@
-//! Telling the API how a pod is.
+//! The status manager: sends pod statuses to the API.
 //!
-//! Models pkg/kubelet/status/status_manager.go: the last status counts, one patch of a pod is on
-//! its way at a time, what could not be sent is tried again every ten seconds, and a pod that has
-//! ended is deleted for good once its last status is stored.
+//! Models pkg/kubelet/status/status_manager.go: the latest status wins, each pod has at most one
+//! patch in flight, failed patches are retried every ten seconds, and a terminated pod is deleted
+//! once its final status is stored.
 //!
-//! Departure: upstream reads a pod before it patches it; here the cache is believed.
+//! Departure: upstream GETs a pod before patching it; this trusts the informer cache.
 
 use std::sync::Arc;
 
@@ -17,48 +17,48 @@ use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Patch, Response};
 use orrery_api::types::{Pod, PodStatus};
 use orrery_api::{Object, Resource, Typed};
 
-/// What the API has been told of a pod, and what it is still to be told.
+/// A pod's latest status and the progress of sending it.
 #[derive(Clone, Debug)]
 pub struct Report {
     status: Arc<PodStatus>,
-    /// Whether a patch is on its way.
+    /// True while a patch is in flight.
     is_sending: bool,
-    /// Whether the status is newer than what was sent last.
+    /// True if the status is newer than the last one sent.
     is_owed: bool,
-    /// Whether the pod's end has been asked for.
+    /// True once the final delete request has been sent.
     is_deleting: bool,
 }
 
 impl Report {
-    /// The API has this status.
+    /// Starts from the status that the API already has.
     pub fn new(status: Arc<PodStatus>) -> Self {
         Self { status, is_sending: false, is_owed: false, is_deleting: false }
     }
 
-    /// The status as it is to be.
+    /// Returns the latest status, whether sent or not.
     pub fn status(&self) -> &PodStatus {
         &self.status
     }
 
-    /// Whether this run of a container was ready when that was told last.
+    /// Returns whether this container instance is ready in the latest status.
     pub fn was_ready(&self, container: &cri::Container) -> bool {
         let mut known = self.status.container_statuses.iter();
         known.any(|status| status.ready && status.container_id == container.url)
     }
 
-    /// The status has to be sent though it is not new: another object is to carry it.
+    /// Forces a resend of the unchanged status, because a new mirror pod needs it.
     pub fn owe(&mut self) {
         (self.is_owed, self.is_sending) = (true, false);
     }
 
-    /// Whether something is still to be sent, and nothing is on its way.
+    /// Returns whether the status must be sent and no patch is in flight.
     pub fn is_owed(&self) -> bool {
         self.is_owed && !self.is_sending
     }
 }
 
 impl PodWorker {
-    /// Looks how the pod is and tells it if that is new.
+    /// Regenerates the pod's status and sends it if it changed.
     pub(super) fn update_status(&mut self, host: &mut Host, out: &mut Out) {
         let runtime = host.runtime.pod(self.uid());
         let octet = runtime.and_then(|runtime| runtime.sandbox.as_ref()?.octet);
@@ -88,7 +88,7 @@ impl PodWorker {
         self.set_status(status, host, out);
     }
 
-    /// The status is to be this.
+    /// Stores a status and sends it if it changed.
     pub fn set_status(&mut self, status: PodStatus, host: &mut Host, out: &mut Out) {
         if *self.report.status() == status {
             return;
@@ -99,7 +99,7 @@ impl PodWorker {
         self.send_status(host, out);
     }
 
-    /// Sends the status if it is owed and nothing is on its way.
+    /// Sends the status if it is dirty and no patch is in flight.
     pub fn send_status(&mut self, host: &mut Host, out: &mut Out) {
         if !self.report.is_owed() || self.is_gone {
             return;
@@ -108,7 +108,7 @@ impl PodWorker {
         let status = Arc::new(status::merge(&target.status, self.report.status()));
         let (spec, told) = (target.spec.clone(), status.clone());
         let object = Object::from(target.clone()).with_body(Pod { spec, status });
-        // What comes back by the watch is recognised at a glance.
+        // Keeping the same `Arc` lets a pointer comparison recognize the watch's echo.
         self.report.status = told;
         let (resource, key) = (Resource::PODS, object.key());
         let patch = Patch::Status(object);
@@ -117,7 +117,7 @@ impl PodWorker {
         (self.report.is_owed, self.report.is_sending) = (false, true);
     }
 
-    /// The answer to a status came; none when the connection broke.
+    /// Handles the response to a status patch, `None` if the connection was lost.
     pub fn on_status_response(
         &mut self,
         response: Option<&Response>,
@@ -128,12 +128,12 @@ impl PodWorker {
         match response.map(|response| &response.result) {
             Some(Ok(answer)) => {
                 self.send_status(host, out);
-                // A pod that a restored database has brought back is not to be deleted any longer.
+                // A pod brought back by an etcd restore is no longer marked for deletion.
                 if matches!(answer, Answer::Object(pod) if !pod.meta().is_deleting()) {
                     return;
                 }
             }
-            // It is gone, or another of its name is there: the watch will tell.
+            // The pod was deleted or replaced; the watch will report that.
             Some(Err(status)) if status.is_not_found() || status.is_conflict() => {}
             _ => {
                 self.report.is_owed = true;
@@ -143,7 +143,7 @@ impl PodWorker {
         self.settle_report(host, out);
     }
 
-    /// The answer to a deletion came; none when the connection broke.
+    /// Handles the response to the final deletion, `None` if the connection was lost.
     pub fn on_delete_response(&mut self, response: Option<&Response>, host: &mut Host) {
         let is_done = match response.map(|response| &response.result) {
             Some(Ok(_)) => true,
@@ -156,8 +156,8 @@ impl PodWorker {
         }
     }
 
-    /// Asks for the end of a pod that has been stopped and whose last status is stored.
-    /// Models status_manager.go canBeDeleted.
+    /// Deletes a pod that is marked for deletion, once it has stopped and its final status is
+    /// stored. Models status_manager.go canBeDeleted.
     pub fn settle_report(&mut self, host: &mut Host, out: &mut Out) {
         let is_told = !self.report.is_owed && !self.report.is_sending;
         let is_wanted = self.pod.meta().is_deleting() && !self.is_static && !self.is_gone;
@@ -175,8 +175,7 @@ impl PodWorker {
         host.client.call(out, Call::Delete { resource, key, options }, Token::Delete(self.uid()));
     }
 
-    /// The object changed: if its status is not what was told, that has to be told again.
-    /// Models needsReconcile.
+    /// Marks the status for resending if the API's copy differs from it. Models needsReconcile.
     pub(super) fn reconcile(&mut self, host: &mut Host) {
         if self.report.is_sending || self.report.is_owed {
             return;
@@ -191,7 +190,7 @@ impl PodWorker {
         }
     }
 
-    /// The object whose status is told.
+    /// Returns the object that carries the status: the mirror pod for a static pod.
     pub(super) fn target(&self) -> Option<&Typed<Pod>> {
         if self.is_static { self.mirror.as_ref() } else { Some(&self.pod) }
     }

@@ -1,8 +1,8 @@
-//! Pods that are to have other resources while they run.
+//! In-place pod resize.
 //!
 //! Models pkg/kubelet/allocation/allocation_manager.go, and computePodResizeAction of
-//! kuberuntime_manager.go. Invariant: the pod of a worker has the resources that the node has
-//! granted; what is wanted beyond that is kept here until there is room.
+//! kuberuntime_manager.go. Invariant: a worker's pod has the allocated resources; the desired
+//! resources are kept here until they fit on the node.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -19,19 +19,19 @@ use orrery_api::types::{Container, Pod, PodCondition, PodSpec, ResourceRequireme
 use orrery_api::{List, Str, Timestamp, Typed, Value};
 use orrery_sim::{SharedSort, Time};
 
-/// What the status says while a wish waits.
+/// The condition type while a resize waits for allocation.
 const PENDING: &str = "PodResizePending";
-/// What the status says while containers get what was granted.
+/// The condition type while allocated resources are being applied.
 const IN_PROGRESS: &str = "PodResizeInProgress";
 
-/// How far a pod is on its way to other resources.
+/// The progress of a pod's resize.
 #[derive(Clone, Default, Debug)]
 pub struct Resizing {
-    /// The spec with the resources that are wanted, while the node has not granted them.
+    /// The spec with the desired resources, until they are allocated.
     pub wanted: Option<Arc<PodSpec>>,
-    /// The spec with the resources that containers have, until they have those that were granted.
+    /// The spec with the containers' actual resources, until the allocated ones are applied.
     actual: Option<Arc<PodSpec>>,
-    /// What the status says of it.
+    /// The resize conditions for the pod's status.
     pub conditions: Vec<PodCondition>,
 }
 
@@ -58,7 +58,8 @@ impl Resizing {
 }
 
 impl PodWorker {
-    /// The pod as it has become, with the resources it had: others have to be granted first.
+    /// Returns the updated pod with its previously allocated resources, and stores any change to
+    /// them as desired.
     pub(super) fn hold_resources(&mut self, pod: Typed<Pod>) -> Typed<Pod> {
         let is_known = pod.meta().generation == self.pod.meta().generation;
         if is_known && self.resizing.wanted.is_none() {
@@ -74,7 +75,7 @@ impl PodWorker {
         pod.with(|pod| pod.spec = held.into())
     }
 
-    /// Whose wish comes first when several wait. Models sortPendingResizes.
+    /// Returns the sort key among pending resizes. Models sortPendingResizes.
     pub(super) fn resize_order(&self) -> impl Ord + use<> {
         let spec = &self.pod.spec;
         let wanted = self.resizing.wanted.as_deref().unwrap_or(spec);
@@ -84,7 +85,7 @@ impl PodWorker {
         (grows, Reverse(spec.priority), QosClass::of(spec), since.is_none(), since)
     }
 
-    /// The node grants the resources that are wanted.
+    /// Allocates the desired resources and requests a sync.
     pub(super) fn grant_resources(&mut self, host: &mut Host, out: &mut Out) {
         let Some(wanted) = self.resizing.wanted.take() else { return };
         let now = out.now();
@@ -100,7 +101,7 @@ impl PodWorker {
         self.on_wake(host, out);
     }
 
-    /// The node has no room for the resources that are wanted, for now.
+    /// Marks the resize as deferred because it does not fit on the node.
     pub(super) fn defer_resources(&mut self, (_, why): Refusal, host: &mut Host, out: &mut Out) {
         let Some(wanted) = self.resizing.wanted.clone() else { return };
         let generation = self.pod.meta().generation;
@@ -118,10 +119,11 @@ impl PodWorker {
         self.update_status(host, out);
     }
 
-    /// Gives containers what was granted, and names those that have to be started anew for it.
+    /// Applies the allocated resources, and returns the indices of the containers that must
+    /// restart.
     pub(super) fn resize_containers(&mut self, host: &Host) -> Vec<usize> {
         let Some(actual) = self.resizing.actual.take() else { return Vec::new() };
-        // The status is to say that it is done.
+        // Another sync must report the completion.
         self.pass.is_wanted = true;
         let spec = self.pod.spec.clone();
         let runtime = host.runtime.pod(self.uid());
@@ -141,7 +143,7 @@ impl PodWorker {
         outdated
     }
 
-    /// Notes that all containers have what was granted, if they have since the last pass.
+    /// Completes a resize whose resources an earlier sync has applied.
     pub(super) fn finish_resize(&mut self, host: &mut Host, out: &mut Out) {
         if self.resizing.actual.is_some() {
             return;
@@ -153,7 +155,6 @@ impl PodWorker {
         host.normal(out, &self.reference(), "ResizeCompleted", text);
     }
 
-    /// Whether it waits for resources.
     pub(super) fn waits_for_resources(&self) -> bool {
         self.resizing.wanted.is_some()
             && self.is_active()
@@ -162,8 +163,7 @@ impl PodWorker {
 }
 
 impl Kubelet {
-    /// Grants the resources that pods wait for, as far as there is room. Models
-    /// retryPendingResizes.
+    /// Allocates the pending resizes that fit and defers the rest. Models retryPendingResizes.
     pub(super) fn grant_resizes(&mut self, out: &mut Out) {
         let mut waiting = Vec::new();
         for uid in std::mem::take(&mut self.resizing) {
@@ -182,7 +182,7 @@ impl Kubelet {
         }
     }
 
-    /// Why the node has no room for what a pod wants beside all others.
+    /// Returns the rejection if a pod's desired resources do not fit alongside the other pods.
     fn refusal_to_resize(&self, uid: Uid) -> Option<Refusal> {
         let node = self.agent.node()?;
         let wanted = self.workers.get(&uid)?.resizing.wanted.clone()?;
@@ -193,7 +193,7 @@ impl Kubelet {
     }
 }
 
-/// Whether a container has to be started anew to get what it is to have.
+/// Returns whether the container's `resizePolicy` requires a restart for the changed resources.
 fn needs_restart(container: &Container, before: &ResourceRequirements) -> bool {
     let now = &container.resources;
     let differs = |name: &str| {
@@ -206,7 +206,8 @@ fn needs_restart(container: &Container, before: &ResourceRequirements) -> bool {
         .any(|policy| policy.restart_policy == "RestartContainer" && differs(&policy.resource_name))
 }
 
-/// `spec` with the resources of `old`, for the pod and for each container that `old` knows.
+/// Returns `spec` with the pod-level and container resources of `old`. New containers keep their
+/// own.
 fn with_resources_of(spec: &PodSpec, old: &PodSpec) -> PodSpec {
     let held = |new: &[Container], old: &[Container]| -> List<Container> {
         let hold = |container: &Container| {
@@ -230,7 +231,7 @@ fn with_resources_of(spec: &PodSpec, old: &PodSpec) -> PodSpec {
     all
 }
 
-/// What events say of the resources of all containers. Models events/resize.go.
+/// Formats the resources of all containers for resize events. Models events/resize.go.
 fn summary(spec: &PodSpec, generation: i64, error: &str) -> String {
     let list = |containers: &[Container]| {
         let one = |container: &Container| {

@@ -1,20 +1,20 @@
-//! `/etc/resolv.conf` of a pod: whom its programs ask for names.
+//! Pod DNS configuration: generates a pod's `/etc/resolv.conf`.
 //!
-//! Models pkg/kubelet/network/dns/dns.go GetPodDNS. Invariant: it follows from the pod alone, as
-//! all nodes have the same file of their own.
+//! Models pkg/kubelet/network/dns/dns.go GetPodDNS. Invariant: the result depends only on the pod,
+//! since all nodes have the same resolv.conf.
 
 use orrery_api::types::Pod;
 use orrery_api::{Typed, Value};
 
-/// What the file of a node says: its search list, its server and its options.
+/// The node's search list, nameserver and options.
 const NODE: [&str; 3] = ["lan", "192.168.1.1", "edns0 trust-ad"];
-/// Where CoreDNS is.
+/// The ClusterIP of CoreDNS.
 const CLUSTER_DNS: &str = "10.96.0.10";
-/// How many servers and domains a C library takes.
+/// The C library's limits on nameservers and search domains.
 const SERVERS_MAX: usize = 3;
 const DOMAINS_MAX: usize = 32;
 
-/// What the file of a pod says.
+/// Returns the contents of a pod's resolv.conf.
 pub fn resolv_conf(pod: &Typed<Pod>) -> String {
     let namespace = pod.meta().namespace.as_str();
     let other = |name| pod.spec.other(name).unwrap_or(Value::null());
@@ -66,7 +66,7 @@ mod tests {
     use orrery_api::{Object, Resource};
     use orrery_testkit::document;
 
-    /// Pairs of a pod's settings and its file, as recorded on a real node.
+    /// Compares with the files recorded on a real node for the same pod settings.
     #[test]
     fn files_are_as_recorded() {
         let check = |spec: &str, expected: &str| {

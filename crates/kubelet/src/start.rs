@@ -1,7 +1,7 @@
-//! Starting a container: its back-off, its image, then making and starting it.
+//! Container start: checks the back-off, ensures the image, then creates and starts the container.
 //!
-//! Models pkg/kubelet/kuberuntime/kuberuntime_container.go startContainer,
-//! kuberuntime_manager.go doBackOff and pkg/kubelet/images/image_manager.go EnsureImageExists.
+//! Models pkg/kubelet/kuberuntime/kuberuntime_container.go startContainer, kuberuntime_manager.go
+//! doBackOff and pkg/kubelet/images/image_manager.go EnsureImageExists.
 
 use std::sync::Arc;
 
@@ -21,17 +21,17 @@ use orrery_programs::Input;
 use orrery_sim::Duration;
 use orrery_workload::{self as workload, Program};
 
-/// How long to wait to hear of what pods refer to.
+/// The interval for polling whether referenced objects have been fetched.
 pub(super) const HEAR: Duration = Duration::from_millis(50);
-/// After how long the probes of a process tell that it has ended.
+/// The time until probes detect that an external process has exited.
 const PROBED: Duration = Duration::from_secs(4);
 
 impl PodWorker {
-    /// Begins to start a container, unless there is a reason not to.
+    /// Begins to start a container, unless it is in back-off.
     pub(super) fn begin_start(&mut self, at: usize, host: &mut Host, out: &mut Out) {
         if self.is_process {
-            // Its process lives elsewhere: what runs there cannot be started twice, and what
-            // somebody has stopped there cannot be started at all.
+            // An external process that is already running is adopted, and one that a user stopped
+            // cannot be started.
             let name = self.process();
             if host.runtime.processes.runs(&name) {
                 self.ensure_image(at, host, out);
@@ -45,7 +45,7 @@ impl PodWorker {
         }
     }
 
-    /// It is this pod's turn to pull.
+    /// Begins the pull of a pod that has reached the front of the queue.
     pub(super) fn begin_pull(&mut self, pulling: Box<Pulling>, host: &mut Host, out: &mut Out) {
         let costs = &host.config.costs;
         let latency = costs.registry_latency + host.rng.up_to(costs.registry_jitter);
@@ -121,12 +121,12 @@ impl PodWorker {
         };
         if let Some(program) = known {
             host.runtime.start(self.uid(), &container.name, program.into(), out.now());
-            // Who looks into one container of a pod sees all of them.
+            // Once one container of a pod is interpreted, all of them are.
             if host.runtime.pod(self.uid()).is_some_and(|pod| pod.inside().is_some()) {
                 self.enter(host);
             }
         } else {
-            // It may ask the others for something.
+            // The program may connect to the pod's other containers.
             self.enter(host);
             let scene = self.scene(at, host, out.now());
             let words = workload::words(container, &scene.env);
@@ -161,7 +161,7 @@ impl PodWorker {
         }
     }
 
-    /// The name of the process that a static pod stands for.
+    /// Returns the name of a static pod's external process.
     pub(super) fn process(&self) -> Str {
         let name = self.pod.meta().name.as_str();
         name.strip_suffix(&*format!("-{}", self.about.node)).unwrap_or(name).into()
@@ -171,8 +171,8 @@ impl PodWorker {
     fn must_back_off(&mut self, at: usize, host: &mut Host, out: &mut Out) -> bool {
         let name = self.about.containers[at].clone();
         let (now, began) = (out.now(), self.pass.began);
-        // A run that this pass has ended is not known to have ended yet: a container that a probe
-        // has given up may be started again at once more than once.
+        // This sync does not yet see the exits that it caused, so a container killed by a probe can
+        // restart without back-off more than once.
         let runs = host.runtime.pod(self.uid()).map_or(&[][..], |runtime| runtime.containers());
         let ended = runs.iter().rev().filter(|run| run.name == name && !run.is_removed);
         let mut known = ended.filter_map(|run| run.exited()).filter(|ending| ending.at <= began);
@@ -187,7 +187,7 @@ impl PodWorker {
         host.warning(out, &self.container_reference(at), "BackOff", message);
         let wait = go_duration(wait);
         let message = format!("back-off {wait} restarting failed container={name} pod={full}");
-        // The probes of a process tell that it is gone: that asks for another pass.
+        // The failing probes of an exited external process trigger another sync.
         let is_told = self.is_process && self.memory[at].waiting.is_none();
         let again = if is_told { until.min(now + PROBED) } else { until };
         self.note_waiting(at, "CrashLoopBackOff", message.into(), Retry::At(again), out);
@@ -252,7 +252,8 @@ impl PodWorker {
         }
     }
 
-    /// Makes a container, if all is there that it is made from. Models generateContainerConfig.
+    /// Begins to create a container once its referenced objects are available. Models
+    /// generateContainerConfig.
     pub(super) fn begin_create(
         &mut self,
         at: usize,
@@ -269,7 +270,7 @@ impl PodWorker {
         };
         let is_heard = !needs_services || host.objects.services().is_some();
         let Ok(missing) = missing.and_then(|it| if is_heard { Ok(it) } else { Err(Unsure) }) else {
-            // A container that was added later may refer to more than the pod did before.
+            // An ephemeral container may reference objects that the pod did not before.
             let refers = given::references(&self.pod);
             let new: Vec<_> = refers.into_iter().filter(|it| !self.refers.contains(it)).collect();
             host.follow(&new, out);
@@ -288,7 +289,7 @@ impl PodWorker {
         }
     }
 
-    /// The image is not to be had.
+    /// Reports that the image is unavailable and marks the container as waiting.
     fn fail(
         &mut self,
         at: usize,
@@ -302,7 +303,8 @@ impl PodWorker {
         self.note_waiting(at, reason, message, Retry::Later, out);
     }
 
-    /// A container was not started. What comes after an init container does not start either.
+    /// Records why a container did not start. If it is an init container, the rest of the sync is
+    /// dropped.
     pub(super) fn note_waiting(
         &mut self,
         at: usize,

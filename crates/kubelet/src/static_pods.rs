@@ -1,4 +1,4 @@
-//! Pods from manifests on the machine, and the objects that stand for them in the API.
+//! Static pods: builds them from manifests on the machine, and builds their mirror pods.
 //!
 //! Models pkg/kubelet/config (common.go applyDefaults) and pkg/kubelet/pod/mirror_client.go.
 
@@ -12,15 +12,15 @@ const MIRROR: &str = "kubernetes.io/config.mirror";
 const SEEN: &str = "kubernetes.io/config.seen";
 const SOURCE: &str = "kubernetes.io/config.source";
 
-/// The code of a process that was killed.
+/// The exit code after SIGKILL.
 pub const KILLED: i32 = 137;
 
-/// What a process of the control plane does in its container.
+/// Returns the container behavior of a control plane process.
 pub fn program(name: &str) -> Program {
     let program = Program::process();
     let ends_after = |secs| Some((Duration::from_secs(secs), 0));
     let on_term = match name {
-        // Watches keep an API server from ending until it is killed, and etcd waits for them.
+        // Open watches keep the apiserver alive until SIGKILL, and delay etcd's shutdown.
         "kube-apiserver" => None,
         "etcd" => ends_after(28),
         "kube-controller-manager" => ends_after(12),
@@ -29,7 +29,7 @@ pub fn program(name: &str) -> Program {
     Program { on_term, ..program }
 }
 
-/// The pod that a manifest makes on a node, seen at `now`.
+/// Builds the static pod for a manifest that `node` first sees at `now`.
 pub fn from_manifest(manifest: &Typed<Pod>, node: &Str, now: Time) -> Typed<Pod> {
     let hash = hash(manifest, node);
     let pod = manifest.with_meta(|meta| {
@@ -37,7 +37,7 @@ pub fn from_manifest(manifest: &Typed<Pod>, node: &Str, now: Time) -> Typed<Pod>
         if meta.namespace.is_empty() {
             meta.namespace = Str::new_static("default");
         }
-        // Its hash is its identity as well.
+        // The UID is derived from the hash.
         meta.uid = Uid::of(&hash);
         meta.annotations = meta
             .annotations
@@ -48,7 +48,7 @@ pub fn from_manifest(manifest: &Typed<Pod>, node: &Str, now: Time) -> Typed<Pod>
     pod.with(|pod| {
         let mut spec = (*pod.spec).clone();
         spec.node_name = node.clone();
-        // Nothing the node is tainted with drives it away.
+        // No NoExecute taint evicts a static pod.
         let tolerates_all = Toleration {
             operator: Str::new_static("Exists"),
             effect: Str::new_static("NoExecute"),
@@ -59,7 +59,7 @@ pub fn from_manifest(manifest: &Typed<Pod>, node: &Str, now: Time) -> Typed<Pod>
     })
 }
 
-/// The object that stands for a static pod. Models CreateMirrorPod.
+/// Builds the mirror pod of a static pod. Models CreateMirrorPod.
 pub fn mirror(pod: &Typed<Pod>, node: &Str, node_uid: Uid) -> Object {
     let owner = OwnerReference {
         api_version: Str::new_static("v1"),
@@ -77,12 +77,12 @@ pub fn mirror(pod: &Typed<Pod>, node: &Str, node_uid: Uid) -> Object {
     })
 }
 
-/// Whether an object stands for a static pod of some kubelet.
+/// Returns whether an object is a mirror pod.
 pub fn is_mirror(meta: &ObjectMeta) -> bool {
     meta.annotation(MIRROR).is_some()
 }
 
-/// Whether a mirror stands for this static pod as it is now. Models IsMirrorPodOf.
+/// Returns whether `mirror` matches the current version of the static pod. Models IsMirrorPodOf.
 pub fn is_mirror_of(mirror: &ObjectMeta, pod: &ObjectMeta) -> bool {
     mirror.annotation(MIRROR) == pod.annotation(HASH)
 }

@@ -1,9 +1,9 @@
-//! The status of a pod: what the API is told of it.
+//! Pod status generation: container statuses, phase and conditions.
 //!
 //! Models pkg/kubelet/kubelet_pods.go (generateAPIPodStatus, getPhase,
 //! convertToAPIContainerStatuses), pkg/kubelet/status/generate.go and status_manager.go.
 //!
-//! Invariant: pure; the same spec, runtime and memory give the same status.
+//! Invariant: pure; the same spec, runtime and worker state give the same status.
 
 use super::actions;
 use super::container::{Memory, first_ephemeral, is_sidecar};
@@ -20,55 +20,52 @@ use orrery_api::types::{
 use orrery_api::{List, Str, Timestamp, quote};
 use orrery_sim::{SharedSort, Time};
 
-/// The conditions that are the kubelet's. Models pkg/kubelet/types PodConditionByKubelet.
+/// The conditions that the kubelet owns. Models pkg/kubelet/types PodConditionByKubelet.
 const OWN: [&str; 5] =
     ["PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled"];
 
-/// Why a container does not run that was taken away, for all to be started anew.
+/// The reason of a container that was removed by a RestartAllContainers rule.
 pub const RESTARTING_ALL: &str = "RestartingAllContainers";
-/// The same in more words.
+/// The message for `RESTARTING_ALL`.
 const REMOVED: &str = "The container is removed because RestartAllContainers in place";
 
-/// The condition of pods whose containers may all be started anew together.
+/// The condition type of pods that have a RestartAllContainers rule.
 const ALL_RESTARTING: &str = "AllContainersRestarting";
 
-/// What a status has beside that is not the kubelet's.
+/// Other status fields that the kubelet does not own.
 const FOREIGN: [&str; 3] = [
     "extendedResourceClaimStatus",
     "nodeAllocatableResourceClaimStatuses",
     "resourceClaimStatuses",
 ];
 
-/// What a status is made of.
+/// The inputs that a pod status is generated from.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
-    /// The pod's metadata.
     pub meta: &'a ObjectMeta,
-    /// The pod as the API has it, or the manifest of a static one.
+    /// The pod from the API, or a static pod's manifest.
     pub pod: &'a Pod,
-    /// What there is of it on the machine.
+    /// The pod's state in the runtime.
     pub runtime: Option<&'a PodRuntime>,
-    /// What its worker remembers of each container, init containers first.
+    /// The worker's state for each container, init containers first.
     pub memory: &'a [Memory],
-    /// Its status before.
+    /// The previous status.
     pub old: &'a PodStatus,
-    /// Its own address, while it has one.
+    /// The sandbox's IP address, if it has one.
     pub address: Option<&'a Str>,
-    /// The machine's address.
     pub host_ips: &'a List<HostIp>,
-    /// Whether its containers will not be started again whatever its restart policy says.
+    /// True if no container will restart, regardless of the restart policy.
     pub is_ending: bool,
-    /// Whether it comes from a manifest on the machine.
     pub is_static: bool,
-    /// Why it has failed as a whole, if it has.
+    /// The reason and message of a pod-level failure, such as an eviction.
     pub failure: Option<&'a (&'static str, Str)>,
-    /// What is said of the resources it is to have.
+    /// The resize conditions.
     pub resizing: &'a [PodCondition],
-    /// What is said of its resources as a whole.
+    /// The pod-level resource fields.
     pub amounts: &'a Rest,
 }
 
-/// The status of a pod at `now`. Models generateAPIPodStatus.
+/// Generates a pod's status at `now`. Models generateAPIPodStatus.
 pub fn generate(view: View<'_>, now: Time) -> PodStatus {
     let spec = &*view.pod.spec;
     let mut status = PodStatus { rest: view.amounts.clone(), ..view.old.clone() };
@@ -88,7 +85,7 @@ pub fn generate(view: View<'_>, now: Time) -> PodStatus {
     if let Some((reason, message)) = view.failure {
         (phase, status.reason, status.message) = ("Failed", (*reason).into(), message.clone());
     } else if is_terminal(&view.old.phase) {
-        // There is no way back from the end.
+        // A terminal phase never changes.
         phase = if view.old.phase == "Failed" { "Failed" } else { "Succeeded" };
     } else if phase != view.old.phase {
         (status.reason, status.message) = (Str::default(), Str::default());
@@ -107,7 +104,7 @@ pub fn generate(view: View<'_>, now: Time) -> PodStatus {
     status
 }
 
-/// The status of a pod that a kubelet does not take. Models kubelet.go rejectPod.
+/// Returns the status of a pod that failed admission. Models kubelet.go rejectPod.
 pub fn rejected(
     meta: &ObjectMeta,
     old: &PodStatus,
@@ -124,7 +121,7 @@ pub fn rejected(
     }
 }
 
-/// The last status of a pod that has been stopped. Models status_manager.go TerminatePod.
+/// Returns the final status of a stopped pod. Models status_manager.go TerminatePod.
 pub fn terminated(status: &PodStatus, spec: &PodSpec, is_static: bool) -> PodStatus {
     let lost = |status: &ContainerStatus| {
         let mut status = status.clone();
@@ -153,8 +150,8 @@ pub fn terminated(status: &PodStatus, spec: &PodSpec, is_static: bool) -> PodSta
     status
 }
 
-/// What the API should hold: the kubelet's status, with what is not the kubelet's as `api` has it.
-/// Models status_manager.go mergePodStatus.
+/// Merges the kubelet's status with the fields and conditions in `api` that others own. Models
+/// status_manager.go mergePodStatus.
 pub fn merge(api: &PodStatus, own: &PodStatus) -> PodStatus {
     let foreign = api.conditions.iter().filter(is_foreign);
     let ours = own.conditions.iter().filter(|condition| !is_foreign(condition));
@@ -173,13 +170,12 @@ pub fn merge(api: &PodStatus, own: &PodStatus) -> PodStatus {
     }
 }
 
-/// Whether a phase is one that a pod does not leave.
 pub fn is_terminal(phase: &str) -> bool {
     phase == "Succeeded" || phase == "Failed"
 }
 
-/// Models kubelet_pods.go convertToAPIContainerStatuses.
-/// The containers of one list, of which `first` is the number of the first.
+/// Returns the statuses of one container list, which begins at index `first`. Models
+/// kubelet_pods.go convertToAPIContainerStatuses.
 fn container_statuses(
     view: View<'_>,
     (first, containers): (usize, &[Container]),
@@ -190,7 +186,7 @@ fn container_statuses(
         container_status(view, container, first + at, old)
     };
     let mut statuses: Vec<_> = containers.iter().enumerate().map(status).collect();
-    // Only init containers keep their order.
+    // Init containers keep their spec order; the others are sorted by name.
     if first >= view.pod.spec.init_containers.len() {
         statuses.shared_sort_by(|a, b| a.name.cmp(&b.name));
     }
@@ -222,7 +218,7 @@ fn container_status(
     let is_running = latest.is_running();
     let prober = memory.prober.as_ref().filter(|prober| prober.container() == latest.id);
     if at >= first_ephemeral(&view.pod.spec) {
-        // What was added while the pod ran is not probed, and does not run again.
+        // Ephemeral containers are neither probed nor restarted.
         return status;
     }
     let started = is_running && prober.is_none_or(|prober| prober.is_started());
@@ -242,7 +238,7 @@ fn container_status(
     status
 }
 
-/// A container that the machine knows nothing of yet, or any longer.
+/// Returns the status of a container that has no instance in the runtime.
 fn never_run(
     view: View<'_>,
     spec: &Container,
@@ -283,7 +279,8 @@ fn never_run(
     }
 }
 
-/// How a run ended that another follows. Of one that was taken away nothing else is known.
+/// Returns the `lastState` for an earlier instance. A removed instance has only a fixed reason and
+/// exit code.
 fn last_state(container: &cri::Container) -> ContainerState {
     match container.is_removed {
         true => state_terminated(ContainerStateTerminated {
@@ -324,7 +321,6 @@ fn state(container: &cri::Container) -> ContainerState {
     }
 }
 
-/// A container that does not run yet.
 pub fn state_waiting(reason: &'static str, message: Str) -> ContainerState {
     let waiting = ContainerStateWaiting {
         reason: Str::new_static(reason),
@@ -334,18 +330,17 @@ pub fn state_waiting(reason: &'static str, message: Str) -> ContainerState {
     ContainerState { waiting: Some(waiting), ..ContainerState::default() }
 }
 
-/// A container that has ended.
 pub fn state_terminated(terminated: ContainerStateTerminated) -> ContainerState {
     ContainerState { terminated: Some(terminated), ..ContainerState::default() }
 }
 
-/// Whether a container runs or has run.
+/// Returns whether a container is running or has run.
 pub fn has_started(status: &ContainerStatus) -> bool {
     let (state, last) = (&status.state, &status.last_state);
     state.running.is_some() || state.terminated.is_some() || last.terminated.is_some()
 }
 
-/// What a condition says: whether it holds, why, and in more words.
+/// A condition's status, reason and message.
 struct Finding {
     holds: bool,
     reason: &'static str,
@@ -413,7 +408,7 @@ fn all_restarting(view: View<'_>, phase: &str) -> Finding {
     }
 }
 
-/// Whether a condition is not the kubelet's.
+/// Returns whether a component other than the kubelet owns the condition.
 fn is_foreign(condition: &&PodCondition) -> bool {
     let kind = condition.kind.as_str();
     !OWN.contains(&kind)
