@@ -1,7 +1,8 @@
-//! Stopping a pod: its containers, its sidecars after them, its sandbox, and the last status.
+//! Pod termination: stops the containers, then the sidecars, then the sandbox, and reports the
+//! final status.
 //!
-//! Models pkg/kubelet/kubelet.go SyncTerminatingPod and SyncTerminatedPod,
-//! kuberuntime_container.go killContainer and kuberuntime_termination_order.go.
+//! Models pkg/kubelet/kubelet.go SyncTerminatingPod and SyncTerminatedPod, kuberuntime_container.go
+//! killContainer and kuberuntime_termination_order.go.
 
 use super::container::{all, is_sidecar};
 use super::hooks::{Hooked, hook};
@@ -11,12 +12,11 @@ use super::worker::{PodWorker, Stage, Step, nth};
 use orrery_api::types::Container;
 use orrery_sim::{Duration, Time};
 
-/// What every container gets between SIGTERM and SIGKILL at least.
-/// Models minimumGracePeriodInSeconds.
+/// The minimum time between SIGTERM and SIGKILL. Models minimumGracePeriodInSeconds.
 const GRACE_MIN: Duration = Duration::from_secs(2);
 
 impl PodWorker {
-    /// Begins to stop the pod, or hurries when that has begun.
+    /// Begins to terminate the pod, or shortens the grace period if it is already terminating.
     pub(super) fn begin_stopping(&mut self, grace: Duration, host: &mut Host, out: &mut Out) {
         let deadline = out.now() + grace;
         match self.stage {
@@ -36,7 +36,7 @@ impl PodWorker {
         }
     }
 
-    /// Does the next thing there is to do for the pod to end.
+    /// Takes the next step of the pod's termination.
     pub(super) fn continue_stopping(&mut self, host: &mut Host, out: &mut Out) {
         let Some(runtime) = host.runtime.pod(self.uid()) else {
             return self.become_stopped(host, out);
@@ -50,8 +50,8 @@ impl PodWorker {
         }
     }
 
-    /// Tells a container to stop within `grace`; whether it has to be waited for.
-    /// Models killContainer.
+    /// Runs the preStop hook and signals a container to stop within `grace`. Returns whether it was
+    /// running and must be awaited. Models killContainer.
     pub(super) fn kill(
         &mut self,
         at: usize,
@@ -125,24 +125,24 @@ impl PodWorker {
         self.settle_report(host, out);
     }
 
-    /// Stops every container that does not wait for others.
+    /// Kills every container except the sidecars that must wait for the others.
     fn kill_all(&mut self, host: &mut Host, out: &mut Out) {
         let spec = self.pod.spec.clone();
         for (at, container) in all(&spec).enumerate() {
-            // A sidecar is stopped in its turn, unless it has been told to already.
+            // Sidecars are stopped in order later, unless they have been signaled already.
             if !is_sidecar(container) || self.memory[at].kill_at.is_some() {
                 self.kill_in_time(at, host, out);
             }
         }
     }
 
-    /// Once no app container runs, the sidecars go, the last to start first.
+    /// Kills the sidecars in reverse start order once no app container is running.
     fn kill_next_sidecar(&mut self, host: &mut Host, out: &mut Out) {
         let spec = self.pod.spec.clone();
         let Some(runtime) = host.runtime.pod(self.uid()) else { return };
         let running = |(_, container): &(usize, &Container)| runtime.is_running(&container.name);
         let last = all(&spec).enumerate().filter(running).last();
-        // Numbered after the init containers, an app container that runs is always the last.
+        // App containers are indexed after init containers, so a running one is always last.
         let in_turn = last
             .filter(|(at, container)| is_sidecar(container) && self.memory[*at].kill_at.is_none());
         let is_others = last.is_some_and(|(at, _)| at >= spec.init_containers.len());

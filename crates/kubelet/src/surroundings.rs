@@ -1,5 +1,4 @@
-//! What a program finds in its container: variables, files, volumes, the name and address of its
-//! pod, and as whom it runs.
+//! The container environment: variables, files, volume mounts, hostname, IP address and user.
 //!
 //! Models pkg/kubelet/kubelet_pods.go makeEnvironmentVariables, pkg/kubelet/envvars,
 //! pkg/kubelet/network/dns and pkg/volume (configmap, secret, downwardapi, projected, emptydir).
@@ -21,10 +20,10 @@ use orrery_programs::{Flavour, Place};
 use orrery_sim::Time;
 use orrery_workload::{self as workload, Disks, Scene, expanded};
 
-/// What every container has in `$PATH`.
+/// The default `$PATH`.
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// The name under which a pod finds itself.
+/// Returns the pod's FQDN, or its hostname if it has no subdomain.
 fn full_name(pod: &Typed<Pod>, hostname: &Str) -> Str {
     match pod.spec.subdomain.as_str() {
         "" => hostname.clone(),
@@ -35,8 +34,8 @@ fn full_name(pod: &Typed<Pod>, hostname: &Str) -> Str {
     }
 }
 
-/// What a program finds around it in the container of number `at`, which started at `started`. The
-/// volumes that it sees are there afterwards.
+/// Builds the process environment of container `at`, which started at `started`. Creates the
+/// volumes that it mounts in `disks`.
 pub fn scene(
     worker: &PodWorker,
     at: usize,
@@ -115,14 +114,15 @@ fn hostname(pod: &Typed<Pod>, config: &Config) -> Str {
     }
 }
 
-/// A setting of a container's rights, or else of its pod's.
+/// Returns a field of the container's `securityContext`, falling back to the pod's.
 fn security<'a>(pod: &'a Typed<Pod>, container: &'a Container, field: &str) -> &'a Value {
     let own = container.other("securityContext").map(|own| own.at(field));
     let pod = pod.spec.other("securityContext").map(|pod| pod.at(field));
     own.filter(|own| !own.is_null()).or(pod).unwrap_or(Value::null())
 }
 
-/// Why a container may not run as whom it would. Models security_context.go verifyRunAsNonRoot.
+/// Returns an error message if the container violates `runAsNonRoot`. Models security_context.go
+/// verifyRunAsNonRoot.
 pub fn refused_root(pod: &Typed<Pod>, container: &Container) -> Option<String> {
     if security(pod, container, "runAsNonRoot").as_bool() != Some(true) {
         return None;
@@ -138,7 +138,7 @@ pub fn refused_root(pod: &Typed<Pod>, container: &Container) -> Option<String> {
     Some(format!("{why} (pod: \"{name}_{namespace}({uid})\", container: {})", container.name))
 }
 
-/// A container and what its manifest may refer to.
+/// A container and everything that its spec can reference.
 #[derive(Clone, Copy)]
 struct Around<'a> {
     pod: &'a Typed<Pod>,
@@ -146,7 +146,7 @@ struct Around<'a> {
     given: &'a Given,
     address: &'a Str,
     config: &'a Config,
-    /// Where its volumes lie that outlive the pod.
+    /// The backing storage of the pod's persistent volumes.
     locations: &'a [Location],
     started: Time,
 }
@@ -173,7 +173,7 @@ impl Around<'_> {
         let mut groups: Vec<u32> = number(self.security("fsGroup")).into_iter().collect();
         groups.extend(self.security("supplementalGroups").items().iter().filter_map(number));
         if user == 0 && flavour == Flavour::Busybox {
-            // That is in the image's list of groups.
+            // The image's /etc/group makes root a member of this group.
             groups.push(10);
         }
         let has_terminal = self.container.other("tty").and_then(Value::as_bool) == Some(true);
@@ -204,13 +204,13 @@ impl Around<'_> {
         if !all.iter().any(|(name, _)| name == "HOME") {
             all.push(("HOME".into(), if is_root { "/root" } else { "/" }.into()));
         }
-        // Of several of one name the last counts.
+        // The last definition of a name wins.
         let counts = |at: &usize| !all[at + 1..].iter().any(|(name, _)| *name == all[*at].0);
         (0..all.len()).filter(counts).map(|at| all[at].clone()).collect()
     }
 
-    /// The variables of the Services there were when the container started. Models envvars.go
-    /// FromServices.
+    /// Returns the variables for the Services that existed when the container started. Models
+    /// envvars.go FromServices.
     fn services(&self) -> Vec<(Str, Str)> {
         let mut all: Vec<(Str, Str)> = Vec::new();
         let links = self.pod.spec.other("enableServiceLinks").and_then(Value::as_bool);
@@ -265,7 +265,7 @@ impl Around<'_> {
         Some(self.downward(from))
     }
 
-    /// A field of the pod or an amount of a container.
+    /// Resolves a downward API `fieldRef` or `resourceFieldRef`.
     fn downward(&self, source: &Value) -> Str {
         match source.at("resourceFieldRef") {
             Value::Null => self.field(source.at_path(&["fieldRef", "fieldPath"]).text()),
@@ -274,7 +274,7 @@ impl Around<'_> {
         .into()
     }
 
-    /// A field of the pod. Models pkg/fieldpath/fieldpath.go.
+    /// Resolves a `fieldRef` path. Models pkg/fieldpath/fieldpath.go.
     fn field(&self, path: &str) -> String {
         let meta = self.pod.meta();
         let all = |map: &orrery_api::StrMap| {
@@ -306,7 +306,7 @@ impl Around<'_> {
         }
     }
 
-    /// An amount that a container asks for or may use; what the node has where there is no limit.
+    /// Resolves a `resourceFieldRef`. A missing limit defaults to the node's capacity.
     fn resource(&self, source: &Value) -> String {
         let Some((kind, name)) = source.at("resource").text().split_once('.') else {
             return String::new();
@@ -322,7 +322,7 @@ impl Around<'_> {
         let divisor = Quantity::parse(source.at("divisor").text()).filter(|d| !d.is_zero());
         let divisor = divisor.map_or(1000, Quantity::milli_value).max(1);
         let Some(amount) = amount.map(Quantity::milli_value) else { return "0".to_owned() };
-        // Rounded up, as whole processors are counted.
+        // The result is rounded up, for example to whole CPUs.
         amount.saturating_add(divisor - 1).div_euclid(divisor).to_string()
     }
 

@@ -1,5 +1,4 @@
-//! Passes of a pod worker: look at the pod, decide what has to be done, do it one thing after
-//! another.
+//! SyncPod: observes a pod, computes the actions that it needs, and runs them one at a time.
 //!
 //! Models pkg/kubelet/kubelet.go SyncPod and pkg/kubelet/kuberuntime/kuberuntime_manager.go
 //! SyncPod.
@@ -16,23 +15,21 @@ use super::status;
 use super::worker::{PodWorker, Stage, Step, Task, grace};
 use orrery_sim::Duration;
 
-/// What the runtime says while its network plugin is missing.
+/// The runtime's status message while no CNI plugin is configured.
 pub const NETWORK_NOT_READY: &str = "container runtime network not ready: NetworkReady=false \
      reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized";
-/// How long to wait after a failure. Models pod_workers.go backOffPeriod.
+/// The retry delay after a failed sync. Models pod_workers.go backOffPeriod.
 const RETRY: Duration = Duration::from_secs(10);
-/// How long to wait for the network. Models backOffOnTransientErrorPeriod.
+/// The retry delay while the network is not ready. Models backOffOnTransientErrorPeriod.
 const RETRY_TRANSIENT: Duration = Duration::from_secs(1);
-/// How long to wait after volumes could not be set up, the first time and at most. Models
-/// exponentialbackoff.
+/// The initial and maximum retry delays after a failed mount. Models exponentialbackoff.
 const MOUNT_RETRY: Duration = Duration::from_millis(500);
 const MOUNT_RETRY_MAX: Duration = Duration::from_secs(122);
-/// No failure waits longer than until the pod would have been looked at anyway.
-/// Models syncFrequency.
+/// The periodic sync interval, which caps every retry delay. Models syncFrequency.
 const RESYNC: Duration = Duration::from_secs(60);
 
 impl PodWorker {
-    /// Looks at the pod and begins to do what has to be done.
+    /// Begins a sync: updates the status and queues the sync's tasks.
     pub(super) fn begin_pass(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
         self.pass = self.pass.next(now);
@@ -47,7 +44,7 @@ impl PodWorker {
             return;
         }
         if host.runtime.stopped_at.is_some() {
-            // Nothing can be started or ended.
+            // Without a runtime, no container can be started or stopped.
             self.pass.end(now, host.relist_after(now));
             self.sync_due = Some(now + host.jittered(RETRY));
             return;
@@ -67,7 +64,7 @@ impl PodWorker {
         self.run(host, out);
     }
 
-    /// What took time is done.
+    /// Completes the current step and continues with the next.
     pub(super) fn on_step_done(&mut self, host: &mut Host, out: &mut Out) {
         let Some(step) = self.step.take() else { return };
         match step {
@@ -78,7 +75,7 @@ impl PodWorker {
                 self.say(out, PodRecord::SandboxStopped);
                 self.on_change(host, out.now());
             }
-            // Its end is what it waits for, not a time.
+            // This step waits for the container's exit, not for a timer.
             Step::Kill(at) => self.step = Some(Step::Kill(at)),
             Step::Turn(pulling) => self.begin_pull(pulling, host, out),
             Step::Pull(pulling, pull) => self.on_pulled(*pulling, *pull, host, out),
@@ -94,8 +91,8 @@ impl PodWorker {
         }
     }
 
-    /// The volumes are set up, unless something is missing that they are made of: then that is
-    /// tried again, later each time. Models nestedpendingoperations.
+    /// Mounts the volumes, retrying with back-off if one of their sources is missing. Models
+    /// nestedpendingoperations.
     fn on_volumes(&mut self, host: &mut Host, out: &mut Out) {
         if !self.is_static {
             match self.find_volumes(host, out) {
@@ -123,7 +120,7 @@ impl PodWorker {
         }
     }
 
-    /// A volume could not be mounted: that is tried again, later each time.
+    /// Emits `FailedMount` and retries with exponential back-off.
     fn mount_again(&mut self, message: String, host: &mut Host, out: &mut Out) {
         host.warning(out, &self.reference(), "FailedMount", message);
         let wait = MOUNT_RETRY.saturating_mul(1 << self.mounts_failed.min(8));
@@ -132,7 +129,7 @@ impl PodWorker {
         self.take(Step::Volumes, wait.min(MOUNT_RETRY_MAX), out);
     }
 
-    /// A container has ended: a pass may have waited for that.
+    /// Resumes a sync or termination that was waiting for a container to exit.
     pub(super) fn on_ended(&mut self, host: &mut Host, out: &mut Out) {
         match (self.stage, &self.step) {
             (Stage::Stopping, _) => self.continue_stopping(host, out),
@@ -148,7 +145,7 @@ impl PodWorker {
         }
     }
 
-    /// Works on until something takes time or the pass is over.
+    /// Runs tasks until one takes time or the sync is complete.
     pub(super) fn run(&mut self, host: &mut Host, out: &mut Out) {
         while self.step.is_none() {
             let Some(task) = self.tasks.pop_front() else {
@@ -159,7 +156,7 @@ impl PodWorker {
         }
     }
 
-    /// Begins something that takes a while.
+    /// Begins a step that completes after `duration`.
     pub(super) fn take(&mut self, step: Step, takes: Duration, out: &Out) {
         self.step = Some(step);
         self.step_due = Some(out.now() + takes);
@@ -178,7 +175,7 @@ impl PodWorker {
         }
     }
 
-    /// Decides what has to be done.
+    /// Computes the pod actions and queues them as tasks.
     fn plan(&mut self, host: &mut Host, out: &mut Out) {
         self.probed_since.get_or_insert(out.now());
         let spec = self.pod.spec.clone();
@@ -202,7 +199,8 @@ impl PodWorker {
         self.tasks.extend(actions.start.iter().map(|at| Task::Start(*at)));
     }
 
-    /// Takes all containers away without any grace, for the next pass to begin with the first.
+    /// Removes all containers without a grace period, so that the next sync restarts them from the
+    /// first.
     fn reset(&mut self, host: &mut Host, out: &mut Out) {
         for at in (0..self.about.containers.len()).rev() {
             let runtime = host.runtime.pod(self.uid());
@@ -258,7 +256,7 @@ impl PodWorker {
         }
     }
 
-    /// Something failed; of several times to try again the first that is known counts.
+    /// Records a failure. The earliest explicit retry time wins.
     pub(super) fn note_failure(&mut self, retry: Retry) {
         self.pass.retry = Some(self.pass.retry.map_or(retry, |known| known.min(retry)));
     }
@@ -272,7 +270,7 @@ impl PodWorker {
                 Retry::At(at) => at.since(now).min(RESYNC),
                 Retry::Later => RETRY,
             };
-            // Upstream looks once a second what is due.
+            // Upstream checks its work queue once a second.
             let at = now + host.jittered(wait);
             host.relist_after(at)
         });

@@ -1,11 +1,11 @@
-//! Texts as Go prints them.
+//! Go-style formatting for kubelet messages, and duration helpers.
 
 use super::cri::digest_text;
 use orrery_api::Str;
 use orrery_sim::Duration;
 
-/// A duration as Go prints it: `812ms`, `1.25s`, `1m20s`, `5m0s`.
-/// Models time.Duration.String, to the microsecond.
+/// Formats a duration as Go does: `812ms`, `1.25s`, `1m20s`, `5m0s`. Models time.Duration.String,
+/// to the microsecond.
 pub fn go_duration(duration: Duration) -> String {
     let micros = duration.as_micros() as u64;
     let fraction = |value: u64, unit: u64| {
@@ -31,8 +31,7 @@ pub fn go_duration(duration: Duration) -> String {
     }
 }
 
-/// What the kubelet says of a program that could not be run in a container; `seed` makes the
-/// number by which the runtime calls it.
+/// Formats the runtime's error for a failed exec. `seed` determines the exec ID.
 pub fn exec_error(why: &str, seed: u64) -> String {
     let digest = digest_text(seed);
     let id = digest.trim_start_matches("sha256:");
@@ -42,19 +41,18 @@ pub fn exec_error(why: &str, seed: u64) -> String {
     )
 }
 
-/// A list of texts as Go's `%v` prints it: `[a b]`.
+/// Formats strings as Go's `%v` does: `[a b]`.
 pub fn go_list(items: &[Str]) -> String {
     format!("[{}]", items.join(" "))
 }
 
-/// A number of seconds that a person wrote. Below zero is zero, and a century is as good as for
-/// ever.
+/// Converts user-supplied seconds, clamped to between zero and a century.
 pub fn seconds(number: i64) -> Duration {
     const CENTURY: i64 = 100 * 365 * 24 * 3600;
     Duration::from_secs(number.clamp(0, CENTURY) as u64)
 }
 
-/// `duration` in whole milliseconds, as Truncate leaves it.
+/// Truncates `duration` to milliseconds, like Go's Truncate.
 pub fn whole_millis(duration: Duration) -> Duration {
     Duration::from_millis(duration.as_millis() as u64)
 }

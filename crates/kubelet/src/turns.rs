@@ -1,8 +1,7 @@
-//! Containers that start and end, for whoever plays more of a program than this crate knows.
+//! Container start and exit events, for code that simulates a program beyond what this crate does.
 //!
-//! Models no part of the kubelet. What is in a container is known here as far as it prints,
-//! listens and ends; that it also is a client of the API, and what it does as one, is known
-//! elsewhere.
+//! Models no part of the kubelet. This crate simulates a container's output, ports and exit; its
+//! behavior as an API client is simulated elsewhere.
 
 use super::Kubelet;
 use super::cri::Runtime;
@@ -10,17 +9,17 @@ use orrery_api::types::Uid;
 use orrery_api::{Object, Str};
 use orrery_sim::{RecordId, Time};
 
-/// A container has started or ended.
+/// The start or exit of a container.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Turn<P> {
-    /// It has started in this pod, as this record says.
+    /// A container started: its pod, its name and the trace record of the start.
     Begun(P, Str, RecordId),
-    /// It has ended.
+    /// A container exited: its pod's UID and its name.
     Ended(Uid, Str),
 }
 
 impl Runtime {
-    /// All containers of a pod that run are about to end.
+    /// Queues an exit event for every running container of a pod.
     pub fn note_end(&mut self, pod: Uid) {
         let all = self.pod(pod).into_iter().flat_map(|pod| pod.containers());
         let running = all.filter(|container| container.is_running());
@@ -30,7 +29,7 @@ impl Runtime {
 }
 
 impl Kubelet {
-    /// A program in a container prints a line.
+    /// Appends a line to a container's log.
     pub fn print(&mut self, pod: Uid, container: &str, line: &str, now: Time) {
         self.enter(pod);
         self.host.runtime.within(pod, now, |inside, disks| {
@@ -40,7 +39,7 @@ impl Kubelet {
         });
     }
 
-    /// Which containers have started and ended since this was last taken.
+    /// Takes the container events queued since the last call.
     pub fn take_turns(&mut self) -> Vec<Turn<Object>> {
         let turns = std::mem::take(&mut self.host.runtime.turns);
         let whole = |turn| match turn {

@@ -1,11 +1,10 @@
-//! One pod on the node, from the moment the kubelet hears of it until nothing is left of it.
+//! The pod worker: manages one pod from the time the kubelet sees it until it is fully removed.
 //!
-//! Models pkg/kubelet/pod_workers.go: a worker does one thing at a time (a *pass*: look, decide,
-//! act), and what happens meanwhile makes it pass again afterwards. The parts of its work are in
-//! sibling files: `sync` (passes), `start` and `stop` (containers), `report` (its status).
+//! Models pkg/kubelet/pod_workers.go: a worker runs one *sync* at a time (observe, decide, act),
+//! and changes that arrive during a sync trigger another. Its methods are spread over sibling
+//! modules: `sync`, `start` and `stop` (containers), and `status_manager`.
 //!
-//! Invariant: a worker has at most one timer that will do something, set to the earliest of what
-//! it waits for.
+//! Invariant: a worker has at most one effective timer, set to its earliest deadline.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -32,38 +31,36 @@ use orrery_dns::Resolver;
 use orrery_sim::{Causes, Duration, Time};
 use orrery_workload::Program;
 
-/// One pod on the node.
+/// The state of one pod on the node.
 #[derive(Clone, Debug)]
 pub struct PodWorker {
-    /// Which pod it is.
+    /// The pod's identity, shared with its trace records.
     pub about: Arc<About>,
-    /// The pod as the API has it, or the manifest of a static one.
+    /// The pod from the API, or a static pod's manifest.
     pub pod: Typed<Pod>,
-    /// The object that stands for a static pod in the API.
+    /// A static pod's mirror pod.
     pub mirror: Option<Typed<Pod>>,
-    /// Whether it comes from a manifest on the machine.
     pub is_static: bool,
-    /// Whether what runs in its container is a process that lives elsewhere.
+    /// True if the container stands for a process that is simulated outside the runtime.
     pub is_process: bool,
-    /// How far it is.
     pub stage: Stage,
-    /// What the API has been told, and what it is still to be told.
+    /// The latest status and the progress of sending it.
     pub report: Report,
-    /// Whether its object is gone from the API.
+    /// True if the pod was removed from the API or the manifest directory.
     pub is_gone: bool,
-    /// The config maps and secrets it refers to.
+    /// The referenced ConfigMaps and Secrets.
     pub refers: Vec<given::Reference>,
-    /// Where its volumes lie that outlive it.
+    /// The backing storage of the pod's persistent volumes.
     pub(super) locations: Arc<[Location]>,
-    /// The disks that have to be attached for it.
+    /// The unique names of the CSI volumes that must be attached.
     pub(super) disks: Vec<Str>,
-    /// Since when its volumes are looked for.
+    /// The start of the current attempt to resolve the volumes.
     pub(super) searching: Option<Time>,
-    /// Those that its volumes are made of, as they were when those were written.
+    /// The ConfigMaps and Secrets as of the last write to the volumes.
     pub(super) mounted: Option<Arc<[Object]>>,
-    /// When they are written again.
+    /// The time of the next volume refresh.
     pub(super) refresh_due: Option<Time>,
-    /// How often its volumes could not be set up.
+    /// The number of failed mount attempts.
     pub(super) mounts_failed: u32,
     pub(super) memory: Vec<Memory>,
     pub(super) tasks: VecDeque<Task>,
@@ -71,39 +68,39 @@ pub struct PodWorker {
     pub(super) step_due: Option<Time>,
     pub(super) sync_due: Option<Time>,
     pub(super) pass: Pass,
-    /// When it is measured how much it has written.
+    /// The time of the next storage usage check.
     pub(super) storage_due: Option<Time>,
-    /// Why the kubelet ends the pod though others want it, if it does.
+    /// The `DisruptionTarget` condition, if the kubelet evicted the pod under node pressure.
     pub(super) disruption: Option<PodCondition>,
-    /// Since when its probes are counted.
+    /// The time from which probe periods are counted.
     pub(super) probed_since: Option<Time>,
     pub(super) has_volumes: bool,
     pub(super) failure: Option<(&'static str, Str)>,
     pub(super) stop_by: Time,
     pub(super) resizing: Resizing,
-    /// What its status says of its resources as a whole.
+    /// The pod-level resource fields of the status.
     pub(super) amounts: Rest,
     deadline: Option<Time>,
     pub(super) is_sick: bool,
-    /// Whether the kubelet has not looked at it since it started.
+    /// True until this kubelet's first sync of the pod.
     pub(super) is_new: bool,
     armed: Option<Time>,
-    /// Whom its programs ask for names, once one has.
+    /// The DNS resolver configuration, parsed on first use.
     pub(super) resolver: OnceLock<Arc<Resolver>>,
 }
 
-/// How far a worker is. Models pod_workers.go PodWorkerState.
+/// The lifecycle stage of a worker. Models pod_workers.go PodWorkerState.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stage {
-    /// Its containers are to run. Models SyncPod.
+    /// The containers should run. Models SyncPod.
     Running,
-    /// Its containers are to stop. Models TerminatingPod.
+    /// The containers are being stopped. Models TerminatingPod.
     Stopping,
-    /// Nothing of it runs. Models TerminatedPod.
+    /// Nothing is running. Models TerminatedPod.
     Stopped,
 }
 
-/// What a pass has still to do.
+/// A queued action of the current sync.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Task {
     Volumes,
@@ -114,26 +111,26 @@ pub(super) enum Task {
     Start(usize),
 }
 
-/// What a worker is doing, which takes time.
+/// The operation that a worker is waiting for.
 #[derive(Clone, Debug)]
 pub(super) enum Step {
     Volumes,
     Sandbox,
     StopSandbox,
-    /// Waiting for a container to end that has been told to.
+    /// Waiting for a signaled container to exit.
     Kill(usize),
-    /// Waiting for the others to have pulled.
+    /// Waiting in the image pull queue.
     Turn(Box<Pulling>),
     Pull(Box<Pulling>, Box<Pull>),
-    /// Waiting to hear of what a container is made from.
+    /// Waiting for the objects that a container references.
     Settings(usize, Arc<StoredImage>),
     Create(usize, Arc<StoredImage>),
     Start(usize),
-    /// What runs beside a container once it has started.
+    /// Running a postStart hook.
     Hook(usize, Hooked),
 }
 
-/// A pull that has been asked for.
+/// A queued or running image pull.
 #[derive(Clone, Debug)]
 pub(super) struct Pulling {
     pub container: usize,
@@ -142,7 +139,6 @@ pub(super) struct Pulling {
 }
 
 impl PodWorker {
-    /// A worker for a pod that the kubelet has just heard of.
     pub fn new(node: &Str, pod: Typed<Pod>, is_static: bool) -> Self {
         let spec = pod.spec.clone();
         let about = Arc::new(About {
@@ -189,22 +185,21 @@ impl PodWorker {
         }
     }
 
-    /// The identity by which the runtime knows it.
     pub fn uid(&self) -> Uid {
         self.about.uid
     }
 
-    /// Whether it counts against what the node has.
+    /// Returns whether the pod counts against the node's resources.
     pub fn is_active(&self) -> bool {
         self.stage != Stage::Stopped
     }
 
-    /// The kubelet has heard of the pod and takes it.
+    /// Starts managing an admitted pod.
     pub fn begin(&mut self, host: &mut Host, out: &mut Out) {
         let runtime = host.runtime.pod(self.uid());
         let is_left = runtime.is_some_and(|pod| pod.any_running() || pod.has_sandbox());
         if status::is_terminal(&self.pod.status.phase) && !is_left {
-            // It ended before this kubelet started, and there is nothing to add.
+            // The pod terminated before this kubelet started, so its status is final.
             self.refers.clear();
             self.stage = Stage::Stopped;
             self.settle_report(host, out);
@@ -223,7 +218,7 @@ impl PodWorker {
         self.on_wake(host, out);
     }
 
-    /// The pod's object changed in the API.
+    /// Handles an update of the pod from the API.
     pub fn on_update(&mut self, pod: Typed<Pod>, host: &mut Host, out: &mut Out) {
         let pod = self.hold_resources(pod);
         let before = std::mem::replace(&mut self.pod, pod);
@@ -246,7 +241,7 @@ impl PodWorker {
         self.on_wake(host, out);
     }
 
-    /// The pod's object is gone from the API, however that came about.
+    /// Handles the removal of the pod, graceful or not.
     pub fn on_removed(&mut self, host: &mut Host, out: &mut Out) {
         self.is_gone = true;
         self.say(out, PodRecord::Removed);
@@ -255,7 +250,7 @@ impl PodWorker {
         self.on_wake(host, out);
     }
 
-    /// Time has come for something, or something happened: does what is due.
+    /// Runs everything that is due and rearms the timer.
     pub fn on_wake(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
         if self.armed.is_some_and(|armed| armed <= now) {
@@ -285,7 +280,7 @@ impl PodWorker {
         self.arm(host, out);
     }
 
-    /// The node does not take the pod. Models kubelet.go rejectPod.
+    /// Fails a pod that was not admitted. Models kubelet.go rejectPod.
     pub fn reject(&mut self, reason: &'static str, message: &str, host: &mut Host, out: &mut Out) {
         self.refers.clear();
         self.say(out, PodRecord::Rejected(reason.into()));
@@ -296,7 +291,7 @@ impl PodWorker {
         self.set_status(status, host, out);
     }
 
-    /// The object that stands for a static pod is this now, or there is none.
+    /// Handles a change of the mirror pod; `None` means it was deleted.
     pub fn on_mirror(&mut self, mirror: Option<Typed<Pod>>, host: &mut Host, out: &mut Out) {
         let is_new = self.mirror.as_ref().map(Typed::uid) != mirror.as_ref().map(Typed::uid);
         self.mirror = mirror;
@@ -308,19 +303,19 @@ impl PodWorker {
         self.reconcile(host);
     }
 
-    /// It is this pod's turn to pull an image.
+    /// Starts the image pull of a pod that has reached the front of the queue.
     pub fn on_turn(&mut self, host: &mut Host, out: &mut Out) {
         self.step_due = Some(out.now());
         self.on_wake(host, out);
     }
 
-    /// Its containers end with this code, by a person's wish.
+    /// Makes all app containers exit with `code`.
     pub fn finish(&mut self, code: i32, host: &mut Host, out: &mut Out) {
         let first = self.pod.spec.init_containers.len();
         self.end(first..first + self.pod.spec.containers.len(), code, host, out);
     }
 
-    /// Some of its containers, by their numbers, end with this code, by a person's wish.
+    /// Makes the containers at `indices` exit with `code`.
     pub fn end(&mut self, which: Range<usize>, code: i32, host: &mut Host, out: &mut Out) {
         self.say(out, PodRecord::Finished(code));
         let ending = Ending { at: out.now(), code };
@@ -332,19 +327,19 @@ impl PodWorker {
         self.on_wake(host, out);
     }
 
-    /// Its containers fail their probes from now on, or do so no longer.
+    /// Injects or clears probe failures.
     pub fn sicken(&mut self, is_sick: bool, host: &mut Host, out: &mut Out) {
         self.is_sick = is_sick;
         self.on_news(host, out);
     }
 
-    /// Files of its containers have been made or removed by somebody else.
+    /// Handles files that were changed from outside the containers' own programs.
     pub fn on_touched(&mut self, host: &mut Host, out: &mut Out) {
         host.runtime.within(self.uid(), out.now(), |_, _| ());
         self.on_news(host, out);
     }
 
-    /// Something has happened in its containers that its probes may tell of.
+    /// Rechecks hooks and probes after a change inside the containers.
     pub fn on_news(&mut self, host: &mut Host, out: &mut Out) {
         self.look_at_hooks(host, out);
         for prober in self.memory.iter_mut().filter_map(|memory| memory.prober.as_mut()) {
@@ -353,12 +348,11 @@ impl PodWorker {
         self.on_wake(host, out);
     }
 
-    /// Whether no pass goes on.
+    /// Returns whether the pod is running and no sync is in progress.
     pub(super) fn is_idle(&self) -> bool {
         self.stage == Stage::Running && self.step.is_none() && self.tasks.is_empty()
     }
 
-    /// Asks for a pass.
     pub(super) fn request_sync(&mut self, now: Time) {
         if self.is_idle() {
             let due = self.pass.ask(now);
@@ -368,7 +362,7 @@ impl PodWorker {
         }
     }
 
-    /// Something changed in the runtime: the next list will tell.
+    /// Schedules a sync for the relist that will report a runtime change.
     pub(super) fn on_change(&mut self, host: &Host, now: Time) {
         let told_at = self.pass.note_change(now, host.relist_after(now));
         if self.is_idle() {
@@ -376,12 +370,12 @@ impl PodWorker {
         }
     }
 
-    /// Makes the pod's object known to events.
+    /// Returns the pod's reference for events.
     pub(super) fn reference(&self) -> ObjectReference {
         orrery_api::Object::from(self.pod.clone()).reference()
     }
 
-    /// Makes one of its containers known to events.
+    /// Returns a container's reference for events.
     pub(super) fn container_reference(&self, at: usize) -> ObjectReference {
         let spec = &self.pod.spec;
         let field = match at {
@@ -393,25 +387,25 @@ impl PodWorker {
         ObjectReference { field_path: format!("spec.{field}{{{name}}}").into(), ..self.reference() }
     }
 
-    /// Records what happens to the pod; what follows is caused by it.
+    /// Adds a trace record about the pod, which becomes the cause of later effects.
     pub(super) fn say(&self, out: &mut Out, record: PodRecord) {
         let causes = Causes::one(out.current());
         out.record_now(causes, Record::Pod(self.about.clone(), record));
     }
 
-    /// Records what happens to a container; what follows is caused by it.
+    /// Adds a trace record about a container, which becomes the cause of later effects.
     pub(super) fn say_of(&self, out: &mut Out, at: usize, record: ContainerRecord) {
         let causes = Causes::one(out.current());
         out.record_now(causes, Record::Container(self.about.clone(), at as u8, record));
     }
 
-    /// The number of the container of this name.
+    /// Returns the index of the named container.
     pub(super) fn position(&self, name: &str) -> Option<usize> {
         self.about.containers.iter().position(|container| container == name)
     }
 
-    /// Containers are only ever added, and at the end. Should an apiserver have let somebody do
-    /// anything else, what was remembered of them by number is worth nothing.
+    /// Adds state for new ephemeral containers. Containers are only ever appended; if an apiserver
+    /// allowed any other change, the per-index state is invalid and is reset.
     fn adopt_containers(&mut self, host: &mut Host) {
         let spec = self.pod.spec.clone();
         let names = || container::all(&spec).map(|container| &container.name);
@@ -432,7 +426,7 @@ impl PodWorker {
         host.leave_puller(self.uid());
     }
 
-    /// Takes the deadline from the pod's start.
+    /// Computes the `activeDeadlineSeconds` deadline from the pod's start time.
     pub(super) fn set_deadline(&mut self) {
         let start = self.report.status().start_time.map(Timestamp::time);
         let secs = self.pod.spec.active_deadline_seconds;
@@ -466,7 +460,7 @@ impl PodWorker {
         self.on_ended(host, out);
     }
 
-    /// Sees to it that the worker is woken when something is due.
+    /// Sets the timer for the worker's earliest deadline.
     pub(super) fn arm(&mut self, host: &Host, out: &mut Out) {
         let probes = self.memory.iter().filter_map(|memory| memory.prober.as_ref()?.next());
         let sync_due = self.sync_due.filter(|_| self.is_idle());
@@ -481,13 +475,13 @@ impl PodWorker {
     }
 }
 
-/// A grace as the API writes it.
+/// Converts a grace period from the API, defaulting to 30 s.
 pub(super) fn grace(given: Option<i64>) -> Duration {
     const DEFAULT: i64 = 30;
     seconds(given.unwrap_or(DEFAULT))
 }
 
-/// The container of this number.
+/// Returns the container at index `at`.
 pub(super) fn nth(spec: &orrery_api::types::PodSpec, at: usize) -> &Container {
-    container::all(spec).nth(at).expect("containers of a pod are not added or removed")
+    container::all(spec).nth(at).expect("the container index is in range")
 }

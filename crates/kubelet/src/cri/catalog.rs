@@ -1,27 +1,27 @@
-//! What the pretend registry knows by heart: well-known images with their sizes, and the names of
-//! Docker Hub's official images.
+//! The image catalog of the simulated registry: well-known images with their sizes, and the names
+//! of Docker Hub's official images.
 //!
-//! Sizes are compressed bytes for linux/amd64 as registries list them, read off in 2025 and 2026
-//! and rounded; they differ a little from tag to tag, which is drawn from the tag's name.
+//! Sizes are compressed bytes for linux/amd64 as listed by registries in 2025 and 2026, rounded. A
+//! small variation between tags is derived from the tag's name.
 
 use super::Reference;
 
 /// A well-known repository.
 pub(super) struct Known {
-    /// Its name: an official image of Docker Hub, or a whole repository.
+    /// The name of a Docker Hub official image, or a full repository name.
     pub name: &'static str,
-    /// Bytes to pull for a tag without a variant, in thousands.
+    /// The size of a plain tag, in kB.
     pub kilobytes: u32,
-    /// Bytes to pull for a tag with `alpine` in it, in thousands; 0 when there is none.
+    /// The size of an `alpine` tag, in kB; 0 if there is none.
     pub alpine_kilobytes: u32,
-    /// The newest version there is, generously. Tags with a greater one do not exist; (0, 0) when
-    /// not known.
+    /// A generous upper bound on the (major, minor) version. Later tags do not exist; (0, 0) means
+    /// unknown.
     pub newest: (u32, u32),
 }
 
-/// The base that most images are built upon, in thousands of bytes: Debian without its manuals.
+/// The size of Debian slim, the base of most images, in kB.
 pub(super) const DEBIAN_KILOBYTES: u32 = 28_230;
-/// The base of Alpine variants.
+/// The size of the Alpine base, in kB.
 pub(super) const ALPINE_KILOBYTES: u32 = 3_640;
 
 const fn known(
@@ -33,7 +33,7 @@ const fn known(
     Known { name, kilobytes, alpine_kilobytes, newest }
 }
 
-/// Sorted by name.
+/// The catalog, sorted by name.
 #[rustfmt::skip]
 static KNOWN: &[Known] = &[
     known("adminer", 45_900, 0, (5, 5)),
@@ -113,7 +113,7 @@ static KNOWN: &[Known] = &[
     known("zookeeper", 131_200, 0, (3, 9)),
 ];
 
-/// Docker Hub's official images, deprecated ones that can still be pulled included; sorted.
+/// Docker Hub's official images, including deprecated ones that can still be pulled; sorted.
 #[rustfmt::skip]
 static OFFICIAL: &[&str] = &[
     "adminer", "aerospike", "almalinux", "alpine", "alt", "amazoncorretto", "amazonlinux",
@@ -141,7 +141,7 @@ static OFFICIAL: &[&str] = &[
     "wordpress", "xwiki", "yourls", "znc", "zookeeper",
 ];
 
-/// Words that tags of official images begin with when they do not begin with a version.
+/// The non-version prefixes of official images' tags.
 #[rustfmt::skip]
 const TAG_WORDS: &[&str] = &[
     "alpine", "apache", "beta", "bookworm", "bullseye", "buster", "cli", "current", "debug",
@@ -152,7 +152,7 @@ const TAG_WORDS: &[&str] = &[
 ];
 
 impl Known {
-    /// The entry of a repository.
+    /// Returns the catalog entry for a reference's repository.
     pub fn find(reference: &Reference) -> Option<&'static Self> {
         let whole = reference.repository();
         let name = reference.official().unwrap_or(whole.trim_start_matches("docker.io/"));
@@ -161,13 +161,13 @@ impl Known {
     }
 }
 
-/// Whether Docker Hub has an official image of this name.
+/// Returns whether Docker Hub has an official image of this name.
 pub(super) fn is_official(name: &str) -> bool {
     OFFICIAL.binary_search(&name).is_ok()
 }
 
-/// Whether an official image may well have this tag: it begins with a version that has been
-/// released, or with a word that such tags begin with.
+/// Returns whether an official image plausibly has this tag: it starts with a released version or a
+/// known prefix.
 pub(super) fn has_tag(known: Option<&Known>, tag: &str) -> bool {
     let Some(version) = Version::parse(tag) else {
         let word = tag.split(['-', '.']).next().unwrap_or_default();
@@ -179,7 +179,7 @@ pub(super) fn has_tag(known: Option<&Known>, tag: &str) -> bool {
         || (version.major == newest.0 && version.minor.is_none_or(|minor| minor <= newest.1))
 }
 
-/// Whether a repository of others is known not to have this version.
+/// Returns whether a non-official repository is known not to have this version.
 pub(super) fn lacks(known: Option<&Known>, tag: &str) -> bool {
     Version::parse(tag).is_some() && known.is_some() && !has_tag(known, tag)
 }
@@ -190,7 +190,7 @@ struct Version {
 }
 
 impl Version {
-    /// Reads the version a tag begins with, such as the 1.25 of `1.25.3-alpine`.
+    /// Parses a tag's leading version, such as 1.25 in `1.25.3-alpine`.
     fn parse(tag: &str) -> Option<Self> {
         let version = tag.split('-').next()?.trim_start_matches('v');
         let mut numbers = version.split('.').map(|part| {

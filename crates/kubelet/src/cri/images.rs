@@ -1,5 +1,5 @@
-//! The images on one node. Models containerd's image store and pkg/kubelet/images as far as it
-//! asks what is there.
+//! A node's image store. Models containerd's image store and the presence checks of
+//! pkg/kubelet/images.
 
 use std::sync::Arc;
 
@@ -9,47 +9,45 @@ use orrery_api::Str;
 use orrery_api::types::ContainerImage;
 use orrery_sim::{Duration, Map, Set, SharedSort};
 
-/// How many images a node lists in its status. Models nodeStatusMaxImages.
+/// The maximum number of images in the node status. Models nodeStatusMaxImages.
 const LISTED_MAX: usize = 50;
 
-/// The images on a node, and the layers they are made of.
+/// The images on a node, and their layers.
 #[derive(Clone, Default, Debug)]
 pub struct ImageStore {
-    /// By full name, such as `docker.io/library/nginx:latest`.
+    /// The images by full name, such as `docker.io/library/nginx:latest`.
     images: Map<Str, Arc<StoredImage>>,
     layers: Set<u64>,
-    /// Counts changes.
+    /// A counter that increases with each change.
     version: u32,
 }
 
 /// An image on a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StoredImage {
-    /// Its full name.
+    /// The full name.
     pub name: Str,
-    /// Its repository with its digest: what `imageID` shows.
+    /// The repository and digest, as in `imageID`.
     pub id: Str,
-    /// How many bytes it is, compressed.
+    /// The compressed size.
     pub bytes: u64,
 }
 
-/// A pull that has been planned.
+/// A planned image pull.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Pull {
-    /// How long it takes.
+    /// The pull's duration.
     pub takes: Duration,
-    /// What it will bring, or why it will fail.
     pub result: Result<Arc<Image>, PullError>,
 }
 
 impl ImageStore {
-    /// The image of this name, if it is here.
     pub fn get(&self, reference: &Reference) -> Option<&Arc<StoredImage>> {
         self.images.get(reference.full().as_str())
     }
 
-    /// Plans a pull: what is missing at `bytes_per_second`, after `latency` for asking the
-    /// registry what the image is made of.
+    /// Plans a pull: `latency` to fetch the manifest, then the missing layers at
+    /// `bytes_per_second`.
     pub fn plan(&self, reference: &Reference, latency: Duration, bytes_per_second: u64) -> Pull {
         let result = registry::resolve(reference).map(Arc::new);
         let is_missing = |digest: &u64| !self.layers.contains_key(digest);
@@ -57,7 +55,7 @@ impl ImageStore {
         let missing: u64 =
             layers.filter(|layer| is_missing(&layer.digest)).map(|layer| layer.bytes).sum();
         let transfer = missing.saturating_mul(1_000_000) / bytes_per_second.max(1);
-        // Who is refused has not asked for everything, and who finds no registry for nothing.
+        // A refused pull makes only some of the requests, and a failed DNS lookup makes none.
         let asks = match &result {
             Ok(_) => latency,
             Err(_) if registry::is_unknown(&reference.domain) => latency / 20,
@@ -66,7 +64,7 @@ impl ImageStore {
         Pull { takes: asks + Duration::from_micros(transfer), result }
     }
 
-    /// Takes in what a pull brought.
+    /// Stores a pulled image.
     pub fn store(&mut self, reference: &Reference, image: &Image) -> Arc<StoredImage> {
         for layer in &image.layers {
             self.layers.add(layer.digest);
@@ -84,8 +82,7 @@ impl ImageStore {
         stored
     }
 
-    /// Puts an image in without pulling it, as an installer does. Names that no registry knows are
-    /// left out.
+    /// Adds an image without a pull, as an installer does. Ignores names that do not resolve.
     pub fn preload(&mut self, name: &str) {
         if let Ok(reference) = Reference::parse(name)
             && let Ok(image) = registry::resolve(&reference)
@@ -94,13 +91,13 @@ impl ImageStore {
         }
     }
 
-    /// A number that changes with the contents.
+    /// Returns a number that changes whenever the contents do.
     pub fn version(&self) -> u32 {
         self.version
     }
 
-    /// The images as a node lists them in its status, the biggest first.
-    /// Models pkg/kubelet/nodestatus/setters.go Images.
+    /// Returns the images for the node status, largest first. Models
+    /// pkg/kubelet/nodestatus/setters.go Images.
     pub fn list(&self) -> Vec<ContainerImage> {
         let mut images: Vec<_> = self.images.values().collect();
         images.shared_sort_by(|a, b| b.bytes.cmp(&a.bytes).then_with(|| a.name.cmp(&b.name)));
@@ -129,7 +126,7 @@ mod tests {
         };
         let (first, again, sibling) = (pull("nginx:1.25"), pull("nginx:1.25"), pull("nginx:1.26"));
         assert_eq!((first, again), (7_723, 500));
-        assert_eq!(sibling, first - 2_823, "the base is there already");
+        assert_eq!(sibling, first - 2_823, "the base layer is cached");
         assert_eq!(store.list().len(), 2);
     }
 

@@ -1,11 +1,10 @@
-//! The pretend container runtime: images and the registry they come from, sandboxes, containers.
+//! The simulated CRI runtime: images, registries, sandboxes and containers.
 //!
-//! Models containerd's CRI plugin as far as a kubelet sees it. A [`Runtime`] belongs to a machine,
-//! not to a kubelet: it outlives kubelets, and loses its running containers with the power.
+//! Models containerd's CRI plugin as a kubelet sees it. A [`Runtime`] belongs to a machine, so it
+//! outlives kubelets, and its containers die on power loss.
 //!
-//! Invariant: the runtime does nothing by itself at a time; when a container will end is known
-//! from the moment it is started or told to stop, and asking at a time tells what has happened by
-//! then.
+//! Invariant: the runtime has no timers. A container's exit is determined when it is started or
+//! signaled, and a query at a given time returns what has happened by then.
 
 mod catalog;
 mod engine;

@@ -1,51 +1,49 @@
-//! The processes in containers that live elsewhere: those of the control plane.
+//! External processes: the control plane components, which run in static pods but are simulated
+//! outside the runtime.
 //!
-//! A container of a static pod starts and ends one of them, as runc would; what it does then it
-//! does outside the runtime. Invariant: whoever carries [`Processes::take_asked`] out says
-//! afterwards what has come of it.
+//! A static pod's container starts and stops its process, as runc would. Invariant: the caller that
+//! executes the requests from [`Processes::take_process_requests`] reports each result back.
 
 use std::sync::Arc;
 
 use orrery_api::Str;
 use orrery_sim::{Duration, Fingerprint, Time, VecMap};
 
-/// How many logs are kept of processes that have failed.
+/// The maximum number of logs kept for failed processes.
 const LOGS_MAX: usize = 16;
 
-/// How a process is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum State {
-    /// It runs.
     Runs,
-    /// It has been told to end.
+    /// The process has been signaled to stop.
     Ends,
-    /// It runs as soon as its container is started.
+    /// The process will run as soon as its container starts.
     Waits,
 }
 
-/// Why a process ends by itself soon after its start.
+/// The failure of a process shortly after its start.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Failure {
-    /// After how long.
+    /// The time from start to exit.
     pub after: Duration,
-    /// With what code.
+    /// The exit code.
     pub code: i32,
-    /// What it prints before, each after so long.
+    /// The log lines, each with its offset from the start.
     pub lines: Vec<(Duration, String)>,
 }
 
-/// The processes that live elsewhere, by the names of their manifests.
+/// The external processes, by manifest name.
 #[derive(Clone, Default, Debug)]
 pub struct Processes {
     all: VecMap<Str, State>,
     asked: Vec<(Str, bool)>,
-    /// What those have printed that have failed, by the run of their container.
+    /// The logs of failed processes, by name and container attempt.
     logs: VecMap<(Str, u32), Arc<Failure>>,
 }
 
 impl Processes {
-    /// A process runs now, or does so no longer. Says whether that was to be expected: otherwise it
-    /// has failed, and nothing starts it but whoever has stopped it.
+    /// Records that a process started or stopped, and returns whether that was expected. After an
+    /// unexpected stop, the kubelet cannot restart the process; only the user who stopped it can.
     pub fn set(&mut self, name: &Str, runs: bool) -> bool {
         let before = self.all.get(name).copied();
         match (runs, before) {
@@ -59,32 +57,32 @@ impl Processes {
         runs
     }
 
-    /// Whether a process runs.
+    /// Returns whether a process is running.
     pub fn runs(&self, name: &str) -> bool {
         self.all.get(name) == Some(&State::Runs)
     }
 
-    /// Whether a process runs as soon as its container is started.
+    /// Returns whether a process will run as soon as its container starts.
     pub fn waits(&self, name: &str) -> bool {
         matches!(self.all.get(name), Some(State::Ends | State::Waits))
     }
 
-    /// A manifest is there for a process that has had none.
+    /// Registers the process of a new manifest, unless it is already known.
     pub fn expect(&mut self, name: &Str) {
         self.all.entry(name.clone()).or_insert(State::Waits);
     }
 
-    /// A process ends by itself: it runs again when its container is started again.
+    /// Marks a process as exiting on its own, to run again when its container restarts.
     pub fn wait(&mut self, name: &Str) {
         self.all.insert(name.clone(), State::Waits);
     }
 
-    /// The container of a process has been started.
+    /// Requests the start of a process whose container has started.
     pub fn begin(&mut self, name: &Str) {
         self.asked.push((name.clone(), true));
     }
 
-    /// The container of a process is told to end.
+    /// Requests that a running process stop.
     pub fn end(&mut self, name: &Str) {
         if self.runs(name) {
             self.all.insert(name.clone(), State::Ends);
@@ -92,17 +90,17 @@ impl Processes {
         }
     }
 
-    /// What is to be done since this was last taken: which are to start (`true`) and which to end.
+    /// Takes the pending requests to start (`true`) or stop processes.
     pub fn take_asked(&mut self) -> Vec<(Str, bool)> {
         std::mem::take(&mut self.asked)
     }
 
-    /// Whether there is anything to be done.
+    /// Returns whether there are pending requests.
     pub fn has_asked(&self) -> bool {
         !self.asked.is_empty()
     }
 
-    /// The run of a container has failed so.
+    /// Stores the failure of one container attempt.
     pub fn fail(&mut self, name: &Str, attempt: u32, failure: Arc<Failure>) {
         self.logs.insert((name.clone(), attempt), failure);
         while self.logs.len() > LOGS_MAX {
@@ -110,20 +108,19 @@ impl Processes {
         }
     }
 
-    /// How the run of a container has failed, if it has.
+    /// Returns the failure of one container attempt, if any.
     pub fn failure(&self, name: &str, attempt: u32) -> Option<&Arc<Failure>> {
         self.logs.get(&(Str::from(name), attempt))
     }
 
-    /// The machine has lost its power.
+    /// Forgets all processes and requests, as after a power loss.
     pub fn clear(&mut self) {
         self.all.clear();
         self.asked.clear();
     }
 }
 
-/// The number that its machine knows a process by. `name` is that of a service, or the identity of
-/// a container.
+/// Derives a host PID from a service name or container ID and its start time.
 pub fn pid(name: &str, since: Time) -> u32 {
     let mut hash = Fingerprint::new();
     hash.str(name);

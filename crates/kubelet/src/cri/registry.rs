@@ -1,8 +1,7 @@
-//! The pretend registries: what an image is made of, and which images there are not.
+//! Simulated image registries: resolves an image reference to layers or to a pull error.
 //!
-//! Docker Hub's official images exist, in the versions that have been released; every other
-//! repository is taken to exist with every tag. What a pull says when there is no such image is
-//! worded as containerd and the registry word it.
+//! Docker Hub's official images exist in their released versions; every other repository is assumed
+//! to exist with every tag. Pull errors use the wording of containerd and the registry.
 
 use super::Reference;
 use std::fmt::Write as _;
@@ -11,32 +10,31 @@ use super::catalog::{self, ALPINE_KILOBYTES, DEBIAN_KILOBYTES, Known};
 use orrery_api::Str;
 use orrery_sim::Fingerprint;
 
-/// An image as a registry describes it.
+/// An image manifest.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Image {
-    /// What its digest is made of; equal for equal images.
+    /// The seed of the digest; equal for equal images.
     pub digest: u64,
-    /// What has to be on the node, the base first.
+    /// The layers, base first.
     pub layers: Vec<Layer>,
 }
 
-/// A part of an image that images share.
+/// An image layer, which images can share.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Layer {
-    /// What its digest is made of.
+    /// The seed of the digest.
     pub digest: u64,
-    /// How many bytes it is to pull.
+    /// The compressed size.
     pub bytes: u64,
 }
 
-/// Why an image could not be pulled.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PullError(
-    /// The runtime's words.
+    /// The runtime's error message.
     pub Str,
 );
 
-/// Asks the registry for the image of this name.
+/// Resolves an image reference against its registry.
 pub fn resolve(reference: &Reference) -> Result<Image, PullError> {
     let known = Known::find(reference);
     if let Some(name) = reference.official() {
@@ -58,13 +56,13 @@ pub fn resolve(reference: &Reference) -> Result<Image, PullError> {
 }
 
 impl Image {
-    /// How many bytes the image is, compressed: what the kubelet calls its size.
+    /// Returns the compressed size, which the kubelet reports as the image size.
     pub fn bytes(&self) -> u64 {
         self.layers.iter().map(|layer| layer.bytes).sum()
     }
 }
 
-/// The text of a digest.
+/// Expands a seed into a `sha256:` digest.
 pub fn digest_text(seed: u64) -> String {
     let mut hash = Fingerprint::resume(seed);
     let mut text = String::from("sha256:");
@@ -79,14 +77,14 @@ fn describe(reference: &Reference, known: Option<&Known>) -> Image {
     let tag = reference.tag.as_deref().unwrap_or_default();
     let is_alpine = tag.contains("alpine");
     let total = total_kilobytes(reference, known, is_alpine);
-    // Small images are their own base.
+    // Small images have no base layer.
     let (base, base_size) = match is_alpine {
         true => ("alpine", ALPINE_KILOBYTES),
         false if total > 2 * u64::from(DEBIAN_KILOBYTES) => ("debian", DEBIAN_KILOBYTES),
         false => ("scratch", 0),
     };
     let digest = Fingerprint::of_str(&reference.full());
-    // The last bytes differ from tag to tag, as real sizes do.
+    // The last digits of the size vary by tag, as real sizes do.
     let bytes = total * 1000 + digest % 1000;
     let base_bytes = u64::from(base_size) * 1000;
     let own = Layer { digest, bytes: bytes.saturating_sub(base_bytes) };
@@ -99,13 +97,13 @@ fn total_kilobytes(reference: &Reference, known: Option<&Known>, is_alpine: bool
     match known {
         Some(known) if is_alpine && known.alpine_kilobytes != 0 => known.alpine_kilobytes.into(),
         Some(known) => known.kilobytes.into(),
-        // Between 20 and 200 MB: what most services people build come to.
+        // Most application images are between 20 and 200 MB.
         None => 20_000 + Fingerprint::of_str(&reference.repository()) % 180_001,
     }
 }
 
-/// Whether the name of a host leads nowhere. Models the DNS there is: these are set aside for
-/// examples.
+/// Returns whether a host name fails to resolve. Models public DNS, which reserves these domains
+/// for examples.
 pub(super) fn is_unknown(host: &str) -> bool {
     let host = host.split(':').next().unwrap_or_default();
     [".example.com", ".example.net", ".example.org", ".example", ".invalid", ".test"]
@@ -126,7 +124,7 @@ fn no_such_host(reference: &Reference) -> PullError {
     )
 }
 
-/// Docker Hub does not tell a repository that is not there from one that is not for everyone.
+/// Builds Docker Hub's error, which is the same for missing and private repositories.
 fn access_denied(reference: &Reference) -> PullError {
     unresolved(
         reference,

@@ -1,9 +1,9 @@
-//! Sandboxes and containers on one machine. Models containerd's CRI plugin (RuntimeService), its
-//! pod network as the host-local plugin hands out addresses, and the garbage a kubelet leaves:
-//! of each container the last two runs.
+//! The CRI RuntimeService: sandboxes and containers on one machine. Models containerd's CRI plugin,
+//! host-local IPAM, and the kubelet's container GC, which leaves the last two instances of each
+//! container.
 //!
-//! Invariant: a container's end is decided when it is started or told to stop; [`Runtime::advance`]
-//! lets what has happened by a time have happened.
+//! Invariant: a container's exit is determined when it is started or signaled; [`Runtime::advance`]
+//! applies the exits that are due by a given time.
 
 mod deprecated;
 mod id;
@@ -23,156 +23,143 @@ use orrery_api::{Str, volumes};
 use orrery_sim::{Map, Time};
 use orrery_workload::{Disks, Inside, Program};
 
-/// What containers exit with when the machine loses its power under them, as containerd tells
-/// after the next start.
+/// The exit code that containerd reports after a reboot for containers lost with the power.
 const LOST: i32 = 255;
 /// The exit code of a container that could not be started.
 pub const NOT_STARTED: i32 = 128;
-/// What SIGKILL makes of a process, as shells and containerd tell it.
+/// The exit code after SIGKILL.
 const KILLED: i32 = 128 + 9;
 
-/// The state of a machine's container runtime. It outlives kubelets.
+/// The state of a machine's container runtime, which outlives kubelets.
 #[derive(Clone, Debug)]
 pub struct Runtime {
-    /// Which program it is.
     pub engine: super::Engine,
-    /// The images on the machine.
     pub images: ImageStore,
-    /// What the volumes of its pods hold.
+    /// The contents of the pods' volumes.
     pub disks: Disks,
     pods: Map<Uid, Arc<PodRuntime>>,
     network: Network,
     network_ready_at: Option<Time>,
-    /// How the pod network is configured.
+    /// The CNI configuration.
     pub plugins: Plugins,
-    /// Since when containerd does not run, if that is so. Containers go on without it.
+    /// The time at which containerd stopped; `None` while it runs. Containers keep running without
+    /// it.
     pub stopped_at: Option<Time>,
     boots: u32,
-    /// The processes in its containers that live elsewhere.
+    /// The control plane processes that are simulated outside the runtime.
     pub processes: Processes,
-    /// The storage drivers that are there.
+    /// The registered CSI drivers.
     pub drivers: Vec<volumes::Driver>,
-    /// Whether the API has a list of them.
+    /// True once the node's CSINode exists.
     pub has_csi_node: bool,
-    /// The disks that its pods need, as the status of the node tells.
+    /// The volumes that the pods need, as in the node's `volumesInUse`.
     pub in_use: Arc<[Str]>,
-    /// Until when the node says that its memory has run out, if it has.
-    /// The second says the same of its disk.
+    /// The expiry times of the MemoryPressure and DiskPressure conditions, in that order; `None`
+    /// without pressure.
     pub short_until: [Option<Time>; 2],
-    /// What programs have asked of others.
+    /// The outbound network calls of the pods' programs.
     pub calls: Calls,
-    /// The containers that have started and ended of late.
+    /// Container start and exit events that have not been taken yet.
     pub turns: Vec<Turn<Uid>>,
 }
 
-/// How the pod network of a machine is configured.
+/// The state of a machine's CNI configuration.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub enum Plugins {
-    /// Not at all.
+    /// No CNI plugin is configured.
     Missing,
-    /// So that pods are connected.
+    /// The plugins work.
     #[default]
     Work,
-    /// So that no pod can be connected, for this reason.
+    /// The plugins fail every sandbox with this error.
     Fail(Str),
 }
 
-/// What there is of one pod.
+/// The runtime state of one pod.
 #[derive(Clone, Default, Debug)]
 pub struct PodRuntime {
-    /// Its sandbox: the newest there was.
+    /// The most recent sandbox.
     pub sandbox: Option<Sandbox>,
-    /// Its containers, dead ones included, in the order of their creation.
+    /// All container instances, including exited ones, in creation order.
     containers: Vec<Container>,
-    /// What goes on in them, if anybody has to know.
+    /// The interpreter of the containers' programs, created on demand.
     inside: Option<Arc<Inside>>,
-    /// When that has to be looked at next.
+    /// The time of the interpreter's next relevant event.
     foreseen: Option<Time>,
-    /// Whether other pods may see what it writes.
+    /// True if the pod mounts a disk that other pods can see.
     shares: bool,
 }
 
-/// What containers of a pod share, above all an address.
+/// A pod sandbox, which holds the pod's IP address.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Sandbox {
-    /// Its identity.
     pub id: ContainerId,
-    /// How many there were before it.
+    /// The number of earlier sandboxes.
     pub attempt: u32,
-    /// Whether it lives.
+    /// False once the sandbox is stopped.
     pub ready: bool,
-    /// The last part of its address; absent when it uses the machine's.
+    /// The last octet of the pod IP; `None` with host networking or once stopped.
     pub octet: Option<u8>,
 }
 
-/// One run of a container.
+/// One instance of a container.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Container {
-    /// Its identity.
     pub id: ContainerId,
-    /// Its identity as statuses show it.
+    /// The ID as statuses show it, such as `containerd://…`.
     pub url: Str,
-    /// Its name in the pod.
+    /// The container's name in the pod.
     pub name: Str,
-    /// How many runs there were before it.
+    /// The number of earlier instances.
     pub attempt: u32,
-    /// The attempt of the sandbox it was made in.
+    /// The attempt of the sandbox that it was created in.
     sandbox: u32,
-    /// What it runs.
     pub image: Arc<StoredImage>,
-    /// A hash of the part of the spec it was made from.
+    /// The hash of the spec that it was created from.
     pub spec_hash: u64,
-    /// How far it got.
+    /// The instance's state.
     pub run: Run,
-    /// Whether it has been taken away, so that the next begins as the first did.
+    /// True if the instance was removed, so that the next one starts as if it were the first.
     pub is_removed: bool,
-    /// What it has left behind.
+    /// The termination reason and message.
     pub note: Note,
 }
 
-/// What a container leaves behind beside its exit code.
+/// A container's termination reason and message.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Note {
-    /// Why it ended, if its exit code does not tell.
+    /// The reason, such as `OOMKilled`; empty to derive it from the exit code.
     pub reason: &'static str,
-    /// Its last message.
+    /// The termination message.
     pub message: Str,
 }
 
-/// How far a container got.
+/// The state of a container instance.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Run {
-    /// It is made and does not run yet.
+    /// Created but not started.
     Created,
-    /// It runs.
     Running {
-        /// Since when.
         started: Time,
-        /// What it does.
         program: Arc<Program>,
-        /// When and how it will end, as far as that is decided.
+        /// The scheduled exit, if it is determined.
         ending: Option<Ending>,
     },
-    /// It has ended.
     Exited {
-        /// Since when it ran.
         started: Time,
-        /// How it ended.
         ending: Ending,
     },
 }
 
-/// When and how a container ends.
+/// The time and code of a container's exit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Ending {
-    /// When.
     pub at: Time,
-    /// With what code.
     pub code: i32,
 }
 
 impl Runtime {
-    /// The runtime of a machine whose pods get addresses that begin with `prefix`.
+    /// Creates a runtime whose pod IPs begin with `prefix`.
     pub fn new(prefix: [u8; 3]) -> Self {
         Self {
             images: ImageStore::default(),
@@ -194,28 +181,27 @@ impl Runtime {
         }
     }
 
-    /// What there is of a pod.
     pub fn pod(&self, pod: Uid) -> Option<&PodRuntime> {
         self.pods.get(&pod).map(|pod| &**pod)
     }
 
-    /// The pods of which there is something.
+    /// Returns the UIDs of the pods that have runtime state.
     pub fn pods(&self) -> impl Iterator<Item = Uid> + '_ {
         self.pods.keys().copied()
     }
 
-    /// How often the machine has been switched on.
+    /// Returns the number of times that the machine has booted.
     pub fn boots(&self) -> u32 {
         self.boots
     }
 
-    /// What the addresses of its pods begin with.
+    /// Returns the first three octets of pod IPs.
     pub fn prefix(&self) -> [u8; 3] {
         self.network.prefix
     }
 
-    /// Makes a sandbox, on the machine's own network or with an address of its own. Fails with the
-    /// network plugin's words when there is no address left.
+    /// Creates a sandbox, with host networking or its own IP. Fails with the CNI plugin's error if
+    /// the plugin is broken or no IP is left.
     pub fn run_sandbox(&mut self, pod: Uid, on_host: bool) -> Result<&Sandbox, String> {
         let attempt =
             self.pod(pod).and_then(|pod| pod.sandbox.as_ref()).map_or(0, |s| s.attempt + 1);
@@ -233,7 +219,7 @@ impl Runtime {
         Ok(pod.sandbox.insert(Sandbox { id, attempt, ready: true, octet }))
     }
 
-    /// An address for a sandbox; an error is what the plugin says.
+    /// Allocates the last octet of a sandbox's IP, or returns the CNI plugin's error.
     fn connect(&mut self) -> Result<u8, String> {
         match &self.plugins {
             Plugins::Fail(why) => Err(why.to_string()),
@@ -241,7 +227,7 @@ impl Runtime {
         }
     }
 
-    /// Stops a pod's sandbox and gives its address back.
+    /// Stops a pod's sandbox and releases its IP.
     pub fn stop_sandbox(&mut self, pod: Uid) {
         let Some(pod) = self.pods.get_mut(&pod) else { return };
         if let Some(sandbox) = Arc::make_mut(pod).sandbox.as_mut() {
@@ -252,7 +238,7 @@ impl Runtime {
         }
     }
 
-    /// Makes a container. The oldest runs of the same name are forgotten.
+    /// Creates a container instance, dropping all but one earlier instance of that name.
     pub fn create(&mut self, pod: Uid, name: &Str, image: Arc<StoredImage>, spec_hash: u64) {
         let engine = self.engine.name();
         let pod_runtime = self.pod_mut(pod);
@@ -275,7 +261,7 @@ impl Runtime {
         });
     }
 
-    /// Starts the container of this name that was made last.
+    /// Starts the latest instance of a container.
     pub fn start(&mut self, pod: Uid, name: &str, program: Arc<Program>, now: Time) {
         let container = self.pod_mut(pod).latest_mut(name);
         if let Some(container) = container.filter(|c| c.run == Run::Created) {
@@ -284,13 +270,12 @@ impl Runtime {
         }
     }
 
-    /// Tells a container to stop: SIGTERM at `term_at`, SIGKILL at `kill_at`. Tells when it will
-    /// have stopped, if that is known.
+    /// Schedules SIGTERM at `term_at` and SIGKILL at `kill_at`. Returns the exit time, if known.
     pub fn stop(&mut self, pod: Uid, name: &str, term_at: Time, kill_at: Time) -> Option<Time> {
         let container = self.pod_mut(pod).latest_mut(name)?;
         let Run::Running { program, ending, .. } = &mut container.run else { return None };
         if program.is_inside {
-            // No time passes by that.
+            // Passing time zero keeps the interpreter's clock from advancing.
             return self.within(pod, Time::default(), |inside, _| {
                 inside.signal(name, term_at, "TERM");
                 inside.signal(name, kill_at, "KILL");
@@ -300,13 +285,13 @@ impl Runtime {
         let killed = Ending { at: kill_at, code: KILLED };
         let on_term = program.on_term.map(|(after, code)| Ending { at: term_at + after, code });
         let stopped = on_term.filter(|on_term| on_term.at < kill_at).unwrap_or(killed);
-        // It may end by itself before it is stopped.
+        // The container may exit on its own first.
         let first = ending.filter(|own| own.at <= stopped.at).unwrap_or(stopped);
         *ending = Some(first);
         Some(first.at)
     }
 
-    /// A container that runs will end so by itself.
+    /// Schedules the exit of a running container.
     pub fn doom(&mut self, pod: Uid, name: &str, end: Ending) {
         if let Some(Container { run: Run::Running { ending, .. }, .. }) =
             self.pod_mut(pod).latest_mut(name)
@@ -315,7 +300,7 @@ impl Runtime {
         }
     }
 
-    /// Ends a container at once with this code.
+    /// Terminates a container immediately with the given exit code.
     pub fn end(&mut self, pod: Uid, name: &str, ending: Ending) {
         self.turns.push(Turn::Ended(pod, name.into()));
         let pod = self.pod_mut(pod);
@@ -325,7 +310,7 @@ impl Runtime {
         }
     }
 
-    /// Ends all containers of a pod at once and takes them away; its sandbox stays.
+    /// Kills and removes all containers of a pod, keeping its sandbox.
     pub fn reset(&mut self, pod: Uid, now: Time) {
         self.note_end(pod);
         let pod = self.pod_mut(pod);
@@ -336,7 +321,7 @@ impl Runtime {
         pod.cut_all();
     }
 
-    /// Lets what has happened in a pod by `now` have happened: the containers that have ended.
+    /// Advances a pod to `now` and returns the containers that exited.
     pub fn advance(&mut self, pod: Uid, now: Time) -> Vec<Container> {
         if self.next_end(pod).is_none_or(|at| at > now) {
             return Vec::new();
@@ -357,14 +342,14 @@ impl Runtime {
         ended
     }
 
-    /// When the next container of a pod will end, or may.
+    /// Returns the earliest time at which a container of the pod may exit.
     pub fn next_end(&self, pod: Uid) -> Option<Time> {
         let pod = self.pod(pod)?;
         let known = pod.containers.iter().filter_map(Container::ending).map(|ending| ending.at);
         known.chain(pod.foreseen).min()
     }
 
-    /// Removes everything of a pod.
+    /// Removes a pod's sandbox, containers and ephemeral volumes.
     pub fn remove(&mut self, pod: Uid) {
         self.note_end(pod);
         self.stop_sandbox(pod);
@@ -379,42 +364,40 @@ impl Runtime {
 }
 
 impl PodRuntime {
-    /// The last run of a container, unless that has been taken away.
+    /// Returns the newest instance of a container, unless it was removed.
     pub fn latest(&self, name: &str) -> Option<&Container> {
         self.last(name).filter(|container| !container.is_removed)
     }
 
-    /// The last run of a container, be it taken away or not.
+    /// Returns the newest instance of a container, even if it was removed.
     pub fn last(&self, name: &str) -> Option<&Container> {
         self.containers.iter().rev().find(|container| container.name == name)
     }
 
-    /// The run before the last one.
+    /// Returns the second newest instance of a container.
     pub fn previous(&self, name: &str) -> Option<&Container> {
         self.containers.iter().rev().filter(|container| container.name == name).nth(1)
     }
 
-    /// Whether a container runs.
     pub fn is_running(&self, name: &str) -> bool {
         self.latest(name).is_some_and(Container::is_running)
     }
 
-    /// Whether any container runs.
     pub fn any_running(&self) -> bool {
         self.containers.iter().any(Container::is_running)
     }
 
-    /// Whether the sandbox is there and lives.
+    /// Returns whether the pod has a ready sandbox.
     pub fn has_sandbox(&self) -> bool {
         self.sandbox.as_ref().is_some_and(|sandbox| sandbox.ready)
     }
 
-    /// Whether a container was made in the sandbox there is.
+    /// Returns whether a container was created in the current sandbox.
     pub fn is_of_sandbox(&self, container: &Container) -> bool {
         self.sandbox.as_ref().is_some_and(|sandbox| sandbox.attempt == container.sandbox)
     }
 
-    /// Its containers, dead ones included, in the order of their creation.
+    /// Returns all container instances, including exited ones, in creation order.
     pub fn containers(&self) -> &[Container] {
         &self.containers
     }
@@ -425,12 +408,11 @@ impl PodRuntime {
 }
 
 impl Container {
-    /// Whether it runs.
     pub fn is_running(&self) -> bool {
         matches!(self.run, Run::Running { .. })
     }
 
-    /// When it started, if it did, and when it ended, if it has.
+    /// Returns the start time and, once exited, the exit time; `None` if never started.
     pub fn times(&self) -> Option<(Time, Option<Time>)> {
         match &self.run {
             Run::Created => None,
@@ -439,7 +421,7 @@ impl Container {
         }
     }
 
-    /// What it does, while it runs.
+    /// Returns the program of a running container.
     pub fn program(&self) -> Option<&Arc<Program>> {
         match &self.run {
             Run::Running { program, .. } => Some(program),
@@ -447,7 +429,7 @@ impl Container {
         }
     }
 
-    /// How it ended, if it has.
+    /// Returns the exit of a container that has exited.
     pub fn exited(&self) -> Option<Ending> {
         match &self.run {
             Run::Exited { ending, .. } => Some(*ending),
@@ -455,7 +437,7 @@ impl Container {
         }
     }
 
-    /// When and how it will end, as far as that is decided.
+    /// Returns the scheduled exit of a running container, if it is determined.
     fn ending(&self) -> Option<Ending> {
         match &self.run {
             Run::Running { ending, .. } => *ending,
@@ -473,7 +455,7 @@ impl Container {
 }
 
 impl Ending {
-    /// What containerd calls it.
+    /// Returns containerd's reason for the exit code.
     pub fn reason(self) -> &'static str {
         match self.code {
             0 => "Completed",
@@ -497,7 +479,7 @@ mod tests {
         Time::from_secs(1000 + secs)
     }
 
-    /// A runtime with one container `c` of this image and command, started at 0.
+    /// Builds a runtime with one container `c` of this image and command, started at second 0.
     fn running(image: &str, command: &[&str]) -> Runtime {
         let mut runtime = Runtime::new([10, 244, 1]);
         runtime.run_sandbox(POD, false).unwrap();
@@ -519,7 +501,7 @@ mod tests {
         let scene =
             Scene { name: "c".into(), image: Named::new(image), started: now, ..Scene::default() };
         let words = words(&spec, &[]);
-        runtime.start_inside(POD, scene, &words, &Input::Nothing).expect("the program is there");
+        runtime.start_inside(POD, scene, &words, &Input::Nothing).expect("the program exists");
     }
 
     fn ending(runtime: &mut Runtime, now: Time) -> Option<(u64, i32)> {
@@ -587,7 +569,7 @@ mod tests {
         for pod in 0..253 {
             runtime.run_sandbox(Uid(pod), false).unwrap();
         }
-        assert!(runtime.run_sandbox(Uid(900), true).is_ok(), "the machine's own network");
+        assert!(runtime.run_sandbox(Uid(900), true).is_ok(), "host networking needs no IP");
         let refused = runtime.run_sandbox(Uid(901), false).unwrap_err();
         assert!(refused.ends_with("available in range set: 10.244.1.1-10.244.1.254"));
         runtime.remove(Uid(5));

@@ -1,9 +1,8 @@
-//! Programs that are run in containers beside their first, and who listens to the first or types
-//! into it.
+//! Exec and attach: runs a command in a container, or connects to the streams of its main process.
 //!
-//! Models pkg/kubelet/server/server.go getExec and the streaming server of the container runtime
-//! (k8s.io/kubelet/pkg/cri/streaming/remotecommand): what is printed goes out over channels, how it
-//! ended over the last of them.
+//! Models pkg/kubelet/server/server.go getExec and the container runtime's streaming server
+//! (k8s.io/kubelet/pkg/cri/streaming/remotecommand): output is sent on the stdout and stderr
+//! channels, and the exit status on the error channel.
 
 use super::{Flow, LOOK, Stream, TEXT, Work, answer_with, end, more};
 use crate::Kubelet;
@@ -16,40 +15,40 @@ use orrery_programs::{Input, Stream as Channel};
 use orrery_sim::Time;
 use orrery_workload::Inside;
 
-/// How much is kept that a program has not read.
+/// The maximum number of buffered stdin bytes.
 const INPUT_MAX: usize = 1 << 20;
-/// What SIGKILL makes of a process.
+/// The exit code after SIGKILL.
 const KILLED: i32 = 137;
 
-/// A program that runs, or is listened to.
+/// An exec or attach session.
 #[derive(Clone, Debug)]
 pub struct Running {
-    /// Where it is heard in its container, once it runs; the first program is on channel 0.
+    /// The process's channel in the interpreter, once started. Channel 0 is the main process.
     channel: Option<u32>,
-    /// What has been piped into it and is not passed on yet.
+    /// Stdin that has not been passed to the process yet.
     input: String,
-    /// Whether nothing more will be piped into it.
+    /// True if stdin was closed and the process has yet to see that.
     is_closed: bool,
     has_terminal: bool,
-    /// Whether somebody has pressed Ctrl+C.
+    /// True if the user pressed Ctrl+C.
     is_interrupted: bool,
-    /// Whether somebody has pressed Ctrl+D.
+    /// True if the user pressed Ctrl+D.
     is_ended: bool,
-    /// Whether its program waits for what is typed.
+    /// True while the process is blocked on stdin.
     waits: bool,
-    /// Whether the client has been told so since it last typed something.
+    /// True if a prompt was sent since the client's last input.
     has_asked: bool,
-    /// Up to where the log of a first program has been told.
+    /// The position up to which the main process's log has been sent.
     told: u64,
-    /// The version of the files in the pod when they were looked at last.
+    /// The version of the pod's files at the last poll.
     version: u64,
 }
 
-/// Something that is to be sent: what was printed, and where.
+/// A chunk of output and its stream.
 type Said = (Channel, Str);
 
 impl Running {
-    /// Whether there is anything to hear of it, or will be before `wakes`.
+    /// Returns whether there is input or output to handle, now or before `next_poll`.
     pub fn has_news(&self, inside: Option<&Inside>, wakes: Time) -> bool {
         let (Some(inside), Some(channel @ 1..)) = (inside, self.channel) else { return true };
         let is_pressed = self.is_interrupted || self.is_ended;
@@ -61,7 +60,7 @@ impl Running {
             || inside.next_event().is_some_and(|at| at < wakes)
     }
 
-    /// A program that is about to be run, or to be listened to.
+    /// Creates a session whose process has not been started or attached yet.
     pub fn new(options: &ExecOptions) -> Self {
         Self {
             channel: None,
@@ -77,7 +76,7 @@ impl Running {
         }
     }
 
-    /// Something has come over a channel.
+    /// Handles a message from the client, whose first character is the channel.
     pub fn hear(&mut self, text: &str) {
         let mut chars = text.chars();
         match chars.next() {
@@ -101,7 +100,7 @@ impl Running {
         }
     }
 
-    /// The messages that tell what was printed.
+    /// Encodes output as channel messages.
     fn messages(&mut self, mut said: Vec<Said>) -> Vec<String> {
         said.retain(|(_, text)| !text.is_empty());
         if self.has_terminal && self.waits {
@@ -121,7 +120,7 @@ impl Running {
     }
 }
 
-/// How a program ended, as the last message of its connection.
+/// Encodes an exit code as the session's final message.
 pub fn status(code: i32) -> String {
     if code == 0 {
         return format!("{ERROR}{{\"metadata\":{{}},\"status\":\"Success\"}}");
@@ -144,8 +143,8 @@ pub fn status(code: i32) -> String {
     format!("{ERROR}{}", status.to_json())
 }
 
-/// Why a program could not be run. The apiserver puts into its own words what the runtime has put
-/// into its own: the beginning is there twice.
+/// Encodes the error for a command that could not be run. The apiserver wraps the runtime's error,
+/// so the prefix appears twice.
 fn failure(why: &str) -> String {
     let inner = format!("Internal error occurred: error executing command in container: {why}");
     let cause = Value::map([("message", inner.as_str().into())]);
@@ -161,7 +160,7 @@ fn failure(why: &str) -> String {
 }
 
 impl Kubelet {
-    /// Tells what a program prints since it was last looked at.
+    /// Starts the session if needed, and sends the output since the last poll.
     pub(super) fn run_on(&mut self, stream: &mut Stream, out: &mut Out) -> Flow {
         let Work::Exec(running) = &stream.work else { return Flow::Done };
         let (client, mut running) = (stream.client, running.clone());
@@ -182,7 +181,7 @@ impl Kubelet {
             more(client, message, out);
         }
         stream.work = Work::Exec(running);
-        // Others may see what it has written, and its container may have ended.
+        // Other pods may see the process's writes, and its container may have exited.
         let look = if has_written { PodWorker::on_touched } else { PodWorker::on_wake };
         self.work(stream.pod, out, look);
         let Some(code) = ended else {
@@ -193,7 +192,7 @@ impl Kubelet {
         Flow::Done
     }
 
-    /// Runs a program, or begins to listen to the first of its container.
+    /// Starts the command, or attaches to the container's main process.
     fn begin(&mut self, stream: &Stream, running: &mut Running, out: &Out) -> Result<(), String> {
         let Connect::Exec(options) = &*stream.request.how else {
             running.channel = Some(0);
@@ -216,8 +215,8 @@ impl Kubelet {
         Ok(())
     }
 
-    /// Where the last line of a log begins if that is not whole: a question that waits for an
-    /// answer.
+    /// Returns the log position to attach at: the end, or the start of an unterminated last line
+    /// such as a prompt.
     fn unfinished(&self, stream: &Stream) -> u64 {
         let inside = self.host.runtime.pod(stream.pod).and_then(|pod| pod.inside());
         let log = inside.and_then(|it| it.log(&stream.request.container, stream.attempt));
@@ -226,8 +225,8 @@ impl Kubelet {
         log.end() - u64::from(!is_whole)
     }
 
-    /// Passes on what has been piped in; what has been printed, with what code it has ended and
-    /// when to listen again.
+    /// Passes buffered input to the process. Returns its output, its exit code if it exited, and
+    /// the time of the next poll.
     fn listen(
         &mut self,
         stream: &Stream,
@@ -269,12 +268,12 @@ impl Kubelet {
             (said, None, inside.next_event())
         });
         let (said, ended, next) = heard.unwrap_or((Vec::new(), Some(KILLED), None));
-        // How the first program has ended its pod tells.
+        // The pod status reports the main process's exit code, so attach just ends.
         let is_over = channel == 0 && self.is_over(stream, now);
         (said, if is_over { Some(0) } else { ended }, next)
     }
 
-    /// Whether the run of a container that a stream is about is over.
+    /// Returns whether the container instance that a stream targets has exited.
     fn is_over(&self, stream: &Stream, now: Time) -> bool {
         let Some(found) = self.found(stream) else { return true };
         let inside = self.host.runtime.pod(stream.pod).and_then(|pod| pod.inside());
@@ -282,7 +281,8 @@ impl Kubelet {
         found.ended.is_some_and(|at| at <= now) || !has_next
     }
 
-    /// Nobody listens to a program any longer. One whose input is open only once hears of that.
+    /// Handles a client's disconnect: ends an exec'd process, or closes the main process's stdin if
+    /// `stdinOnce` is set.
     pub(super) fn on_left(&mut self, stream: &Stream, out: &mut Out) {
         let Work::Exec(Running { channel: Some(channel), .. }) = &stream.work else { return };
         let (name, channel) = (&stream.request.container, *channel);
@@ -319,6 +319,6 @@ mod tests {
         running.hear("\u{ff}\u{0}");
         assert!(running.is_closed);
         running.hear(&format!("\u{0}{}", "x".repeat(INPUT_MAX)));
-        assert_eq!(running.input, "ab", "it is bounded");
+        assert_eq!(running.input, "ab", "the stdin buffer is bounded");
     }
 }

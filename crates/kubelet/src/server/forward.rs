@@ -1,22 +1,22 @@
-//! Connections to ports of a pod.
+//! Port forwarding to a pod.
 //!
-//! Models k8s.io/kubelet/pkg/cri/streaming/portforward/websocket.go: of each port the first channel
-//! carries what goes both ways, the second what is wrong, and both begin with the port's number.
+//! Models k8s.io/kubelet/pkg/cri/streaming/portforward/websocket.go: each port has a bidirectional
+//! data channel and an error channel, and both begin with the port number.
 //!
-//! Departure: whoever listens speaks HTTP/1.1, with bodies whose length is told.
-//! Invariant: bytes are carried here, each as the character of that number.
+//! Departure: every listener speaks HTTP/1.1, and bodies need a Content-Length. Invariant: the
+//! strings here carry bytes, each as the character with that code point.
 
 use super::{Flow, LOOK, Stream, TEXT, Work, answer_with, end, more};
 use crate::Kubelet;
 use crate::host::Out;
 use orrery_api::{HttpRequest, HttpResponse, Str};
 
-/// How much may be sent to a port that makes no whole request.
+/// The maximum number of bytes buffered for an incomplete request.
 const HEARD_MAX: usize = 1 << 20;
-/// What ends the head of a request.
+/// The blank line that ends a request's headers.
 const BLANK: &str = "\r\n\r\n";
 
-/// The connections of one client.
+/// The forwarded connections of one client.
 #[derive(Clone, Debug)]
 pub struct Forwarding {
     lines: Vec<Line>,
@@ -27,33 +27,31 @@ pub struct Forwarding {
 #[derive(Clone, Debug)]
 struct Line {
     port: u16,
-    /// What has come and is not answered yet.
+    /// Received bytes that have not been parsed yet.
     heard: String,
     is_open: bool,
 }
 
-/// What has been heard so far.
+/// The result of parsing the received bytes.
 #[derive(PartialEq, Debug)]
 enum Heard {
-    /// Less than a request.
     Part,
-    /// A request, and whether another may follow.
+    /// A request, and whether the connection is kept alive.
     Request(HttpRequest, bool),
-    /// No request, and none will come of it.
     Noise,
 }
 
-/// From where requests come that are forwarded: from within the pod.
+/// The source address of forwarded requests, which come from inside the pod.
 const HERE: &str = "127.0.0.1";
 
 impl Forwarding {
-    /// Connections to these ports that are about to be made.
+    /// Creates a session with one connection per port.
     pub fn new(ports: &[u16]) -> Self {
         let line = |port: &u16| Line { port: *port, heard: String::new(), is_open: true };
         Self { lines: ports.iter().map(line).collect(), has_begun: false }
     }
 
-    /// Something has come over a channel.
+    /// Buffers a message from the client, whose first character is the channel.
     pub fn hear(&mut self, text: &str) {
         let mut chars = text.chars();
         let channel = chars.next().map_or(0, |channel| channel as usize);
@@ -65,10 +63,10 @@ impl Forwarding {
 }
 
 impl Kubelet {
-    /// Answers what has come to the ports since they were last looked at.
+    /// Responds to the requests received since the last poll.
     pub(super) fn forward_on(&mut self, stream: &mut Stream, out: &mut Out) -> Flow {
         let client = stream.client;
-        // What has been heard may be long, so it is not copied.
+        // The buffers may be large, so the state is moved rather than cloned.
         let work = std::mem::replace(&mut stream.work, Work::Port);
         let Work::PortForward(mut all) = work else { return Flow::Done };
         let begins = !std::mem::replace(&mut all.has_begun, true);
@@ -115,7 +113,7 @@ impl Kubelet {
     }
 }
 
-/// What a client hears of a port at which nobody listens.
+/// Returns the error message for a port without a listener.
 fn refusal(stream: &Stream, port: u16) -> String {
     let pod = stream.request.pod.name();
     format!(
@@ -125,7 +123,7 @@ fn refusal(stream: &Stream, port: u16) -> String {
     )
 }
 
-/// Takes the first request off what has been heard.
+/// Removes and parses the first request in `buffer`.
 fn take(heard: &mut String) -> Heard {
     let Some(end) = heard.find(BLANK) else {
         return if heard.len() > HEARD_MAX { Heard::Noise } else { Heard::Part };
@@ -152,7 +150,7 @@ fn take(heard: &mut String) -> Heard {
     let rest = &heard[end + BLANK.len()..];
     let body = match length {
         0 => 0,
-        // A character is a byte, but not in how it is kept.
+        // Each character stands for one byte but may take two in UTF-8.
         length => match rest.char_indices().nth(length - 1) {
             Some((at, last)) => at + last.len_utf8(),
             None => return Heard::Part,
@@ -168,13 +166,13 @@ fn take(heard: &mut String) -> Heard {
     Heard::Request(request, keeps)
 }
 
-/// The text that these characters are the bytes of.
+/// Decodes a byte-per-character string as UTF-8.
 fn text_of(bytes: &str) -> String {
     let bytes: Vec<u8> = bytes.chars().map(|c| u8::try_from(c).unwrap_or(b'?')).collect();
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-/// An answer as it goes over a connection.
+/// Serializes an HTTP response.
 fn written(answer: &HttpResponse, keeps: bool) -> String {
     let phrase = match answer.code {
         200 => "OK",

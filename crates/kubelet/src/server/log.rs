@@ -1,4 +1,4 @@
-//! What a container has printed, and goes on printing.
+//! Container logs: reads and follows a container's output.
 //!
 //! Models pkg/kubelet/kubelet.go validateContainerLogStatus, pkg/kubelet/kuberuntime/logs/logs.go
 //! ReadLogs, and the line format of container runtimes.
@@ -18,27 +18,26 @@ use orrery_programs::{Input, Stream as Channel};
 use orrery_sim::{Address, Duration, HostId, SharedSort, Time};
 use orrery_workload::{self as workload, Inside};
 
-/// How far a log has been read.
+/// The progress of a log request.
 #[derive(Clone, Default, Debug)]
 pub struct Reading {
-    /// What was printed up to then has been told; nothing before the first look.
+    /// The time up to which lines have been sent; `None` before the first poll.
     told: Option<Time>,
-    /// How many bytes have been told.
+    /// The number of bytes sent.
     bytes: usize,
 }
 
-/// A line of a log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Line {
-    /// When it was begun.
+    /// The time of the line's first write.
     pub time: Time,
-    /// Whether it came as a complaint.
+    /// True for stderr.
     pub is_error: bool,
-    /// What it says.
     pub text: String,
 }
 
-/// The run of a container whose log is meant, or why there is none.
+/// Selects the container instance whose log is requested, or fails with an HTTP status code and
+/// message.
 pub fn run_of<'a>(
     worker: &PodWorker,
     runtime: Option<&'a PodRuntime>,
@@ -52,9 +51,9 @@ pub fn run_of<'a>(
         let has_ended = last.is_some_and(|last| last.exited().is_some());
         let text = format!("previous terminated container {what} in pod {whose} not found");
         return match (has_ended, reason(worker, name).is_some(), before) {
-            // While the next one waits to be made, the last one is the one before.
+            // While the container waits to restart, its last instance counts as the previous one.
             (true, true, _) => last.ok_or_else(|| refuse(text)),
-            // Only the last is kept of those that have ended.
+            // Only the log of the newest exited instance is kept.
             (true, false, Some(before)) => {
                 Err((200, format!("unable to retrieve container logs for {}", before.url)))
             }
@@ -72,7 +71,7 @@ pub fn run_of<'a>(
     })
 }
 
-/// Why a container waits, if it does.
+/// Returns a container's waiting reason, if it is waiting.
 fn reason(worker: &PodWorker, name: &str) -> Option<Str> {
     let status = worker.report.status();
     let mut all = status.container_statuses.iter().chain(status.init_container_statuses.iter());
@@ -81,8 +80,8 @@ fn reason(worker: &PodWorker, name: &str) -> Option<Str> {
 }
 
 impl Kubelet {
-    /// The last `tail` lines that a container has printed, or why there are none, for somebody who
-    /// only looks on: nothing goes over the network.
+    /// Returns a container's last `tail` log lines, or an error message. For observers: nothing is
+    /// sent over the network.
     pub fn glance(&self, (pod, container): (Key, Str), tail: i64, now: Time) -> String {
         let options = LogOptions { tail_lines: Some(tail), ..LogOptions::default() };
         let how = Arc::new(Connect::Log(options.clone()));
@@ -96,7 +95,7 @@ impl Kubelet {
         }
     }
 
-    /// The lines that a run of a container has printed by `now`.
+    /// Returns the lines that a container instance has printed by `now`.
     pub fn lines_of(&self, pod: Uid, run: &Run, now: Time) -> Vec<Line> {
         let Some(worker) = self.workers.get(&pod) else { return Vec::new() };
         let Some(at) = worker.position(&run.name) else { return Vec::new() };
@@ -116,7 +115,7 @@ impl Kubelet {
         self.found(&stream).map(|found| self.lines(&found, &stream, now).0).unwrap_or_default()
     }
 
-    /// Tells what a log has to tell since it was last looked at.
+    /// Sends the log lines written since the last poll.
     pub(super) fn read_on(&mut self, stream: &mut Stream, out: &mut Out) -> Flow {
         let Connect::Log(options) = &*stream.request.how else { return Flow::Done };
         let Work::Log(reading) = &stream.work else { return Flow::Done };
@@ -163,8 +162,8 @@ impl Kubelet {
         if goes_on { Flow::Until(next.unwrap_or(now + LOOK)) } else { Flow::Done }
     }
 
-    /// What goes on around a run of a container by `until`. Of a server that nobody has looked into
-    /// yet it is worked out.
+    /// Returns a copy of the pod's interpreter, advanced to `until`. For a container that is not
+    /// interpreted yet, replays it from its start.
     fn around(&self, found: &Found<'_>, stream: &Stream, until: Time) -> Inside {
         let name = &found.run.name;
         let mut disks = self.host.runtime.disks.clone();
@@ -176,7 +175,7 @@ impl Kubelet {
                 let scene =
                     surroundings::scene(worker, stream.at, &self.host, &mut disks, found.started);
                 let words = workload::words(nth(&worker.pod.spec, stream.at), &scene.env);
-                // One that could not be started has printed nothing.
+                // A container that could not be started has printed nothing.
                 _ = inside.begin(stream.attempt, scene, &words, &Input::Nothing, &mut disks);
                 inside
             }
@@ -185,11 +184,11 @@ impl Kubelet {
         inside
     }
 
-    /// The lines of a container's log up to `now`, and when the next may come.
+    /// Returns a container's log lines up to `now`, and the time at which the next may appear.
     fn lines(&self, found: &Found<'_>, stream: &Stream, now: Time) -> (Vec<Line>, Option<Time>) {
         let until = found.ended.unwrap_or(now).min(now);
         if found.worker.is_process {
-            // It lives elsewhere, and is heard of only when it fails.
+            // An external process has a log only if it failed.
             let (name, attempt) = (found.worker.process(), stream.attempt);
             let failure = self.host.runtime.processes.failure(&name, attempt);
             let lines = failure.into_iter().flat_map(|failure| &failure.lines);
@@ -220,7 +219,7 @@ impl Kubelet {
             }
         }
         if found.ended.is_none() {
-            // The runtime writes a line down when it is whole.
+            // The runtime writes a line only once it is complete.
             lines.retain(|line| line.text.ends_with('\n'));
         }
         lines.shared_sort_by_key(|line| line.time);
@@ -228,7 +227,7 @@ impl Kubelet {
     }
 }
 
-/// Lines as they are wanted.
+/// Formats lines according to the `since`, `tail` and `timestamps` options.
 fn shown(lines: &[Line], options: &LogOptions, now: Time, is_first: bool) -> String {
     let seconds = options.since_seconds.and_then(|secs| u64::try_from(secs).ok());
     let since = match (seconds, options.since_time) {
@@ -278,7 +277,7 @@ mod tests {
         check(LogOptions { tail_lines: Some(1), timestamps: true, ..options() }, {
             "1970-01-01T00:00:03.000000000Z line 3\n"
         });
-        // What comes later is told however many lines were wanted from the end.
+        // `tail_lines` does not limit lines that arrive later.
         let none = LogOptions { tail_lines: Some(0), ..options() };
         assert_eq!(shown(&lines[2..], &none, Time::from_secs(4), false), "line 3\n");
     }

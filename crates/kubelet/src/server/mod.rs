@@ -1,12 +1,11 @@
-//! The kubelet's own API, as far as apiservers ask: logs, programs in containers, ports of pods.
+//! The kubelet server: handles log, exec, attach, proxy and port-forward requests from apiservers.
 //!
 //! Models pkg/kubelet/server/server.go, pkg/kubelet/kubelet_pods.go (GetKubeletContainerLogs,
-//! RunInContainer) and the streaming server of the container runtime.
+//! RunInContainer) and the container runtime's streaming server.
 //!
-//! What a server has printed is worked out from its manifest when it is asked for; from the first
-//! request on that reaches into a pod, what runs there is gone through. Invariant: without a
-//! request nothing here takes time or room, and there are never more than [`STREAMS_MAX`] requests
-//! at once.
+//! A well-known server's log is computed from its spec on request. The first request that reaches
+//! into a pod starts interpreting its programs. Invariant: without a request this module uses no
+//! time or memory, and at most [`STREAMS_MAX`] requests are open at once.
 
 mod exec;
 mod forward;
@@ -30,45 +29,44 @@ use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpResponse, Str, quote};
 use orrery_sim::{Address, Duration, Time};
 
-/// How many requests are served at once.
+/// The maximum number of concurrent requests.
 const STREAMS_MAX: usize = 256;
-/// How long to wait to hear of the Services that containers see.
+/// The maximum wait for the Services that a container's environment needs.
 const PATIENCE: Duration = Duration::from_secs(1);
-/// How often it is looked whether something that is followed has ended.
+/// The longest interval between polls of an open stream.
 const LOOK: Duration = Duration::from_secs(1);
-/// What is said of a container runtime that does not run.
+/// The error for a container runtime that is not running.
 pub const UNAVAILABLE: &str = "rpc error: code = Unavailable desc = connection error: desc = \"transport: \
      Error while dialing: dial unix /var/run/containerd/containerd.sock: connect: no such file or \
      directory\"";
-/// What text is.
 const TEXT: &str = "text/plain";
 
-/// Requests under way.
+/// The kubelet server's open requests.
 #[derive(Clone, Default, Debug)]
 pub struct Server {
     streams: BTreeMap<u32, Stream>,
     next: u32,
 }
 
-/// A request under way.
+/// An open request.
 #[derive(Clone, Debug)]
 struct Stream {
-    /// Who asked, and under what number.
+    /// The client's address and request ID.
     client: (Address, u32),
     request: Arc<NodeRequest>,
     pod: Uid,
-    /// The container, by its number.
+    /// The container index.
     at: usize,
-    /// Which of its runs.
+    /// The container attempt.
     attempt: u32,
-    /// When it came.
+    /// The request's arrival time.
     since: Time,
-    /// When it is looked at next, if nothing comes before.
+    /// The time of the next scheduled poll.
     wakes: Time,
     work: Work,
 }
 
-/// What a request needs beside its container.
+/// The state specific to each kind of request.
 #[derive(Clone, Debug)]
 enum Work {
     Log(log::Reading),
@@ -77,24 +75,24 @@ enum Work {
     PortForward(forward::Forwarding),
 }
 
-/// Whether a stream goes on.
+/// The result of polling a stream.
 enum Flow {
-    /// Look again then, if not before.
+    /// Poll again at this time at the latest.
     Until(Time),
     Done,
 }
 
-/// The run of a container that a request is about.
+/// The container instance that a request targets.
 struct Found<'a> {
     worker: &'a PodWorker,
     run: &'a Run,
     started: Time,
-    /// When it ended, if it has.
+    /// The exit time, if it has exited.
     ended: Option<Time>,
 }
 
 impl Kubelet {
-    /// An apiserver asks.
+    /// Handles a request, cancellation or stream input from an apiserver.
     pub(super) fn on_node_message(&mut self, from: Address, message: ToNode, out: &mut Out) {
         match message {
             ToNode::Ask(id, request) => self.on_ask((from, id), request, out),
@@ -113,7 +111,7 @@ impl Kubelet {
         }
     }
 
-    /// An apiserver has gone.
+    /// Closes the streams of an apiserver that disconnected.
     pub(super) fn on_node_disconnected(&mut self, peer: Address, out: &mut Out) {
         self.forget(|(from, _)| from == peer, out);
     }
@@ -160,7 +158,7 @@ impl Kubelet {
         }
     }
 
-    /// The stream that a request opens, or why there is none: a status code and a text.
+    /// Opens the stream for a request, or fails with an HTTP status code and message.
     fn opened(
         &self,
         client: (Address, u32),
@@ -203,15 +201,14 @@ impl Kubelet {
         Ok(Stream { client, request, pod, at, attempt, since, wakes: Time::default(), work })
     }
 
-    /// Looks at a stream whose time has come. A timer that was set before something came in between
-    /// has been replaced, and does nothing.
+    /// Polls a stream whose timer fired. Timers superseded by an earlier poll are ignored.
     pub(super) fn on_stream_timer(&mut self, number: u32, out: &mut Out) {
         if self.server.streams.get(&number).is_some_and(|stream| stream.wakes == out.now()) {
             self.look(number, out);
         }
     }
 
-    /// Sees what there is to tell on a stream.
+    /// Sends a stream's pending output and schedules its next poll.
     pub(super) fn look(&mut self, number: u32, out: &mut Out) {
         let Some(mut stream) = self.server.streams.remove(&number) else { return };
         let is_heard = self.host.objects.services().is_some();
@@ -233,7 +230,7 @@ impl Kubelet {
         }
     }
 
-    /// Something has happened in a pod: who follows it hears of it.
+    /// Polls the streams of a pod that may have new output.
     pub(super) fn look_at_streams_of(&mut self, pod: Uid, out: &mut Out) {
         let inside = self.host.runtime.pod(pod).and_then(|runtime| runtime.inside());
         let has_news = |stream: &Stream| match &stream.work {
@@ -247,7 +244,7 @@ impl Kubelet {
         }
     }
 
-    /// The run of a container that a stream is about, if anything of it is left.
+    /// Returns the container instance that a stream targets, if it still exists.
     fn found(&self, stream: &Stream) -> Option<Found<'_>> {
         let worker = self.workers.get(&stream.pod)?;
         let name = worker.about.containers.get(stream.at)?;
@@ -258,7 +255,7 @@ impl Kubelet {
         Some(Found { worker, run, started, ended })
     }
 
-    /// Lets what runs in a pod be gone through from now on.
+    /// Starts interpreting a pod's programs.
     pub(super) fn enter(&mut self, pod: Uid) {
         if let Some(worker) = self.workers.get(&pod) {
             worker.enter(&mut self.host);
@@ -266,7 +263,7 @@ impl Kubelet {
     }
 }
 
-/// The last run of a container that has started, if there is one.
+/// Returns the newest instance of a container that has started, if any.
 fn last_run<'a>(runtime: Option<&'a PodRuntime>, name: &str) -> Option<&'a Run> {
     let runtime = runtime?;
     let latest = runtime.latest(name)?;

@@ -1,7 +1,7 @@
-//! What answers at the ports of a pod.
+//! Pod ports: delivers requests to the programs that listen in a pod.
 //!
-//! Models no part of the kubelet: packets to a pod go past it. It answers here because it knows
-//! what runs on its machine; while it is stopped, nobody does.
+//! Models no part of the kubelet, which pod traffic bypasses. The code is here because the kubelet
+//! knows what runs on its machine; while it is stopped, no pod responds.
 
 use std::sync::Arc;
 
@@ -15,11 +15,11 @@ use orrery_dns as dns;
 use orrery_sim::Time;
 use orrery_workload as workload;
 
-/// From where requests of apiservers seem to come.
+/// The source address of requests from apiservers.
 const CLIENT: &str = "10.244.0.1";
 
 impl Kubelet {
-    /// Answers a request that has come to a port of a pod.
+    /// Responds to a request for a pod's port, or refuses the connection.
     pub(super) fn answer_at(&mut self, stream: &Stream, out: &mut Out) -> Flow {
         let Connect::Proxy(options) = &*stream.request.how else { return Flow::Done };
         let port = options.port.parse().ok();
@@ -31,7 +31,8 @@ impl Kubelet {
         Flow::Done
     }
 
-    /// What whoever listens at a port answers to a request, which it may log.
+    /// Sends an HTTP request to the port's listener, which may log it. Returns `None` if there is
+    /// no listener.
     pub(super) fn visit(
         &mut self,
         pod: Uid,
@@ -48,7 +49,7 @@ impl Kubelet {
         answer.flatten()
     }
 
-    /// The CoreDNS that answers for names in a pod, if one does.
+    /// Returns the CoreDNS server running in a pod, if any.
     pub fn name_server(&mut self, pod: Uid, now: Time) -> Option<Arc<dns::Server>> {
         let look = |inside: &mut workload::Inside, disks: &mut workload::Disks| {
             workload::name_server(&mut inside.look(disks)?)
@@ -56,13 +57,13 @@ impl Kubelet {
         self.host.runtime.within(pod, now, look)?
     }
 
-    /// Whether anybody listens at a port of the pod that goes by this name.
+    /// Returns whether the named pod listens on `port`.
     pub fn is_open(&mut self, key: &Key, port: u16, now: Time) -> bool {
         let found = self.workers.values().find(|worker| worker.about.pod == *key);
         found.map(|worker| worker.uid()).is_some_and(|pod| self.listens(pod, port, now))
     }
 
-    /// Whether anybody listens at a port of a pod.
+    /// Returns whether a pod listens on `port`.
     pub(super) fn listens(&mut self, pod: Uid, port: u16, now: Time) -> bool {
         if self.workers.get(&pod).is_none_or(|worker| worker.is_sick) {
             return false;

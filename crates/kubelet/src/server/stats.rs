@@ -1,5 +1,4 @@
-//! What the node, its pods and their containers use: `/metrics/resource`, `/metrics/cadvisor` and
-//! `/stats/summary`.
+//! Resource usage endpoints: `/metrics/resource`, `/metrics/cadvisor` and `/stats/summary`.
 //!
 //! Models pkg/kubelet/metrics/collectors/resource_metrics.go.
 
@@ -11,25 +10,24 @@ use orrery_api::{Key, Timestamp, Value};
 use orrery_sim::{Duration, SharedSort, Time, VecMap};
 use orrery_workload::usage;
 
-/// What a machine uses beside its pods: thousandths of a processor, and bytes.
+/// The machine's usage outside of pods: millicores and bytes.
 const SYSTEM: (u32, u64) = (45, 620 << 20);
 
-/// What a container has used.
+/// A container's resource usage.
 #[derive(Clone, Debug)]
 pub struct Used {
-    /// Its pod.
     pub pod: Key,
-    /// Its name.
+    /// The container name.
     pub container: String,
-    /// Since when it runs.
+    /// The container's start time.
     pub started: Time,
-    /// Its processor time.
+    /// The cumulative CPU time.
     pub cpu: Duration,
-    /// Its memory in bytes.
+    /// The memory working set in bytes.
     pub memory: u64,
 }
 
-/// A moment in seconds, as Prometheus writes large numbers.
+/// Formats a time as seconds in Prometheus's exponent notation.
 fn moment(time: Time) -> String {
     format!("{:e}", time.as_micros() as f64 / 1e6).replace('e', "e+0")
 }
@@ -38,14 +36,14 @@ fn labels(used: &Used) -> [(&str, &str); 3] {
     [("container", &used.container), ("namespace", used.pod.namespace()), ("pod", used.pod.name())]
 }
 
-/// The containers of each pod.
+/// Groups containers by pod.
 fn by_pod(used: &[Used]) -> VecMap<&Key, Vec<&Used>> {
     let mut pods = VecMap::<_, Vec<_>>::new();
     used.iter().for_each(|it| pods.entry(&it.pod).or_default().push(it));
     pods
 }
 
-/// Processor time and bytes of memory.
+/// CPU time and bytes of memory.
 type Sum = (Duration, u64);
 
 fn sum<'a>(all: impl IntoIterator<Item = &'a Used>) -> Sum {
@@ -53,7 +51,7 @@ fn sum<'a>(all: impl IntoIterator<Item = &'a Used>) -> Sum {
 }
 
 impl Kubelet {
-    /// What the containers that run have used, in the order of their names.
+    /// Returns the usage of the running containers, sorted by container name and pod.
     pub fn used(&mut self, now: Time) -> Vec<Used> {
         let mut all = Vec::new();
         for worker in self.workers.values().cloned().collect::<Vec<_>>() {
@@ -91,8 +89,8 @@ impl Kubelet {
         all
     }
 
-    /// What cAdvisor tells of containers and of the machine. The samples carry no time: a real
-    /// Prometheus would drop them for the simulated date.
+    /// Renders cAdvisor's container and machine metrics. Samples have no timestamps, since a real
+    /// Prometheus would drop those with a simulated date.
     pub(super) fn cadvisor_page(&mut self, now: Time) -> Page {
         let (used, mut page) = (self.used(now), Page::default());
         let mut cpu = page.counter("container_cpu_usage_seconds_total", "");
@@ -106,7 +104,7 @@ impl Kubelet {
         page
     }
 
-    /// The page that metrics-server reads.
+    /// Renders `/metrics/resource`, which metrics-server scrapes.
     pub(super) fn resource_page(&mut self, now: Time) -> Page {
         let (used, mut page) = (self.used(now), Page::default());
         let containers: Vec<_> = used.iter().map(|it| (labels(it).to_vec(), sum([it]))).collect();
@@ -122,7 +120,7 @@ impl Kubelet {
         page
     }
 
-    /// The same as JSON. Of network, disks and swap nothing is counted.
+    /// Renders `/stats/summary`, without network, disk or swap statistics.
     pub(super) fn summary(&mut self, now: Time) -> Value {
         let used = self.used(now);
         let time = |at: Time| Value::from(Timestamp::at(at).to_string());
@@ -149,14 +147,14 @@ impl Kubelet {
         Value::map([("node", node), ("pods", pods.collect())])
     }
 
-    /// What the machine has used, with these containers on it.
+    /// Returns the node's total usage: these containers plus the system.
     fn of_node(&self, used: &[Used], now: Time) -> Sum {
         let (cpu, memory) = sum(used);
         (cpu + now.since(self.host.started) * SYSTEM.0 / 1000, memory + SYSTEM.1)
     }
 }
 
-/// Writes what containers, pods or the node have used.
+/// Writes the CPU and memory metric families for containers, pods or the node.
 fn write_sums(kind: &str, all: &[(Vec<(&str, &str)>, Sum)], now: Time, page: &mut Page) {
     let millis = now.as_micros() / 1000;
     let name = format!("{kind}_cpu_usage_seconds_total");

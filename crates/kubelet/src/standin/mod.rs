@@ -1,12 +1,12 @@
-//! The kubelets of a bare cluster: half a second after it is bound a pod runs and is ready, a
-//! deleted pod goes at once, leases are renewed, and nothing else happens.
+//! Fake kubelets for a bare cluster: a pod is running and ready half a second after it is bound, a
+//! deleted pod is removed immediately, and Leases are renewed. Nothing else happens.
 //!
-//! One component plays all nodes, with one cache of all pods, as kwok does; a request comes from
-//! the user of the node it is for. Models no code of Kubernetes; the recordings of
-//! bare clusters were made with kubelets like these.
+//! Like kwok, one component acts for all nodes with a single pod cache; each request is sent as the
+//! user of its node. Models no code of Kubernetes; the recordings of bare clusters were made with
+//! similar fake kubelets.
 //!
-//! Invariant: of a pod nothing is remembered beside the cache; what has to be done for it can be
-//! read off its object at any time.
+//! Invariant: there is no per-pod state beyond the cache; the next action for a pod can always be
+//! derived from its object.
 
 mod nodes;
 mod pods;
@@ -22,76 +22,75 @@ use orrery_api::{Key, List, Resource, Str, StrMap, Typed};
 use orrery_client::{Client, Identity, Inbound, Informer, Progress};
 use orrery_sim::{Address, Duration, Map, Outbox, Rng, Time, VecMap};
 
-/// The program that kubelets say they are.
+/// The user agent of requests.
 const AGENT: Str = Str::new_static("kubelet");
-/// How often leases are renewed.
+/// The Lease renewal interval.
 const RENEWAL: Duration = Duration::from_secs(10);
-/// In how many groups leases are renewed, spread over that time.
+/// The number of groups that Lease renewals are spread over within that interval.
 const GROUPS: usize = 100;
-/// How long to wait before trying again what a server refused.
+/// The retry delay after a failed request.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// What a node of a bare cluster is.
+/// The configuration of a fake node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Profile {
-    /// Its name.
+    /// The node name.
     pub name: Str,
-    /// Its number, from 1; its pods have addresses in 10.244.NUMBER.
+    /// The node number, from 1. Its pod IPs are in 10.244.NUMBER.0/24.
     pub number: u32,
-    /// Its address, the only one.
+    /// The node's single IP address.
     pub host_ips: List<HostIp>,
-    /// Labels beside those that every node has.
+    /// Labels in addition to the defaults.
     pub labels: StrMap,
-    /// Its taints.
     pub taints: List<Taint>,
-    /// What pods may ask for: `cpu`, `memory`, `ephemeral-storage`, `pods`.
+    /// The allocatable `cpu`, `memory`, `ephemeral-storage` and `pods`.
     pub allocatable: ResourceList,
 }
 
-/// What stand-ins hear.
+/// An input to the fake kubelets.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// The cluster begins.
+    /// The cluster starts.
     Start,
-    /// An apiserver says something.
+    /// A response or watch event from an apiserver.
     Message(ToClient),
-    /// The connection to the apiserver is gone.
+    /// The connection to the apiserver was lost.
     Disconnected,
-    /// Something they asked to be reminded of.
+    /// A timer fired.
     Timer(Timer),
-    /// The kubelet of a node stops.
+    /// Stops the named node's kubelet.
     StopNode(Str),
-    /// The kubelet of a node starts again.
+    /// Restarts the named node's kubelet.
     StartNode(Str),
-    /// The containers of running pods whose names begin so end with this code.
+    /// Makes the containers of running pods exit.
     Finish {
-        /// How the names begin.
+        /// The prefix of the pod names.
         prefix: Str,
-        /// The code.
+        /// The exit code.
         code: i32,
     },
 }
 
-/// What stand-ins ask to be reminded of.
+/// A timer of the fake kubelets.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Timer {
-    /// To look after a pod.
+    /// Sync a pod.
     Pod(Key),
-    /// To renew a group of leases.
+    /// Renew a group of Leases.
     Renew(u16),
-    /// To look after a node, by its place in the list, that is not registered or not ready.
+    /// Retry the registration or status update of the node at this index.
     Node(u32),
-    /// To list or watch pods again.
+    /// Restart the pod informer.
     Pods,
-    /// To list or watch nodes again.
+    /// Restart the node informer.
     Nodes,
 }
 
-/// All kubelets of a bare cluster.
+/// All fake kubelets of a bare cluster.
 #[derive(Clone, Debug)]
 pub struct StandIns {
     profiles: Arc<[Profile]>,
-    /// The user of each.
+    /// The user name of each node.
     users: Arc<[Str]>,
     by_name: Arc<VecMap<Str, u32>>,
     nodes: Map<u32, State>,
@@ -102,18 +101,17 @@ pub struct StandIns {
     rng: Rng,
 }
 
-/// How a node is.
 #[derive(Clone, Debug)]
 struct State {
     is_running: bool,
     is_registered: bool,
     lease: Option<Typed<Lease>>,
-    /// The addresses of its pods that are taken, and the last one given.
+    /// A bitmap of the allocated pod IP octets; `last` is the most recent one.
     used: [u64; 4],
     last: u8,
 }
 
-/// What a request was for; nodes by their place in the list.
+/// The purpose of a request. Nodes are identified by index.
 #[derive(Clone, Debug)]
 enum Token {
     Pods,
@@ -121,22 +119,21 @@ enum Token {
     Register(u32),
     Lease(u32),
     NodeStatus(u32),
-    /// A pod comes up, with an address of this node that ends so.
+    /// The status patch that starts a pod, with the node index and the last octet of its IP.
     Up(Key, u32, u8),
-    /// Something else is told of a pod, or it is deleted.
+    /// Any other status patch of a pod, or its deletion.
     Other(Key),
 }
 
 type Out = Outbox<ToServer, Timer, Record>;
 
 impl Profile {
-    /// Its address.
     pub fn host_ip(&self) -> &Str {
         &self.host_ips.first().expect("a node has an address").ip
     }
 
-    /// The address of a pod on it that ends in `octet`. Numbers beyond 255 carry over, so that
-    /// 5,000 nodes have addresses of their own.
+    /// Returns the pod IP that ends in `octet`. Node numbers above 255 carry into the second octet,
+    /// so that 5,000 nodes have distinct ranges.
     fn pod_address(&self, octet: u8) -> Str {
         let (high, low) = (self.number / 256, self.number % 256);
         format!("10.{}.{low}.{octet}", 244 + high).into()
@@ -144,7 +141,7 @@ impl Profile {
 }
 
 impl StandIns {
-    /// The kubelets of these nodes, before the cluster begins.
+    /// Creates the fake kubelets of these nodes, without starting them.
     pub fn new(profiles: Vec<Profile>, server: Address, rng: Rng) -> Self {
         let by_name = profiles.iter().zip(0..).map(|(profile, at)| (profile.name.clone(), at));
         let identity = Identity { user: Str::new_static("system:node"), agent: AGENT };
@@ -156,7 +153,7 @@ impl StandIns {
             by_name: Arc::new(by_name.collect()),
             nodes: (0..profiles.len() as u32).map(|at| (at, state.clone())).collect(),
             profiles: profiles.into(),
-            // Each kubelet has a limit of its own that it does not reach.
+            // No single kubelet would reach its own rate limit, so the shared client has none.
             client: Client::new(server, identity, (1_000_000, 1_000_000), 0),
             pods: Informer::new(Selection::all(Resource::PODS), &[]),
             objects: Informer::new(Selection::all(Resource::NODES), &[]),
@@ -165,20 +162,19 @@ impl StandIns {
         }
     }
 
-    /// What the nodes are.
     pub fn profiles(&self) -> &[Profile] {
         &self.profiles
     }
 
-    /// Whether the kubelet of a node runs.
+    /// Returns whether a node's kubelet is running.
     pub fn is_running(&self, node: &str) -> bool {
         let at = self.by_name.get(node);
         at.is_some_and(|at| self.runs(*at))
     }
 
-    /// Does what `input` asks for.
+    /// Handles one input.
     pub fn handle(&mut self, now: Time, input: Input, out: &mut Out) {
-        debug_assert_eq!(now, out.now(), "the outbox was opened for another time");
+        debug_assert_eq!(now, out.now(), "the outbox was opened at a different time");
         match input {
             Input::Start => self.start(out),
             Input::Message(message) => self.on_message(message, out),
@@ -273,10 +269,10 @@ impl StandIns {
         }
     }
 
-    /// The answer to a request came; none when the connection broke.
+    /// Handles the result of a request. `response` is `None` if the connection was lost.
     fn on_outcome(&mut self, token: Token, response: Option<&Response>, out: &mut Out) {
         let result = response.map(|response| &response.result);
-        // What is refused because the object is another by now will be told by the watch.
+        // If the request failed because the object changed, the watch will report the change.
         let is_settled = match &result {
             Some(Ok(_)) => true,
             Some(Err(status)) => {
@@ -324,7 +320,7 @@ impl StandIns {
         }
     }
 
-    /// Asks as the user of a node.
+    /// Sends a request as the user of node `at`.
     fn ask(&mut self, at: u32, call: Call, token: Token, out: &mut Out) {
         let request = Request::new(self.users[at as usize].clone(), AGENT, call);
         self.client.send(out, request, token);

@@ -1,4 +1,4 @@
-//! The nodes of a bare cluster: their objects, their leases, stopping and starting them.
+//! Fake nodes: registration, Leases, and stopping and starting their kubelets.
 
 use super::{Out, StandIns, Token, statuses};
 use crate::record::{NodeRecord, Record};
@@ -8,13 +8,13 @@ use orrery_api::{Key, MicroTime, Object, Resource, Status, Str, Typed};
 use orrery_client::Delta;
 use orrery_sim::Causes;
 
-/// How long leases hold.
+/// The Lease duration.
 const LEASE_SECS: i32 = 40;
-/// Where the leases of nodes are.
+/// The namespace of node Leases.
 const LEASES: &str = "kube-node-lease";
 
 impl StandIns {
-    /// A node that was given up comes back by telling that it is well.
+    /// Reports a running node as ready again if it was marked not ready.
     pub(super) fn on_node(&mut self, delta: &Delta, out: &mut Out) {
         let Some(node) = delta.after.as_ref().and_then(|object| object.typed::<Node>()) else {
             return;
@@ -46,7 +46,7 @@ impl StandIns {
         match node {
             Some(node) => self.report(at, &node, out),
             None => {
-                // It may have been deleted meanwhile.
+                // The Node may have been deleted in the meantime.
                 if let Some(state) = self.nodes.get_mut(&at) {
                     state.is_registered = false;
                 }
@@ -61,7 +61,7 @@ impl StandIns {
         }
     }
 
-    /// Registers a node, or tells that it is well.
+    /// Registers a node or reports it as ready, as needed.
     pub(super) fn look_after_node(&mut self, at: u32, out: &mut Out) {
         self.register(at, out);
         let key = Key::new("", &self.profiles[at as usize].name);
@@ -71,7 +71,7 @@ impl StandIns {
         }
     }
 
-    /// Registers a node that runs and is not registered yet.
+    /// Registers a running node that is not registered yet.
     pub(super) fn register(&mut self, at: u32, out: &mut Out) {
         if self.nodes.get(&at).is_none_or(|state| !state.is_running || state.is_registered) {
             return;
@@ -86,7 +86,7 @@ impl StandIns {
         out.resume(before);
     }
 
-    /// Tells that a node is well.
+    /// Patches a node's status to ready.
     fn report(&mut self, at: u32, node: &Typed<Node>, out: &mut Out) {
         let status = statuses::well(&node.status, out.now()).into();
         let body = Node { spec: node.spec.clone(), status };
@@ -143,7 +143,7 @@ impl StandIns {
                 let call = Call::Get { resource: Resource::LEASES, key, part: Part::Main };
                 self.ask(at, call, Token::Lease(at), out);
             }
-            // The next renewal tries again.
+            // The next renewal retries.
             _ => {}
         }
     }

@@ -1,4 +1,4 @@
-//! Pods on the nodes of a bare cluster.
+//! Pods on fake nodes: starting, finishing and deleting them.
 
 use std::sync::Arc;
 
@@ -10,11 +10,11 @@ use orrery_api::{Key, Object, Resource, Typed};
 use orrery_client::Delta;
 use orrery_sim::{Causes, Duration, RecordId};
 
-/// How long after it was bound a pod runs.
+/// The delay between a pod's binding and its start.
 const START: Duration = Duration::from_millis(500);
 
 impl StandIns {
-    /// A pod changed.
+    /// Handles a change of a pod.
     pub(super) fn on_pod(&mut self, delta: &Delta, out: &mut Out) {
         let pod = |object: &Option<Object>| object.as_ref().and_then(|o| o.typed::<Pod>());
         let (before, after) = (pod(&delta.before), pod(&delta.after));
@@ -40,7 +40,7 @@ impl StandIns {
         }
     }
 
-    /// Does what a pod's object asks for.
+    /// Deletes, starts or restores the readiness of a pod, as its object requires.
     pub(super) fn look_after(&mut self, key: &Key, out: &mut Out) {
         let Some(pod) = self.pods.get(key).and_then(|object| object.typed::<Pod>()) else { return };
         let Some(&at) = self.by_name.get(&pod.spec.node_name) else { return };
@@ -78,7 +78,7 @@ impl StandIns {
         self.tell(at, pod, status, Token::Up(pod.key(), at, octet), out);
     }
 
-    /// Ends the containers of running pods whose names begin so.
+    /// Makes the containers exit in running pods whose name starts with `prefix`.
     pub(super) fn finish(&mut self, prefix: &str, code: i32, out: &mut Out) {
         let is_meant =
             |pod: &Typed<Pod>| pod.meta().name.starts_with(prefix) && pod.status.phase == "Running";
@@ -95,7 +95,7 @@ impl StandIns {
         }
     }
 
-    /// Takes the address back that a pod of this node was given.
+    /// Releases a pod IP of node `at`.
     pub(super) fn release(&mut self, at: u32, octet: u8) {
         if let Some(state) = self.nodes.get_mut(&at) {
             state.used[usize::from(octet / 64)] &= !(1 << (octet % 64));
@@ -117,7 +117,8 @@ impl StandIns {
         self.ask(at, Call::Patch { resource, key, part, patch }, token, out);
     }
 
-    /// Records what happens to a pod; what follows is caused by it. Tells what was before.
+    /// Adds a trace record about a pod, which becomes the cause of later effects. Returns the
+    /// previous cause.
     fn say(&self, at: u32, pod: &Typed<Pod>, record: PodRecord, out: &mut Out) -> RecordId {
         let about = About {
             node: self.profiles[at as usize].name.clone(),
@@ -130,7 +131,7 @@ impl StandIns {
 }
 
 impl State {
-    /// The next free address. A node of more pods than addresses gives some out twice.
+    /// Allocates the next free IP octet. A node with more pods than addresses reuses some.
     fn allocate(&mut self) -> u8 {
         const FIRST: u8 = 2;
         const LAST: u8 = 254;
@@ -146,7 +147,7 @@ impl State {
     }
 }
 
-/// Whether a pod is bound and does not run yet.
+/// Returns whether a pod is bound but not running yet.
 fn is_pending(pod: &Pod) -> bool {
     pod.is_assigned() && matches!(pod.status.phase.as_str(), "" | "Pending")
 }

@@ -1,7 +1,7 @@
-//! What stand-ins tell of pods and nodes.
+//! The pod and node statuses that fake kubelets report.
 //!
-//! Pods that come up in the same second from the same template have equal conditions and equal
-//! container statuses; they share them, which is what lets a hundred thousand of them fit.
+//! Pods that start in the same second from the same template have equal conditions and container
+//! statuses. They share these lists, so that 100,000 pods fit in memory.
 
 use super::Profile;
 use crate::node_status;
@@ -12,10 +12,10 @@ use orrery_api::types::{
 use orrery_api::{List, Object, Str, StrMap, Timestamp};
 use orrery_sim::Time;
 
-/// The identity that every container of a bare cluster shows.
+/// The ID of every container in a bare cluster.
 const CONTAINER_ID: &str = "containerd://x";
 
-/// What the last pod that came up was told, for the next one to share.
+/// The status lists of the most recently started pod, for the next one to share.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Recent {
     conditions: List<PodCondition>,
@@ -23,7 +23,7 @@ pub(super) struct Recent {
     inits: List<ContainerStatus>,
 }
 
-/// The object by which a node registers.
+/// Builds the Node object to register.
 pub(super) fn node(profile: &Profile, now: Time) -> Object {
     let own = [
         ("beta.kubernetes.io/arch", "amd64"),
@@ -59,13 +59,13 @@ pub(super) fn node(profile: &Profile, now: Time) -> Object {
     Object::new(meta, Node { spec: spec.into(), status: status.into() })
 }
 
-/// The status of a node that is well.
+/// Returns the status of a healthy node.
 pub(super) fn well(old: &NodeStatus, now: Time) -> NodeStatus {
     let conditions = node_status::conditions(old, (None, [false; 2]), now, &mut Vec::new());
     NodeStatus { conditions, ..old.clone() }
 }
 
-/// The status of a pod that has come up.
+/// Returns the status of a pod that has just started.
 pub(super) fn running(
     (meta, pod): (&ObjectMeta, &Pod),
     host_ips: &List<HostIp>,
@@ -95,8 +95,8 @@ pub(super) fn running(
     }
 }
 
-/// The status of a pod that was thought lost with its node and has been well all the time; `None`
-/// for others. Models a kubelet that reconciles what the API says of its pods.
+/// Returns a ready status for a healthy pod that was marked not ready along with its node; `None`
+/// for other pods. Models the kubelet's reconciliation of the API's pod status.
 pub(super) fn ready_again(meta: &ObjectMeta, pod: &Pod, now: Time) -> Option<PodStatus> {
     let is_well = pod.condition("ContainersReady").is_some_and(|ready| ready.status == "True");
     let is_lost = pod.status.phase == "Running" && is_well && !pod.is_ready();
@@ -106,7 +106,8 @@ pub(super) fn ready_again(meta: &ObjectMeta, pod: &Pod, now: Time) -> Option<Pod
     })
 }
 
-/// The status of a pod whose containers have just ended with `code`, by its restart policy.
+/// Returns the status of a pod whose containers just exited with `code`, according to its restart
+/// policy.
 pub(super) fn finished(meta: &ObjectMeta, pod: &Pod, code: i32, now: Time) -> PodStatus {
     let (policy, start) = (pod.spec.restart_policy.as_str(), Timestamp::at(now));
     let phase = match (policy, code) {
@@ -203,7 +204,7 @@ fn ended(old: ContainerStatus, code: i32, at: Timestamp, ready: bool) -> Contain
     ContainerStatus { state, ready, started: Some(false), ..old }
 }
 
-/// The list as it was told to the last pod, if it was equal.
+/// Returns the shared `recent` list, first replacing it if `list` differs.
 fn shared<T: Clone + PartialEq>(list: Vec<T>, recent: &mut List<T>) -> List<T> {
     if **recent != *list {
         *recent = list.into();

@@ -1,4 +1,4 @@
-//! A bare cluster of two nodes against a small apiserver.
+//! Tests of two fake kubelets against a fake apiserver.
 
 use super::*;
 use orrery_api::rpc::{DeleteOptions, Payload};
@@ -78,7 +78,7 @@ impl Lab {
     fn run_until(&mut self, secs: u64) {
         let until = ZERO + Duration::from_secs(secs);
         while self.queue.next_time().is_some_and(|time| time <= until) {
-            let (time, _, happening) = self.queue.pop().expect("something is next");
+            let (time, _, happening) = self.queue.pop().expect("the queue is not empty");
             self.now = time;
             match happening {
                 Happening::Timer(timer) => self.input(Input::Timer(timer)),
@@ -97,7 +97,7 @@ impl Lab {
     }
 
     fn ask(&mut self, call: Call) {
-        self.server.answer(self.now, u32::MAX, &call).expect("the test asks for what is there");
+        self.server.answer(self.now, u32::MAX, &call).expect("the test's request succeeds");
         self.deliver();
     }
 
@@ -141,7 +141,8 @@ impl Lab {
         lease.get::<Lease>().unwrap().spec.renew_time.unwrap().time()
     }
 
-    /// Puts a node's Ready condition to what the node lifecycle controller makes of silence.
+    /// Sets a node's conditions to Unknown, as the node lifecycle controller does without
+    /// heartbeats.
     fn give_up(&mut self, node: &str) {
         let key = Key::new("", node);
         let object = self.server.get(Resource::NODES, &key).unwrap();
@@ -217,7 +218,7 @@ fn pods_run_half_a_second_after_they_are_bound() {
     );
     assert!(container.image_id.is_empty() && container.ready);
     let other = lab.status("web-2").unwrap();
-    assert!(Arc::ptr_eq(&status.conditions, &other.conditions), "equal lists are one");
+    assert!(Arc::ptr_eq(&status.conditions, &other.conditions), "equal lists are shared");
     assert!(Arc::ptr_eq(&status.container_statuses, &other.container_statuses));
     assert!(lab.server.objects(Resource::EVENTS).is_empty());
 }
@@ -311,7 +312,7 @@ fn nothing_is_lost_with_a_connection_or_a_server() {
     lab.server.is_down = false;
     lab.run_until(5);
     assert_eq!(lab.phase("web"), "Running");
-    assert_eq!(lab.status("web").unwrap().pod_ip, "10.244.1.4", "addresses go round");
+    assert_eq!(lab.status("web").unwrap().pod_ip, "10.244.1.4", "IPs are round-robin");
     lab.create("late", "node-1", "Always");
     lab.run_until(5);
     lab.server.disconnect();

@@ -1,11 +1,11 @@
-//! What the processes of a container may do beside what files allow: their capabilities.
+//! Linux capabilities of a container's processes.
 //!
-//! Models containerd's default list, and how Linux tells them in `/proc`.
+//! Models containerd's default set, and how Linux shows capabilities in `/proc`.
 
 use orrery_api::{Str, Value};
 use orrery_programs::Place;
 
-/// The capabilities that people give and take, with their numbers.
+/// The commonly added or dropped capabilities, with their bit numbers.
 const NAMES: [(&str, u32); 22] = [
     ("AUDIT_WRITE", 29),
     ("CHOWN", 0),
@@ -30,12 +30,12 @@ const NAMES: [(&str, u32); 22] = [
     ("SYS_RESOURCE", 24),
     ("SYS_TIME", 25),
 ];
-/// What every container has that is not told otherwise.
+/// containerd's default capability set.
 const USUAL: u64 = 0xa804_25fb;
-/// Everything there is.
+/// The set of all capabilities.
 const ALL: u64 = 0x01ff_ffff_ffff;
 
-/// What `/proc/1/status` says in a container with these settings.
+/// Returns the contents of `/proc/1/status` for a container with these settings.
 pub fn status(capabilities: &Value, is_privileged: bool, place: &Place) -> Str {
     let bits = |list: &str| {
         let names = capabilities.at(list).items().iter().map(|name| name.text());
@@ -47,7 +47,7 @@ pub fn status(capabilities: &Value, is_privileged: bool, place: &Place) -> Str {
         names.fold(0, |all, name| all | bit(name))
     };
     let bounds = if is_privileged { ALL } else { USUAL & !bits("drop") | bits("add") };
-    // Who is not root has nothing until a program gives it.
+    // Non-root processes start with no effective capabilities.
     let has = if place.user == 0 { bounds } else { 0 };
     let Place { user, group, groups, .. } = place;
     let groups: String = groups.iter().map(|group| format!("{group} ")).collect();

@@ -1,4 +1,5 @@
-//! The volumes of a pod: where they lie, and what the kubelet writes into them.
+//! Volume mounts: the disks behind a pod's volumes, and the files that the kubelet writes into
+//! them.
 //!
 //! Models pkg/volume (configmap, secret, downwardapi, projected, emptydir).
 
@@ -11,8 +12,8 @@ use orrery_programs::files::Entry;
 use orrery_sim::Time;
 use orrery_workload::{Disk, Disks, MACHINE, Mount, expanded};
 
-/// Writes into the volumes of a pod what has changed of what they are made of, as far as anybody
-/// has looked into them; whether something has.
+/// Rewrites the pod's volumes whose sources have changed, skipping those not created yet. Returns
+/// whether any changed.
 pub fn refresh(worker: &PodWorker, host: &mut Host, now: Time) -> bool {
     let (pod, config) = (&worker.pod, host.config.clone());
     let services = Default::default();
@@ -43,7 +44,7 @@ pub fn refresh(worker: &PodWorker, host: &mut Host, now: Time) -> bool {
 }
 
 impl Around<'_> {
-    /// The disk that holds a volume, and which part of it.
+    /// Returns the disk that backs a volume, and the directory on it.
     pub(super) fn disk(&self, volume: &Value) -> (Str, Str) {
         let name = volume.at("name").text();
         if let Some(place) = self.locations.iter().find(|place| place.volume == name) {
@@ -55,7 +56,7 @@ impl Around<'_> {
         }
     }
 
-    /// What is mounted; disks that are not there yet are made.
+    /// Returns the container's mounts, creating the disks that do not exist yet.
     pub(super) fn mounts(&self, env: &[(Str, Str)], disks: &mut Disks) -> Vec<Mount> {
         let mut all = Vec::new();
         for mount in self.container.volume_mounts.iter() {
@@ -71,7 +72,8 @@ impl Around<'_> {
             let ((mut id, folder), texts) = (self.disk(volume), self.texts(volume));
             let part = format!("{folder}/{}", part.trim_matches('/')).trim_matches('/').to_owned();
             let is_written = texts.is_some();
-            // A part of what the kubelet writes stays as it is while the container runs.
+            // A `subPath` mount of a kubelet-written volume is not updated while the container
+            // runs.
             let is_copy = is_written && !part.is_empty();
             if is_copy {
                 id = format!("{id}@{}", self.container.name).into();
@@ -94,7 +96,7 @@ impl Around<'_> {
                     if disk.entry(&part[..end]).is_none() {
                         let is_file = is_file && end == part.len();
                         let made = if is_file { Entry::text("") } else { Entry::folder() };
-                        // Only a disk without any room refuses that, and then it is not there.
+                        // This fails only on a full disk, which leaves the path missing.
                         _ = disk.put(&part[..end], Entry { changed: self.started, ..made });
                     }
                 }
@@ -111,7 +113,7 @@ impl Around<'_> {
         all
     }
 
-    /// A volume that programs write to.
+    /// Creates an empty, writable disk for a volume.
     fn empty(&self, volume: &Value) -> Disk {
         let group = self.pod.spec.other("securityContext").and_then(|it| it.at("fsGroup").as_int());
         let group = group.and_then(|group| u32::try_from(group).ok());
@@ -124,8 +126,8 @@ impl Around<'_> {
         disk
     }
 
-    /// The files that the kubelet writes into a volume, and how they may be used; nothing if it
-    /// writes none there.
+    /// Returns the files that the kubelet writes into a volume and their mode, or `None` for other
+    /// volume types.
     fn texts(&self, volume: &Value) -> Option<(Vec<(String, Str)>, u16)> {
         let mut all = Vec::new();
         for kind in ["configMap", "secret", "downwardAPI", "projected"] {
@@ -173,7 +175,7 @@ impl Around<'_> {
     }
 }
 
-/// The files that a volume makes of what is in an object: all, or those that are named.
+/// Selects a volume's files from an object's data: those in `items`, or all.
 fn picked(data: Vec<(String, Str)>, source: &Value) -> Vec<(String, Str)> {
     let items = source.at("items").items();
     if items.is_empty() {

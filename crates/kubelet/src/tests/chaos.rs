@@ -1,4 +1,5 @@
-//! Random lives: whatever happens, everything that was deleted goes, and nothing gets stuck.
+//! Randomized pod lifecycles: under any faults, every deleted pod is removed and nothing gets
+//! stuck.
 
 use super::*;
 

@@ -1,4 +1,4 @@
-//! Pods that end: by themselves, by deletion, by deadline.
+//! Pod termination tests: completion, deletion and deadlines.
 
 use super::*;
 
@@ -33,7 +33,7 @@ fn deletion_takes_what_the_containers_take() {
         lab.events("web")
             .contains(&"Normal Killing spec.containers{c}: Stopping container c".to_owned())
     );
-    assert_eq!(lab.kubelet.runtime().pods().count(), 0, "nothing is left of it");
+    assert_eq!(lab.kubelet.runtime().pods().count(), 0, "the runtime is empty");
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn a_second_deletion_hurries_the_first() {
     lab.run_until(25.0);
     lab.delete("stubborn", Some(1));
     lab.run_until(28.0);
-    assert!(!lab.exists("stubborn"), "2 seconds are what everything gets at least");
+    assert!(!lab.exists("stubborn"), "the minimum grace period is 2 seconds");
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn the_pre_stop_hook_counts_against_the_grace() {
     lab.delete("slow", None);
     lab.run_until(29.9);
     assert!(lab.exists("web"));
-    assert!(!lab.exists("slow"), "its grace was over before its hook");
+    assert!(!lab.exists("slow"), "the grace period cut the hook short");
     lab.run_until(31.0);
     assert!(!lab.exists("web"));
 }
@@ -147,7 +147,7 @@ fn a_pod_that_never_started_ends_all_the_same() {
         terminated.message,
         "The container could not be located when the pod was terminated"
     );
-    // Its place in the queue of pulls is free again.
+    // The pod has left the pull queue.
     lab.create(pod("next", "image: redis:7"));
     lab.run_until(20.0);
     assert_eq!(lab.status("next").phase, "Running");
@@ -172,7 +172,7 @@ fn work_that_is_done_is_done() {
     );
     let terminated = status.container_statuses[0].state.terminated.clone().unwrap();
     assert_eq!((terminated.reason.as_str(), terminated.exit_code), ("Completed", 0));
-    assert_eq!(status.pod_ip, "10.244.1.2", "its address is remembered");
+    assert_eq!(status.pod_ip, "10.244.1.2", "the pod IP stays in the status");
     lab.delete("job", None);
     lab.run_until(31.0);
     assert_eq!(lab.kubelet.runtime().pods().count(), 0);
@@ -220,6 +220,6 @@ fn a_deadline_ends_a_pod() {
     let status = lab.status("late");
     assert_eq!((status.phase.as_str(), status.reason.as_str()), ("Failed", "DeadlineExceeded"));
     assert_eq!(status.message, "Pod was active on the node longer than the specified deadline");
-    assert!(lab.exists("late"), "it is not deleted for that");
+    assert!(lab.exists("late"), "the pod object is kept");
     assert!(!lab.kubelet.runtime().pod(lab.uid("late")).unwrap().any_running());
 }

@@ -1,4 +1,4 @@
-//! Pods that fail, and what is tried again when.
+//! Tests of pod failures and their retries.
 
 use super::*;
 
@@ -26,7 +26,7 @@ fn a_container_that_ends_at_once_is_restarted_ever_more_slowly() {
         told[1..4].iter().map(|line| &line[5..]).collect::<Vec<_>>(),
         ["Running: Running", "Running: Error 3", "Running: Running"]
     );
-    // That it waits is seen for a moment before it is started again.
+    // The waiting state is visible briefly before each restart.
     let waits = |status: &PodStatus| status.container_statuses[0].state.waiting.is_some();
     let mut statuses = lab.statuses.iter().rev().map(|(_, _, status)| status);
     let status = statuses.find(|status| waits(status)).unwrap();
@@ -135,7 +135,7 @@ fn without_a_network_pods_wait() {
     lab.run_until(0.5);
     lab.create(pod("web", ""));
     lab.create(pod("host", ".hostNetwork: true"));
-    // The notation knows no booleans.
+    // The notation has no booleans.
     lab.run_until(10.0);
     let events = lab.events("web");
     assert!(events[0].starts_with("Warning NetworkNotReady"), "{events:?}");
@@ -165,7 +165,7 @@ fn a_broken_connection_loses_nothing() {
     let mut lab = Lab::ready();
     lab.create(pod("web", ""));
     lab.run_until(11.0);
-    // The status is on its way; its answer is lost with everything else.
+    // The status patch is in flight, and its response is lost with the connection.
     lab.disconnect();
     lab.create(pod("late", ""));
     lab.run_until(40.0);

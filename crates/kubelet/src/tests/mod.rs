@@ -1,4 +1,4 @@
-//! Scripted lives of pods against a small apiserver.
+//! Pod lifecycle tests: a kubelet against a fake apiserver.
 
 mod chaos;
 mod ending;
@@ -16,7 +16,7 @@ use orrery_api::{Key, Object, Quantity, Resource, Str, StrMap, Value};
 use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, SharedSort, Time};
 use orrery_testkit::FakeServer;
 
-/// A node with 4 CPUs and 8 GiB.
+/// Returns the configuration of a node with 4 CPUs and 8 GiB.
 pub fn config(name: &str) -> Config {
     let amounts =
         [("cpu", "4"), ("ephemeral-storage", "100Gi"), ("memory", "8Gi"), ("pods", "110")];
@@ -38,7 +38,7 @@ pub fn config(name: &str) -> Config {
     }
 }
 
-/// A kubelet, an apiserver, and the time between them.
+/// A kubelet, a fake apiserver and the event queue that connects them.
 struct Lab {
     now: Time,
     kubelet: Kubelet,
@@ -46,11 +46,11 @@ struct Lab {
     queue: Queue<Happening>,
     out: Outbox<Message, Timer, Record>,
     next_record: u64,
-    /// What was recorded, with seconds since the start.
+    /// The trace records, with seconds since the start.
     records: Vec<(f64, Record)>,
-    /// How many inputs the kubelet was handed.
+    /// The number of inputs that the kubelet has handled.
     inputs: u64,
-    /// Statuses that were stored of pods, in order.
+    /// The pod status patches that reached the server, in order.
     statuses: Vec<(f64, Key, Arc<PodStatus>)>,
 }
 
@@ -85,7 +85,7 @@ impl Lab {
         }
     }
 
-    /// A lab whose node has become ready.
+    /// Creates a harness whose node has become ready.
     fn ready() -> Self {
         let mut lab = Self::new(config("node-1"));
         lab.input(Input::Start);
@@ -108,7 +108,7 @@ impl Lab {
                 Effect::Send { after, message: Message::Server(message), .. } => {
                     self.queue.push(self.now + after + LATENCY, Happening::ToServer(message));
                 }
-                // Nobody asks anything here.
+                // These tests send no requests to the kubelet's server.
                 Effect::Send { .. } => {}
                 Effect::Timer { at, token, .. } => {
                     self.queue.push(at, Happening::Timer(token));
@@ -124,7 +124,7 @@ impl Lab {
     fn run_until(&mut self, secs: f64) {
         let until = START + Duration::from_micros((secs * 1e6) as u64);
         while self.queue.next_time().is_some_and(|time| time <= until) {
-            let (time, _, happening) = self.queue.pop().expect("something is next");
+            let (time, _, happening) = self.queue.pop().expect("the queue is not empty");
             self.now = time;
             match happening {
                 Happening::Timer(timer) => self.input(Input::Timer(timer)),
@@ -154,7 +154,7 @@ impl Lab {
         }
     }
 
-    /// Another kubelet on the same machine; what was under way is lost with the first.
+    /// Restarts the kubelet on the same runtime, dropping in-flight messages and timers.
     fn restart(&mut self, change: impl FnOnce(&mut Runtime, Time)) {
         let config = self.kubelet.config().clone();
         let old = std::mem::replace(
@@ -169,7 +169,7 @@ impl Lab {
         self.input(Input::Start);
     }
 
-    /// The connection breaks: everything on its way is lost, timers are not.
+    /// Breaks the connection, dropping in-flight messages but not timers.
     fn disconnect(&mut self) {
         let mut kept = Queue::new();
         while let Some((time, _, happening)) = self.queue.pop() {
@@ -183,7 +183,7 @@ impl Lab {
     }
 
     fn ask(&mut self, call: Call) {
-        self.server.answer(self.now, u32::MAX, &call).expect("the test asks for what is there");
+        self.server.answer(self.now, u32::MAX, &call).expect("the test's request succeeds");
         self.deliver();
     }
 
@@ -215,7 +215,7 @@ impl Lab {
         self.server.get(Resource::PODS, &Key::new("default", name)).is_some()
     }
 
-    /// The events about an object: type, reason, count, message, with the field it is about.
+    /// Returns an object's events, each as type, reason, count, field path and message.
     fn events(&self, name: &str) -> Vec<String> {
         let events = self.server.objects(Resource::EVENTS);
         let mut told: Vec<_> = events
@@ -223,7 +223,7 @@ impl Lab {
             .filter_map(|object| Some((object.revision, object.get::<Event>()?.body.clone())))
             .filter(|(_, event)| event.involved_object.name == name)
             .collect();
-        // By creation: an event that came again was written again.
+        // Sort by creation time, since a repeated event is rewritten with a later revision.
         told.shared_sort_by_key(|(revision, event)| (event.first_timestamp, *revision));
         let line = |(_, event): &(u64, Arc<EventBody>)| {
             let field = match event.involved_object.field_path.as_str() {
@@ -236,7 +236,7 @@ impl Lab {
         told.iter().map(line).collect()
     }
 
-    /// The phases and container states that were told of a pod, with the second of each.
+    /// Returns the phases and container states reported for a pod, each with its time in seconds.
     fn told_of(&self, name: &str) -> Vec<String> {
         let of_it = self.statuses.iter().filter(|(_, key, _)| key.name() == name);
         let states = |status: &PodStatus| {
@@ -246,15 +246,15 @@ impl Lab {
         of_it.map(|(at, _, s)| format!("{at:.1} {}: {}", s.phase, states(s))).collect()
     }
 
-    /// What was recorded from `from` on, one line each.
+    /// Returns the trace records from second `from` on, one line each.
     fn told_since(&self, from: f64) -> Vec<String> {
         let since = self.records.iter().filter(|(at, _)| *at >= from);
         since.map(|(at, record)| format!("{:.3} {record}", at - from)).collect()
     }
 }
 
-/// A pod of the default namespace in a tiny notation: `key: value` lines, with a leading dot for
-/// the pod's own fields and without for its container's; `+ NAME` begins another container and
+/// Builds a pod in the default namespace from `key: value` lines. A key with a leading dot sets a
+/// pod field, any other a field of the current container; `+ NAME` begins another container and
 /// `* NAME` an init container.
 fn pod(name: &str, notation: &str) -> Object {
     let new = |name: &str| Value::map([("name", name.into()), ("image", "nginx:1.25".into())]);

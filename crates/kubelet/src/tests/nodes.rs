@@ -1,4 +1,4 @@
-//! Nodes: registering, heartbeats, restarts of kubelets and machines, static pods.
+//! Node tests: registration, heartbeats, kubelet and machine restarts, and static pods.
 
 use super::*;
 use orrery_api::Typed;
@@ -52,8 +52,8 @@ fn an_idle_node_hears_of_nothing_but_its_lease() {
     let lease = lab.server.get(Resource::LEASES, &Key::new("kube-node-lease", "node-1")).unwrap();
     assert_eq!(lease.meta().owner_references[0].kind, "Node");
     lab.run_until(1100.0);
-    // A heartbeat and its answer every ten seconds; a report and what comes of it every few
-    // minutes.
+    // The inputs are a heartbeat and its response every ten seconds, and a status report's response
+    // and watch event every few minutes.
     assert!(lab.inputs - before <= 220, "{}", lab.inputs - before);
     let renewed = lab.server.get(Resource::LEASES, &Key::new("kube-node-lease", "node-1")).unwrap();
     let renewed = renewed.get::<Lease>().unwrap().spec.renew_time.unwrap().time();
@@ -84,9 +84,9 @@ fn a_kubelet_that_comes_back_finds_its_pods_running() {
     lab.now = START + Duration::from_secs(100);
     lab.restart(|_, _| {});
     lab.run_until(120.0);
-    assert_eq!(*lab.status("web"), *before, "nothing is new about it");
+    assert_eq!(*lab.status("web"), *before, "the status is unchanged");
     let since: Vec<_> = lab.statuses[told..].iter().map(|(_, key, _)| key.name()).collect();
-    assert_eq!(since, ["job", "job"], "it ended meanwhile");
+    assert_eq!(since, ["job", "job"], "the job exited while the kubelet was down");
     assert_eq!(lab.status("job").phase, "Succeeded");
     assert!(lab.kubelet.runtime().pod(gone).is_none(), "orphans are cleaned up");
     assert!(lab.events("web").iter().all(|event| !event.contains("Unhealthy")));
@@ -144,7 +144,7 @@ fn a_server_that_is_down_is_asked_again() {
     assert_eq!(lab.server.objects(Resource::LEASES).len(), 1);
 }
 
-/// A control-plane node with one static pod.
+/// Creates a control plane node with one static pod.
 fn master() -> Lab {
     let meta = ObjectMeta {
         name: "etcd".into(),
@@ -167,7 +167,7 @@ fn master() -> Lab {
 
 fn mirror(lab: &Lab) -> Object {
     let key = Key::new("kube-system", "etcd-node-1");
-    lab.server.get(Resource::PODS, &key).expect("the mirror is there")
+    lab.server.get(Resource::PODS, &key).expect("the mirror pod exists")
 }
 
 #[test]

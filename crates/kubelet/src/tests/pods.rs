@@ -1,4 +1,4 @@
-//! Pods that come up: sandbox, images, containers, probes.
+//! Pod startup tests: sandbox, images, containers and probes.
 
 use super::*;
 

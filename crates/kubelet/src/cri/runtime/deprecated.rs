@@ -1,4 +1,4 @@
-//! Methods of earlier releases that nothing here uses any more. See `docs/upgrading.md`.
+//! Deprecated `Runtime` methods, kept for users of earlier releases. See `docs/upgrading.md`.
 
 use orrery_api::Str;
 use orrery_sim::Time;

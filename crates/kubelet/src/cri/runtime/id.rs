@@ -1,4 +1,4 @@
-//! The ids by which a runtime knows its containers.
+//! Container and sandbox IDs.
 
 use std::fmt;
 
@@ -6,7 +6,7 @@ use crate::cri::registry::digest_text;
 use orrery_api::types::Uid;
 use orrery_sim::Fingerprint;
 
-/// The identity of a container or sandbox; printed as 64 hexadecimal digits.
+/// The ID of a container or sandbox, printed as 64 hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct ContainerId(u64);
 

@@ -1,7 +1,7 @@
-//! What goes on in the containers of a pod, as far as its kubelet has to know: when they end, and
-//! what they leave behind.
+//! Container processes: drives the interpreter of a pod's programs and collects their exits and
+//! termination messages.
 //!
-//! Models the processes behind containerd's tasks. Pods that see the same disks are gone through
+//! Models the processes behind containerd's tasks. Pods that mount shared disks are advanced
 //! together.
 
 use std::sync::Arc;
@@ -14,19 +14,20 @@ use orrery_sim::{Duration, Time};
 use orrery_workload::{Call, Disks, Foreseen, Inside, Program, Scene};
 
 impl Runtime {
-    /// The pods in which programs really run, and so can take memory and fill disks.
+    /// Returns the pods whose programs are interpreted, and can therefore use memory and fill
+    /// disks.
     pub fn entered(&self) -> impl Iterator<Item = Uid> {
         self.pods.iter().filter(|(_, pod)| pod.inside().is_some()).map(|(uid, _)| *uid)
     }
-    /// The run of a container leaves this behind.
+    /// Sets the termination reason and message of a container's latest instance.
     pub fn leave(&mut self, pod: Uid, name: &str, note: Note) {
         if let Some(container) = self.pod_mut(pod).latest_mut(name) {
             container.note = note;
         }
     }
 
-    /// Starts a container of which is found out what it does by running it. An error is why
-    /// it cannot run.
+    /// Starts a container whose program is interpreted. Fails with the runtime's message if the
+    /// program cannot be executed.
     pub fn start_inside(
         &mut self,
         pod: Uid,
@@ -47,7 +48,7 @@ impl Runtime {
         };
         let inside = Program::inside().into();
         match (&begun, &mut container.run) {
-            // Somebody has begun to look into it.
+            // A container that was already running switches to being interpreted.
             (Ok(()), Run::Running { program, .. }) => *program = inside,
             (Ok(()), run) => *run = Run::Running { started, program: inside, ending: None },
             (Err(why), run) => {
@@ -60,8 +61,8 @@ impl Runtime {
         begun.map_err(|why| not_started(&why).to_string())
     }
 
-    /// Does something in the containers of a pod, after all that has happened there by `now`;
-    /// nothing if nobody has had to look into them yet.
+    /// Advances a pod's interpreter to `now` and calls `act` on it. Returns `None` if the pod is
+    /// not interpreted.
     pub fn within<T>(
         &mut self,
         pod: Uid,
@@ -88,9 +89,9 @@ impl Runtime {
         answer
     }
 
-    /// Runs a program beside the first of a container: what will come of it, and its channel. One
-    /// that takes longer than `limit` is killed; one that asks something of others runs on. An
-    /// error is why it cannot run.
+    /// Runs a command in a container, and returns its predicted outcome and exec channel. A command
+    /// that exceeds `limit` is killed; one that blocks on a network call keeps running. Fails if
+    /// the command cannot be executed.
     pub fn exec(
         &mut self,
         pod: Uid,
@@ -111,19 +112,19 @@ impl Runtime {
         run.unwrap_or_else(|| Err("container not found".to_owned()))
     }
 
-    /// The pods that may see what others write.
+    /// Returns the pods that mount shared disks.
     pub fn sharing(&self) -> Vec<Uid> {
         self.pods.iter().filter(|(_, pod)| pod.shares).map(|(uid, _)| *uid).collect()
     }
 
-    /// When what a pod's containers do may change a file or an answer next.
+    /// Returns the next time at which a pod's programs may change a file or a response.
     pub fn next_change(&self, pod: Uid) -> Option<Time> {
         self.pod(pod)?.inside.as_ref()?.foresee(&self.disks, true)
     }
 }
 
 impl PodRuntime {
-    /// What goes on in its containers, if anybody has had to know.
+    /// Returns the interpreter of the pod's programs, if it has one.
     pub fn inside(&self) -> Option<&Inside> {
         self.inside.as_deref()
     }
@@ -157,7 +158,7 @@ impl PodRuntime {
         inside.map(|inside| Arc::make_mut(inside).take_calls()).unwrap_or_default()
     }
 
-    /// Nothing goes on in a container any longer.
+    /// Kills all interpreted processes of a container.
     pub(super) fn cut(&mut self, name: &str) {
         if let Some(inside) = &mut self.inside {
             Arc::make_mut(inside).cut(name);
@@ -173,7 +174,7 @@ impl PodRuntime {
     }
 }
 
-/// What the status says of a container that could not be started.
+/// Formats the status message of a container that could not be started.
 fn not_started(why: &str) -> Str {
     format!(
         "failed to create containerd task: failed to create shim task: OCI runtime create failed: \

@@ -1,8 +1,8 @@
-//! The addresses of a machine's pods.
+//! Pod IP allocation on one machine.
 //!
-//! Models the host-local plugin of the pod network.
+//! Models the host-local IPAM plugin.
 
-/// The addresses of a machine's pods: `a.b.c.2` to `a.b.c.254`, one after another.
+/// A machine's pod IP range, `a.b.c.2` to `a.b.c.254`, allocated in sequence.
 #[derive(Clone, Debug)]
 pub struct Network {
     pub prefix: [u8; 3],
@@ -11,18 +11,18 @@ pub struct Network {
 }
 
 impl Network {
-    /// Addresses that begin with `prefix`, all of them free.
+    /// Creates an empty range whose addresses begin with `prefix`.
     pub fn new(prefix: [u8; 3]) -> Self {
-        // The first address is the bridge's.
+        // The first address belongs to the bridge.
         Self { prefix, last: 1, used: [0; 4] }
     }
 
-    /// Whether nobody has an address.
+    /// Returns whether no address is allocated.
     pub fn is_free(&self) -> bool {
         self.used == [0; 4]
     }
 
-    /// The next free address after the last one given, as the host-local plugin goes round.
+    /// Allocates the next free address after the last one, round-robin like host-local.
     pub fn allocate(&mut self) -> Option<u8> {
         const FIRST: u8 = 2;
         const LAST: u8 = 254;
@@ -33,7 +33,6 @@ impl Network {
         Some(octet)
     }
 
-    /// An address is free again.
     pub fn release(&mut self, octet: u8) {
         self.used[usize::from(octet / 64)] &= !(1 << (octet % 64));
     }
@@ -42,7 +41,7 @@ impl Network {
         self.used[usize::from(octet / 64)] >> (octet % 64) & 1 == 1
     }
 
-    /// What the network plugin says when no address is left.
+    /// Returns the CNI plugin's error for an exhausted range.
     pub fn exhausted(&self) -> String {
         let [a, b, c] = self.prefix;
         format!(

@@ -1,4 +1,4 @@
-//! Whether a machine can take pods: its network, its runtime, its power.
+//! Runtime readiness: the pod network, runtime outages and power loss.
 
 use super::{Ending, LOST, Network, Plugins, Runtime};
 use crate::sync::NETWORK_NOT_READY;
@@ -7,8 +7,8 @@ use orrery_api::types::Uid;
 use orrery_sim::{Duration, Time};
 
 impl Runtime {
-    /// Why the machine takes no pods at `now`, if that is so. That its runtime is gone a kubelet
-    /// believes after a while.
+    /// Returns the reason the node is not ready at `now`, if any. A stopped runtime counts only
+    /// after 30 s.
     pub fn trouble(&self, now: Time) -> Option<&'static str> {
         const DOUBT: Duration = Duration::from_secs(30);
         let has_network =
@@ -20,25 +20,27 @@ impl Runtime {
         }
     }
 
-    /// The pod network will work from `at` on; once set up it stays.
+    /// Sets the time from which the pod network is ready, unless already set, and returns the
+    /// effective time.
     pub fn set_up_network(&mut self, at: Time) -> Time {
         *self.network_ready_at.get_or_insert(at)
     }
 
-    /// Pods get addresses that begin with `prefix`, unless some have others already.
+    /// Changes the pod IP prefix, unless addresses are already allocated.
     pub fn set_network(&mut self, prefix: [u8; 3]) {
         if self.network.prefix != prefix && self.network.is_free() {
             self.network = Network::new(prefix);
         }
     }
 
-    /// The address that ends in `octet`.
+    /// Returns the pod IP that ends in `octet`.
     pub fn address(&self, octet: u8) -> Str {
         let [a, b, c] = self.network.prefix;
         format!("{a}.{b}.{c}.{octet}").into()
     }
 
-    /// The machine loses its power: nothing runs any longer, and the next start is another one.
+    /// Simulates a power loss: terminates every container and sandbox, and increments the boot
+    /// count.
     pub fn power_off(&mut self, now: Time) {
         let pods: Vec<Uid> = self.pods().collect();
         for pod in pods {
