@@ -1,47 +1,45 @@
-//! Questions about rights: who someone is, and what they may do.
+//! Access and token reviews: queries about a user's identity and permissions.
 //!
-//! Models the kinds of authorization.k8s.io and authentication.k8s.io. They are asked and answered,
-//! and never stored.
+//! Models the kinds of authorization.k8s.io and authentication.k8s.io, which are evaluated on
+//! creation and never stored.
 
 use super::{List, Str};
 
-/// A question about someone's rights.
+/// An authentication or authorization query.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Review {
-    /// Whether something may be done.
+    /// A SubjectAccessReview: checks whether the subject may perform an action.
     Access(Subject, Access),
-    /// All rules that hold in a namespace.
+    /// A SelfSubjectRulesReview: lists the subject's rules in a namespace.
     Rules(Subject, Str),
-    /// Who it is, with all groups.
+    /// A SelfSubjectReview: returns the subject's user name and all its groups.
     Who(Subject),
-    /// Who shows a token.
+    /// A TokenReview: authenticates a bearer token.
     Token(Str),
 }
 
-/// Someone, as far as the client says.
+/// A user and groups, as claimed by the client.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Subject {
-    /// The name of the user.
+    /// The user name.
     pub user: Str,
-    /// The groups that are claimed along with it.
+    /// The groups claimed for the user.
     pub groups: List<Str>,
 }
 
-/// Something that may be done or not.
+/// The attributes of an action to authorize.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Access {
-    /// The verb.
     pub verb: Str,
-    /// The API group.
     pub group: Str,
-    /// The resource, in the plural.
+    /// The plural resource name.
     pub resource: Str,
-    /// The part of it, if only a part is meant.
+    /// The subresource; empty for the main resource.
     pub subresource: Str,
-    /// The name of the object; empty for any.
+    /// The object name; empty for any object.
     pub name: Str,
-    /// The namespace; empty for all or none.
+    /// The namespace; empty for all namespaces or a cluster-scoped resource.
     pub namespace: Str,
-    /// The path, if it is no resource.
+    /// The URL path of a non-resource request.
     pub path: Str,
 }

@@ -1,19 +1,19 @@
-//! How long ago, the way Kubernetes says it to people: `42s`, `5m30s`, `3h`, `2d4h`.
+//! Human-readable durations, as in the AGE column: `42s`, `5m30s`, `3h`, `2d4h`.
 //!
-//! Models apimachinery/pkg/util/duration/duration.go. The longer ago, the coarser: never more than
-//! two units, and the second only while it still matters.
+//! Models apimachinery/pkg/util/duration/duration.go. Precision drops as the duration grows: at
+//! most two units are printed, the second only while it is significant.
 
 use super::{MicroTime, Str, Timestamp};
 use orrery_sim::Time;
 
-/// What stands for a moment that was never written down.
+/// The text for an unset timestamp.
 const UNKNOWN: &str = "<unknown>";
 
-/// A duration in whole seconds, cut off, for people. Models HumanDuration.
+/// Formats a duration given in whole seconds, rounding down. Models HumanDuration.
 pub fn human(seconds: i64) -> String {
     let (minutes, hours) = (seconds / 60, seconds / 3_600);
     let days = hours / 24;
-    // Clocks differ a little between machines; more than that is a mistake.
+    // One second of clock skew between machines is tolerated; more is invalid.
     if seconds < -1 {
         "<invalid>".to_owned()
     } else if seconds < 120 {
@@ -37,13 +37,13 @@ pub fn human(seconds: i64) -> String {
     }
 }
 
-/// How long before `now` the moment was. Models pkg/printers/internalversion
+/// Formats the time elapsed from `moment` to `now`. Models pkg/printers/internalversion
 /// translateTimestampSince.
 pub fn since(moment: Option<Timestamp>, now: Time) -> Str {
     since_micro(moment.map(|Timestamp(seconds)| MicroTime(seconds * 1_000_000)), now)
 }
 
-/// How long before `now` the moment was. Models translateMicroTimestampSince.
+/// Formats the time elapsed from `moment` to `now`. Models translateMicroTimestampSince.
 pub fn since_micro(moment: Option<MicroTime>, now: Time) -> Str {
     let Some(MicroTime(micros)) = moment else {
         return Str::new_static(UNKNOWN);

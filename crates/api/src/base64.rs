@@ -1,13 +1,12 @@
-//! Base64 as Go's `encoding/base64` reads and writes it: `StdEncoding`, and `RawURLEncoding` for
-//! what goes into URLs.
+//! Base64, compatible with `StdEncoding` and `RawURLEncoding` of Go's `encoding/base64`.
 
 const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-/// Where a text stops being base64, in bytes.
+/// The byte offset at which the input is not valid base64.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Base64Error(pub usize);
 
-/// The bytes of `text`; line breaks in it are skipped.
+/// Decodes `text`, skipping line breaks.
 pub fn decode(text: &str) -> Result<Vec<u8>, Base64Error> {
     let mut bytes = Vec::with_capacity(text.len() / 4 * 3);
     let mut significant = text.bytes().enumerate().filter(|(_, b)| !matches!(b, b'\n' | b'\r'));
@@ -15,7 +14,7 @@ pub fn decode(text: &str) -> Result<Vec<u8>, Base64Error> {
         let (mut group, mut digits) = (0u32, 0);
         while digits < 4 {
             let Some((at, byte)) = significant.next() else {
-                // What is left is no whole group; Go points at its beginning.
+                // For an incomplete final group, Go reports the offset of its start.
                 return match digits {
                     0 => Ok(bytes),
                     _ => Err(Base64Error(text.len() - digits)),
@@ -32,7 +31,7 @@ pub fn decode(text: &str) -> Result<Vec<u8>, Base64Error> {
     }
 }
 
-/// The padding: it makes the last group whole, and nothing follows it.
+/// Decodes the final, padded group and checks that nothing follows the padding.
 fn finish(
     mut bytes: Vec<u8>,
     group: u32,
@@ -56,7 +55,7 @@ fn finish(
     }
 }
 
-/// `bytes` as text, with padding.
+/// Encodes `bytes`, with padding.
 pub fn encode(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len().div_ceil(3) * 4);
     for chunk in bytes.chunks(3) {
@@ -71,18 +70,18 @@ pub fn encode(bytes: &[u8]) -> String {
     text
 }
 
-/// The bytes of `text`, which is in the alphabet of URLs and without padding.
+/// Decodes unpadded text in the URL-safe alphabet.
 pub fn decode_url(text: &str) -> Result<Vec<u8>, Base64Error> {
     let padding = "=".repeat((4 - text.len() % 4) % 4);
     decode(&(text.chars().map(other_alphabet).collect::<String>() + &padding))
 }
 
-/// `bytes` as text in the alphabet of URLs, without padding.
+/// Encodes `bytes` in the URL-safe alphabet, without padding.
 pub fn encode_url(bytes: &[u8]) -> String {
     encode(bytes).trim_end_matches('=').chars().map(other_alphabet).collect()
 }
 
-/// What stands in the one alphabet for what is `c` in the other.
+/// Maps `c` from the standard alphabet to the URL-safe one, or back.
 fn other_alphabet(c: char) -> char {
     match c {
         '+' => '-',

@@ -1,8 +1,8 @@
-//! Truth as text, as Go reads it.
+//! Go's `strconv.ParseBool`.
 
 use super::quote;
 
-/// Models strconv.ParseBool; the error is its message.
+/// Parses a boolean, failing with Go's error message. Models strconv.ParseBool.
 pub fn parse_bool(text: &str) -> Result<bool, String> {
     match text {
         "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),

@@ -1,49 +1,49 @@
-//! Bootstrap tokens: by which a machine asks for a place in the cluster.
+//! Bootstrap tokens, which authenticate a node that joins the cluster.
 //!
-//! Models cluster-bootstrap/token/{api,util}. A token is a Secret of `kube-system`: kubeadm makes
-//! it, the apiserver knows by it who asks, and controllers sign with it and delete it in time.
+//! Models cluster-bootstrap/token/{api,util}. A token is a Secret in `kube-system`: kubeadm creates
+//! it, the apiserver authenticates requests with it, and controllers sign with it and delete it
+//! once it expires.
 
 use super::{Timestamp, Value, base64, parse_rfc3339};
 use orrery_sim::{Rng, Time};
 
-/// The type of the Secrets of tokens.
+/// The Secret type of bootstrap tokens.
 pub const TYPE: &str = "bootstrap.kubernetes.io/token";
 
-/// A bootstrap token: what everybody may know of it, and what only its holder knows.
+/// A bootstrap token, written as `id.secret`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Token {
-    /// The public part.
+    /// The public token ID.
     pub id: String,
-    /// The secret one.
     pub secret: String,
 }
 
-/// What a bootstrap token is for, and until when.
+/// The description, expiration, usages and extra groups of a bootstrap token.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Terms {
-    /// What it is for, in the words of who has made it.
+    /// A free-form description by the token's creator.
     pub description: String,
-    /// When it ends, if ever.
+    /// The expiration time; `None` if the token never expires.
     pub expires: Option<Time>,
-    /// Its usages, such as `signing`.
+    /// The allowed usages, such as `signing`.
     pub usages: Vec<String>,
-    /// The groups of whoever shows it.
+    /// The extra groups that the token authenticates as (`auth-extra-groups`).
     pub groups: Vec<String>,
 }
 
-/// The name of the Secret of the token with this public part.
+/// Returns the name of the Secret for the token `id`.
 pub fn name_of(id: &str) -> String {
     format!("bootstrap-token-{id}")
 }
 
-/// What a Secret has under a key; empty if it has nothing there.
+/// Returns the decoded value of `key` in a Secret, or an empty string if it is missing.
 fn text(secret: &Value, key: &str) -> String {
     let bytes = base64::decode(secret.at_path(&["data", key]).text()).unwrap_or_default();
     String::from_utf8(bytes).unwrap_or_default()
 }
 
 impl Token {
-    /// A token by luck.
+    /// Generates a random token.
     pub fn random(luck: &mut Rng) -> Self {
         const LETTERS: &[u8] = b"0123456789abcdefghijklmnopqrstuvwxyz";
         let mut some = |count: usize| -> String {
@@ -53,7 +53,7 @@ impl Token {
         Self { id: some(6), secret: some(16) }
     }
 
-    /// Reads a token as it is written.
+    /// Parses a token of the form `id.secret`.
     pub fn parse(text: &str) -> Option<Self> {
         let (id, secret) = text.split_once('.')?;
         let is_part = |part: &str, len| {
@@ -63,13 +63,13 @@ impl Token {
             .then(|| Self { id: id.to_owned(), secret: secret.to_owned() })
     }
 
-    /// The token that a Secret holds, if it holds one.
+    /// Reads the token from a Secret; `None` if the ID or the secret is missing.
     pub fn kept(secret: &Value) -> Option<Self> {
         let [id, secret] = ["token-id", "token-secret"].map(|key| text(secret, key));
         (!id.is_empty() && !secret.is_empty()).then_some(Self { id, secret })
     }
 
-    /// The manifest of its Secret.
+    /// Returns the YAML manifest of the token's Secret.
     pub fn manifest(&self, terms: &Terms) -> String {
         let mut data = vec![("auth-extra-groups", terms.groups.join(","))];
         data.push(("description", terms.description.clone()));
@@ -100,7 +100,7 @@ impl std::fmt::Display for Token {
 }
 
 impl Terms {
-    /// Those that the Secret of a token holds.
+    /// Reads the terms from a token's Secret.
     pub fn kept(secret: &Value) -> Self {
         let usages = ["authentication", "signing"].into_iter();
         let usages = usages.filter(|it| text(secret, &format!("usage-bootstrap-{it}")) == "true");
@@ -114,7 +114,7 @@ impl Terms {
         }
     }
 
-    /// Whether the token may be used for this at `now`.
+    /// Returns whether the token allows `usage` and has not expired at `now`.
     pub fn allow(&self, usage: &str, now: Time) -> bool {
         self.usages.iter().any(|own| own == usage) && self.expires.is_none_or(|at| at > now)
     }

@@ -1,4 +1,4 @@
-//! PodDisruptionBudgets: which pods they are about, and whether they allow disruptions.
+//! PodDisruptionBudget helpers: the pod selector and the `DisruptionAllowed` condition.
 //!
 //! Models component-helpers/apps/poddisruptionbudget/helpers.go.
 
@@ -7,7 +7,7 @@ use super::types::LabelSelector;
 use super::{Codec, Timestamp, Value};
 use orrery_sim::Time;
 
-/// Selects the pods that a budget is about; without a selector it is about none.
+/// Returns the budget's pod selector. A null selector matches no pods.
 pub fn selector(budget: &Value) -> Selector {
     match budget.at_path(&["spec", "selector"]) {
         Value::Null => Selector::nothing(),
@@ -15,8 +15,8 @@ pub fn selector(budget: &Value) -> Selector {
     }
 }
 
-/// Writes into the status of a budget whether it allows disruptions, by the number it allows.
-/// Models UpdateDisruptionAllowedCondition.
+/// Sets the `DisruptionAllowed` condition from `disruptionsAllowed`. Models
+/// UpdateDisruptionAllowedCondition.
 pub fn note_allowed(status: &mut Value, now: Time) {
     let condition = match status.at("disruptionsAllowed").as_int() {
         Some(1..) => ("True", "SufficientPods", ""),
@@ -25,7 +25,7 @@ pub fn note_allowed(status: &mut Value, now: Time) {
     note(status, condition, now);
 }
 
-/// Writes into the status of a budget whether it allows disruptions, the reason and a message.
+/// Sets the `DisruptionAllowed` condition to the given status, reason and message.
 pub fn note(status: &mut Value, (truth, reason, message): (&str, &str, &str), now: Time) {
     let generation = status.at("observedGeneration").as_int().unwrap_or(0);
     let conditions = status.entry("conditions").make_list();

@@ -1,40 +1,36 @@
-//! Certificates as those find them to whom they are shown: who somebody is, and whether to believe
-//! it.
+//! X.509 certificates: parsing and verification.
 //!
-//! Models crypto/x509 as clients and servers of Kubernetes use it. There is no encryption in a
-//! simulation: what stands for a signature is a digest of what is signed, and whoever signs with
-//! another key than that of the cluster leaves another one.
+//! Models crypto/x509 as Kubernetes clients and servers use it. The simulation has no cryptography:
+//! a signature is a digest of the signed bytes, and signing with a key other than the cluster's
+//! yields a different digest.
 
 use super::signing_request::{SigningRequest, elements};
 use super::{base64, parse_rfc3339};
 use orrery_sim::{Fingerprint, Time};
 
-/// How many bytes a signature has.
+/// The length of a signature in bytes.
 const SIGNATURE: u64 = 256;
 
-/// What a certificate says.
+/// The parsed fields of a certificate.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Certificate {
-    /// The common name, which Kubernetes takes for the user.
+    /// The subject's common name, which Kubernetes uses as the user name.
     pub name: String,
-    /// The organizations, which it takes for groups.
+    /// The subject's organizations, which Kubernetes uses as groups.
     pub organizations: Vec<String>,
-    /// The common name of who has signed it.
+    /// The issuer's common name.
     pub issuer: String,
-    /// From when on it is valid.
     pub not_before: Time,
-    /// Until when.
     pub not_after: Time,
-    /// The names of servers that it is for.
+    /// The DNS subject alternative names.
     pub names: Vec<String>,
-    /// Their addresses.
+    /// The IP subject alternative names.
     pub addresses: Vec<String>,
-    /// Whether an authority of the cluster has signed it.
+    /// True if one of the cluster's CAs signed the certificate.
     pub is_sound: bool,
 }
 
-/// What stands for the signature of what is signed, by the key that is called `by`: nothing for the
-/// authorities of the cluster.
+/// Computes the simulated signature of `signed` with `key`, which is empty for the cluster's CAs.
 pub fn signature(signed: &[u8], by: &[u8]) -> Vec<u8> {
     let mut digest = Fingerprint::new();
     digest.bytes(signed);
@@ -46,7 +42,7 @@ pub fn signature(signed: &[u8], by: &[u8]) -> Vec<u8> {
     rounds.collect()
 }
 
-/// Reads `YYMMDDhhmmssZ`, or the same with four digits for the year.
+/// Parses an ASN.1 time: `YYMMDDhhmmssZ`, or the same with a four-digit year.
 pub fn instant(text: &[u8]) -> Option<Time> {
     let text = std::str::from_utf8(text).ok().filter(|text| text.is_ascii())?;
     let text = if text.len() > 13 { text.get(2..)? } else { text };
@@ -58,7 +54,7 @@ pub fn instant(text: &[u8]) -> Option<Time> {
 }
 
 impl Certificate {
-    /// The first certificate in a PEM text.
+    /// Parses the first certificate in a PEM text.
     pub fn read(text: &str) -> Option<Self> {
         let text = text.split_once("-----BEGIN CERTIFICATE-----")?.1;
         let text = text.split_once("-----END CERTIFICATE-----")?.0;
@@ -95,8 +91,8 @@ impl Certificate {
         })
     }
 
-    /// Why who connects to `host` does not believe a server that shows this at `now`, in the words
-    /// of Go; none if it does.
+    /// Verifies this as the serving certificate of `host` at `now`. Returns Go's error message, or
+    /// `None` if the certificate is valid.
     pub fn distrust(&self, host: &str, now: Time) -> Option<String> {
         let time = |at: Time| super::Timestamp::at(at).to_string();
         let expired = "certificate has expired or is not yet valid: current time";
@@ -107,7 +103,7 @@ impl Certificate {
         if now < self.not_before {
             return Some(format!("{expired} {} is before {}", time(now), time(self.not_before)));
         }
-        // Departure: one that has been made without any names is taken for one of whoever shows it.
+        // Unlike Go, this accepts any host if there are no alternative names of the host's type.
         let known = if is_address { &self.addresses } else { &self.names };
         if !known.is_empty() && !known.iter().any(|name| name == host) {
             return Some(format!("certificate is valid for {}, not {host}", known.join(", ")));

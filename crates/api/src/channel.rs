@@ -1,25 +1,25 @@
-//! The channels of a connection to a program in a container: with the number of one each of its
-//! messages begins, in the simulation as its first character.
+//! The remote command protocol: the channels of an exec or attach stream. Each message starts with
+//! its channel number, which the simulation encodes as the first character.
 //!
 //! Models apimachinery/pkg/util/remotecommand/constants.go and client-go
 //! tools/remotecommand/websocket.go.
 
-/// What is piped in.
+/// The stdin channel.
 pub const STDIN: char = '\u{0}';
-/// What is printed. On a terminal, an empty message says that the next one is a prompt, after
-/// which the program waits for a line; to real clients that is no text.
+/// The stdout channel. On a TTY, an empty message signals that the next one is a prompt, after
+/// which the program waits for a line. Real clients print nothing for the empty message.
 pub const STDOUT: char = '\u{1}';
-/// What is complained about.
+/// The stderr channel.
 pub const STDERR: char = '\u{2}';
-/// How it ended, as a Status.
+/// The channel that carries the result as a Status.
 pub const ERROR: char = '\u{3}';
-/// What a shell with a terminal asks for a line with.
+/// The primary prompt of an interactive shell.
 pub const PROMPT: &str = "# ";
-/// What it asks with when the line before is not a whole command.
+/// The continuation prompt, shown after an incomplete command.
 pub const PROMPT_FOR_MORE: &str = "> ";
-/// What Ctrl+C is on a terminal.
+/// Ctrl+C on a terminal.
 pub const INTERRUPT: char = '\u{3}';
-/// What Ctrl+D is there.
+/// Ctrl+D on a terminal.
 pub const END: char = '\u{4}';
-/// The channel that follows is closed.
+/// The signal that closes the channel whose number follows.
 pub const CLOSE: char = '\u{ff}';

@@ -1,17 +1,17 @@
-//! A client's clock beside that of the cluster, where simulated time passes faster or slower than
-//! the client's.
+//! Time conversion between the cluster and a real client, when the simulation runs faster or slower
+//! than the client's clock.
 //!
-//! Clients compare times of the cluster with their own: `kubectl describe` calls the age of what
-//! was made in the future `<invalid>`, sources of tokens renew them by `expirationTimestamp`, and
-//! whoever leads writes down when it last renewed its lease. So whatever an object holds that is a
-//! time, a client gets as the moment at which its own clock showed it, and what it sends is read
-//! back the same way. Ages and tables then count the client's seconds, and nothing is ever from the
-//! future. Durations that are part of an object stay the cluster's: a grace period of 30 seconds at
-//! ten times the speed is over after three.
+//! Clients compare cluster timestamps with their own clock: `kubectl describe` prints `<invalid>`
+//! as the age of an object created in the future, token sources refresh by `expirationTimestamp`,
+//! and leaders record when they last renewed their lease. So every timestamp in an object is
+//! converted to client time in responses, and back to cluster time in requests. Ages and tables
+//! then count client seconds, and nothing appears to come from the future. Durations in objects are
+//! not converted: at 10x speed, a grace period of 30 seconds ends after three.
 //!
-//! Invariant: what a client has read and sends back means what it was, though several simulated
-//! seconds may look like one to it. Otherwise `creationTimestamp`, which nobody may change, would
-//! seem changed, and controllers that write without need would never come to rest.
+//! Invariant: a timestamp that a client reads and sends back keeps its stored value, even though
+//! several simulated seconds may map to one client second. Otherwise the immutable
+//! `creationTimestamp` would appear changed, and controllers that make no-op writes would never
+//! settle.
 
 use serde::{Deserialize, Serialize};
 
@@ -19,44 +19,45 @@ use super::schema::{Ty, Type};
 use super::{MicroTime, Object, Str, Timestamp, Value, parse_rfc3339, schema};
 use orrery_sim::{Duration, Time};
 
-/// How a client's clock runs beside the cluster's.
+/// The mapping between a client's clock and simulated time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Clock {
-    /// When both showed the same, in microseconds.
+    /// The time at which both clocks agreed, in microseconds.
     since: i64,
-    /// How many thousandths of a simulated second pass in a second; 0 where it is the same clock.
+    /// Simulated milliseconds per client second; 0 if the clocks are the same.
     thousandths: u32,
 }
 
 impl Clock {
-    /// One that showed `since` when the cluster's did, which runs at this speed since then.
+    /// Creates a clock that agrees with the cluster at `since`, after which `thousandths` simulated
+    /// milliseconds pass per client second.
     pub fn new(since: Time, thousandths: u32) -> Self {
         let thousandths = if thousandths == 1000 { 0 } else { thousandths };
         Self { since: MicroTime::at(since).0, thousandths }
     }
 
-    /// One of these parts, as [`Clock::parts`] tells them.
+    /// Creates a clock from the result of [`Clock::parts`].
     pub const fn of((since, thousandths): (i64, u32)) -> Self {
         Self { since, thousandths }
     }
 
-    /// When both showed the same, in microseconds, and how many thousandths of a simulated second
-    /// pass in a second, or 0 where it is the same clock.
+    /// Returns the time at which both clocks agreed, in microseconds, and the simulated
+    /// milliseconds per client second (0 if the clocks are the same).
     pub const fn parts(&self) -> (i64, u32) {
         (self.since, self.thousandths)
     }
 
-    /// Whether it is the cluster's own.
+    /// Returns whether client time equals simulated time.
     pub fn is_same(&self) -> bool {
         self.thousandths == 0
     }
 
-    /// What it shows at a simulated time.
+    /// Converts a simulated time to client time.
     pub fn at(&self, time: Time) -> Time {
         MicroTime(self.told(MicroTime::at(time).0)).time()
     }
 
-    /// The simulated time that passes in `time` of the client's.
+    /// Converts a client duration to a simulated duration.
     pub fn lasting(&self, time: Duration) -> Duration {
         match self.thousandths {
             0 => time,
@@ -64,7 +65,7 @@ impl Clock {
         }
     }
 
-    /// An object as a client with this clock sees it.
+    /// Returns `object` with its timestamps in client time.
     pub fn object(&self, object: &Object) -> Object {
         if self.is_same() {
             return object.clone();
@@ -74,7 +75,7 @@ impl Clock {
         Object::load(object.resource(), &value).at_revision(object.revision)
     }
 
-    /// A document as a client with this clock sees it.
+    /// Returns the document `value` with its timestamps in client time.
     pub fn document(&self, mut value: Value) -> Value {
         if let (false, Some(ty)) = (self.is_same(), schema::named(value.at("kind").text())) {
             self.tell(ty, &mut value);
@@ -82,8 +83,8 @@ impl Clock {
         value
     }
 
-    /// What a client means that sends `value`, all or some of an object of type `ty`, and has seen
-    /// it as it is `stored`.
+    /// Converts the timestamps in `value`, a full or partial object of type `ty` sent by a client,
+    /// to simulated time. Those that the client left unchanged get their exact value from `stored`.
     pub fn hear(&self, ty: &Type, value: &mut Value, stored: &Value) {
         let meant = |micros: i64, stored: &Value, ty: &Ty| match parse_rfc3339(stored.text()) {
             Some(known) if written(self.told(known), ty) == written(micros, ty) => known,
@@ -98,7 +99,7 @@ impl Clock {
         fields(ty, value, &Value::Null, &|micros, _, _| self.told(micros));
     }
 
-    /// A simulated time by this clock. Before it ran apart, both showed the same.
+    /// Converts simulated microseconds to client time. Times before `since` are unchanged.
     fn told(&self, micros: i64) -> i64 {
         let passed = micros.saturating_sub(self.since);
         match i64::from(self.thousandths) {
@@ -132,7 +133,7 @@ fn written(micros: i64, ty: &Ty) -> Str {
     }
 }
 
-/// Changes every field that is a time, given what stands in its place in `beside`.
+/// Applies `convert` to every timestamp field, passing it the corresponding value in `stored`.
 fn fields(ty: &Type, value: &mut Value, beside: &Value, change: &impl Fn(i64, &Value, &Ty) -> i64) {
     for field in &ty.fields {
         if !value.at(field.name).is_null() {
@@ -197,16 +198,16 @@ mod tests {
         let stored = pod(105, 1234);
         let seen = shown(&stored);
         assert_eq!(times(&seen), [10, 123]);
-        assert_eq!(times(&shown(&pod(-5, 0))), [-5, 0], "both clocks were one then");
-        // Only what is declared to be a time is one.
+        assert_eq!(times(&shown(&pod(-5, 0))), [-5, 0], "the clocks had not diverged yet");
+        // Only fields that the schema declares as timestamps are converted.
         let path = ["metadata", "annotations", "at"];
         assert_eq!(seen.at_path(&path), stored.at_path(&path));
         let mut back = seen.clone();
         clock.hear(Resource::PODS.ty(), &mut back, &stored);
-        assert_eq!(times(&back), [105, 1234], "it is what it was");
+        assert_eq!(times(&back), [105, 1234], "unchanged timestamps are restored");
         let mut new = pod(10, 130);
         clock.hear(Resource::PODS.ty(), &mut new, &stored);
-        assert_eq!(times(&new), [105, 1300], "what is new is read by the client's clock");
+        assert_eq!(times(&new), [105, 1300], "new timestamps are in client time");
         assert_eq!(times(&shown(&new)), [10, 130]);
     }
 

@@ -1,7 +1,7 @@
-//! From values to Rust structs and back.
+//! Conversion between unstructured values and typed Rust structs.
 //!
-//! Structs exist for what the simulation reads. A struct names the fields that are read; all others
-//! of its type travel along in `rest`, so that nothing a person wrote is lost.
+//! Structs exist only for types that the simulation reads, and name only the fields it reads. All
+//! other fields are kept in `rest`, so user input is never lost.
 
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
@@ -11,41 +11,41 @@ use orrery_sim::Fingerprint;
 
 pub use super::str_map::StrMap;
 
-/// A Rust type that has a form in the JSON model.
+/// A Rust type that converts to and from a JSON [`Value`].
 pub trait Codec: Sized + PartialEq {
-    /// The value in Rust. What is missing or of another type gives the default: type errors are
-    /// reported where text is decoded, before a value comes here.
+    /// Converts from a [`Value`]. A missing or mistyped value yields the default; type errors are
+    /// reported earlier, during decoding.
     fn load(value: &Value) -> Self;
 
-    /// The value in the JSON model.
+    /// Converts to a [`Value`].
     fn dump(&self) -> Value;
 
-    /// Adds the value to a measurement, without making it a [`Value`] first.
+    /// Adds the value to a hash and size estimate without converting it to a [`Value`].
     fn measure(&self, measure: &mut Measure);
 
-    /// Whether Go leaves a field of this value out under `omitempty`.
+    /// Returns whether Go's `omitempty` would omit this value.
     fn is_empty(&self) -> bool {
         false
     }
 
-    /// Takes what is written alike from `other`, so that both share it; says whether all of it is
-    /// shared. What others hold already is not looked into.
+    /// Deduplicates memory by replacing parts that serialize identically with references to those
+    /// of `other`. Returns whether everything is shared. Parts that already have other owners are
+    /// not traversed.
     fn share_with(&mut self, other: &Self) -> bool {
         self == other
     }
 }
 
-/// The hash and the rough encoded size of a value, taken in one walk.
+/// The hash and approximate encoded size of a value, computed in one traversal.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct Measure {
-    /// The hash of everything walked over.
     pub hash: Fingerprint,
-    /// About as many bytes as the value takes when it is encoded.
+    /// The approximate encoded size.
     pub bytes: usize,
 }
 
 impl Measure {
-    /// Adds text.
+    /// Adds a string.
     pub fn text(&mut self, text: &str) {
         self.hash.str(text);
         self.bytes += text.len() + 2;
@@ -58,19 +58,19 @@ impl Measure {
     }
 }
 
-/// A list that is cloned in constant time.
+/// An immutable list that clones in constant time.
 pub type List<T> = Arc<[T]>;
 
-/// Defines structs of the API: `"jsonName" rust_name: Type`, with a `!` after the name where Go
-/// writes the field even when it is empty. `Name with Other` has the fields of `Other` as well, and
-/// shares them with all that are alike: see [`Common`].
+/// Defines API structs. Each field is `"jsonName" rust_name: Type`, with `!` after the JSON name if
+/// Go serializes it even when empty. `Name with Other` also has the fields of `Other`, shared
+/// between instances where they are equal: see [`Common`].
 macro_rules! object {
     ($($(#[$meta:meta])* $name:ident $(with $common:ident)? {
         $($json:literal $(! $($always:lifetime)?)? $field:ident: $ty:ty,)*
     })*) => {$(
         $(#[$meta])*
         #[derive(Clone, PartialEq, Debug, Default)]
-        // The fields are Kubernetes' own; their documentation is the API reference.
+        // These fields are documented in the Kubernetes API reference.
         #[allow(missing_docs)]
         pub struct $name {
             $(pub $field: $ty,)*
@@ -119,7 +119,7 @@ macro_rules! object {
         }
 
         impl $name {
-            /// The fields that are read, and whether each is written even when it is empty.
+            /// The JSON name of each named field, and whether it is serialized even when empty.
             #[cfg(test)]
             #[allow(dead_code)]
             pub(crate) const FIELDS: &'static [(&'static str, bool)] =
@@ -128,7 +128,7 @@ macro_rules! object {
     )*};
     (@others $name:ident) => {
         impl $name {
-            /// A field that has no name in Rust.
+            /// Returns a field that the struct does not name.
             #[allow(dead_code)]
             pub fn other(&self, key: &str) -> Option<&$crate::Value> {
                 self.rest.get(key)
@@ -157,23 +157,22 @@ macro_rules! object {
 }
 pub(crate) use object;
 
-/// Fields that thousands of objects have alike, such as those of the pods of one template: they are
-/// there once, and copied only for who changes them.
+/// Copy-on-write fields shared by many objects, such as the pods of one template.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Common<T>(Arc<T>);
 
 impl<T: Codec> Common<T> {
-    /// A copy of the fields, to add the others to.
+    /// Returns a copy of the fields, to which the caller adds the remaining ones.
     pub fn fields(&self) -> super::Fields {
         std::mem::take(self.0.dump().make_map())
     }
 
-    /// As [`Codec::share_with`].
+    /// See [`Codec::share_with`].
     pub fn share_with(&mut self, other: &Self) -> bool {
         self.0.share_with(&other.0)
     }
 
-    /// Adds the fields to a measurement.
+    /// See [`Codec::measure`].
     pub fn measure(&self, measure: &mut Measure) {
         self.0.measure(measure);
     }
@@ -205,23 +204,22 @@ impl<T: Clone> DerefMut for Common<T> {
     }
 }
 
-/// The fields of a struct that the simulation does not read; mostly there are none, and then they
-/// take one word.
+/// The fields of a struct that the simulation does not read. Usually empty, and then only the size
+/// of a pointer.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Rest(Option<Arc<super::Fields>>);
 
 impl Rest {
-    /// A copy of the fields, to add the others to.
+    /// Returns a copy of the fields, to which the caller adds the named ones.
     pub fn fields(&self) -> super::Fields {
         self.0.as_deref().cloned().unwrap_or_default()
     }
 
-    /// The value of one field.
     pub fn get(&self, key: &str) -> Option<&Value> {
         self.0.as_ref()?.get(key)
     }
 
-    /// As [`Codec::share_with`].
+    /// See [`Codec::share_with`].
     pub fn share_with(&mut self, other: &Self) -> bool {
         match (&mut self.0, &other.0) {
             (Some(own), Some(other)) => share_fields(own, other),
@@ -229,7 +227,7 @@ impl Rest {
         }
     }
 
-    /// Adds the fields to a measurement.
+    /// See [`Codec::measure`].
     pub fn measure(&self, measure: &mut Measure) {
         for (key, value) in self.0.iter().flat_map(|fields| fields.iter()) {
             measure.text(key);
@@ -237,12 +235,10 @@ impl Rest {
         }
     }
 
-    /// Puts `value` at `key`.
     pub fn insert(&mut self, key: impl Into<Str>, value: Value) {
         Arc::make_mut(self.0.get_or_insert_default()).insert(key, value);
     }
 
-    /// Takes out what is at `key`.
     pub fn remove(&mut self, key: &str) -> Option<Value> {
         let removed = Arc::make_mut(self.0.as_mut()?).remove(key);
         if self.0.as_ref().is_some_and(|fields| fields.is_empty()) {
@@ -252,7 +248,7 @@ impl Rest {
     }
 }
 
-/// As [`Codec::share_with`].
+/// See [`Codec::share_with`].
 pub fn share_fields(own: &mut Arc<super::Fields>, other: &Arc<super::Fields>) -> bool {
     let equal = own == other;
     if equal {
@@ -435,7 +431,7 @@ impl<T: Codec> Codec for List<T> {
         value.items().iter().map(T::load).collect()
     }
 
-    /// What has been stored knows no empty list: Go reads it back as `null`.
+    /// Converts an empty list to `null`, as Go does after a round trip through storage.
     fn dump(&self) -> Value {
         if self.is_empty() { Value::Null } else { self.iter().map(Codec::dump).collect() }
     }
@@ -498,7 +494,7 @@ mod tests {
     use super::*;
 
     object! {
-        /// For the tests.
+        /// A test struct.
         Sample {
             "b" name: Str,
             "a"! count: i64,

@@ -1,71 +1,68 @@
-//! The objects of one resource at one moment, as a cache holds them.
+//! Cache contents: a snapshot of the objects of one resource.
 
 use std::sync::Arc;
 
 use super::{Key, Object};
 use orrery_sim::{Fingerprint, Map, Memo};
 
-/// Objects by key. Clones share, and caches that hold the same objects share them for good: see
-/// [`Collection::follow`].
+/// Objects by key. Clones share memory, and caches with equal contents keep sharing it across
+/// changes: see [`Collection::follow`].
 #[derive(Clone, Default, Debug)]
 pub struct Collection {
     objects: Map<Key, Object>,
-    /// A sum over all objects of a hash of (key, revision): equal for equal contents, however
-    /// they came about.
+    /// The sum of the (key, revision) hashes of all objects. It depends only on the contents, not
+    /// on the order of changes.
     version: u64,
 }
 
-/// One change of a collection: what the store did to one object.
+/// The creation, update or deletion of one object in the store.
 #[derive(Debug)]
 pub struct Change {
-    /// The revision of the store that made it.
+    /// The store revision of the change.
     pub revision: u64,
-    /// The object before; `None` when it was created.
+    /// The old object; `None` for a creation.
     pub before: Option<Object>,
-    /// The object after; `None` when it was deleted.
+    /// The new object; `None` for a deletion.
     pub after: Option<Object>,
     memo: Memo<Collection>,
 }
 
-/// How many caches are expected to follow one change: a cache and a standby on each of 3 masters.
-/// A wrong guess costs memory or time, never correctness.
+/// The expected number of caches that apply each change: a cache and a standby on each of 3
+/// masters. A wrong guess costs memory or time, never correctness.
 const FOLLOWERS: u32 = 6;
 
 impl Change {
-    /// What the store did at `revision`.
     pub fn new(revision: u64, before: Option<Object>, after: Option<Object>) -> Arc<Self> {
         Arc::new(Self { revision, before, after, memo: Memo::new() })
     }
 
-    /// Forgets what following it led to; whoever has not followed it yet works it out again.
+    /// Drops the memoized result of [`Collection::follow`]; later callers recompute it.
     pub fn forget_followed(&self) {
         self.memo.forget();
     }
 
-    /// The object it is about, as it was last.
+    /// Returns the new object, or the old one for a deletion.
     pub fn object(&self) -> &Object {
         let object = self.after.as_ref().or(self.before.as_ref());
         object.expect("a change has an object before or after it")
     }
 
-    /// The object's key.
     pub fn key(&self) -> Key {
         self.object().key()
     }
 }
 
 impl Collection {
-    /// The object at `key`.
     pub fn get(&self, key: &Key) -> Option<&Object> {
         self.objects.get(key)
     }
 
-    /// All objects in the order of their keys.
+    /// Iterates over all objects in key order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Object> {
         self.objects.values()
     }
 
-    /// The objects of one namespace in order; of all when it is empty.
+    /// Iterates in key order over the objects in `namespace`, or over all objects if it is empty.
     pub fn in_namespace(&self, namespace: &str) -> impl Iterator<Item = &Object> {
         let bounds = Key::namespace_range(namespace);
         let all = namespace.is_empty().then(|| self.objects.values());
@@ -74,8 +71,8 @@ impl Collection {
         all.into_iter().flatten().chain(some)
     }
 
-    /// What `keep` keeps of one namespace; of all when it is empty. A collection that is kept whole
-    /// is shared and not copied.
+    /// Returns the objects in `namespace` (all if it is empty) that satisfy `keep`. If no object is
+    /// dropped, the collection is shared instead of copied.
     #[must_use]
     pub fn filtered(&self, namespace: &str, keep: impl Fn(&Object) -> bool) -> Self {
         let kept: Vec<_> = self.in_namespace(namespace).filter(|object| keep(object)).collect();
@@ -85,27 +82,25 @@ impl Collection {
         kept.into_iter().cloned().collect()
     }
 
-    /// The objects from `key` on, with their keys, in order.
+    /// Iterates in order over the entries from `key` on.
     pub fn starting_at(&self, key: &Key) -> impl Iterator<Item = (&Key, &Object)> + use<'_> {
         self.objects.range(key.clone()..)
     }
 
-    /// How many objects there are.
     pub fn len(&self) -> usize {
         self.objects.len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.objects.is_empty()
     }
 
-    /// A number that is equal for equal contents.
+    /// Returns a hash of the contents.
     pub fn version(&self) -> u64 {
         self.version
     }
 
-    /// Puts `object` in, in place of an older one.
+    /// Inserts `object` and returns the object it replaces.
     pub fn insert(&mut self, object: Object) -> Option<Object> {
         let key = object.key();
         self.version = self.version.wrapping_add(mark(&key, object.revision));
@@ -116,15 +111,14 @@ impl Collection {
         before
     }
 
-    /// Takes the object at `key` out.
     pub fn remove(&mut self, key: &Key) -> Option<Object> {
         let before = self.objects.remove(key)?;
         self.version = self.version.wrapping_sub(mark(key, before.revision));
         Some(before)
     }
 
-    /// Applies `change`. Collections that were equal before are one and the same after: the first
-    /// computes the result, the others adopt it.
+    /// Applies `change`. Collections that were equal share memory afterward: the first computes the
+    /// result and the others reuse it.
     pub fn follow(&mut self, change: &Change) {
         let from = self.version;
         let mut before = std::mem::take(self);
@@ -155,7 +149,7 @@ impl FromIterator<Object> for Collection {
     }
 }
 
-/// Equal contents, told by their version.
+/// Compares contents by their version hash.
 impl PartialEq for Collection {
     fn eq(&self, other: &Self) -> bool {
         (self.version, self.len()) == (other.version, other.len())
@@ -186,7 +180,7 @@ mod tests {
         let change = Change::new(5, Some(object("d", "a", 1)), Some(object("d", "a", 5)));
         one.follow(&change);
         other.follow(&change);
-        assert!(one.objects.same(&other.objects), "equal collections that follow become one");
+        assert!(one.objects.same(&other.objects), "equal collections share memory after a change");
         assert_eq!(one.get(&Key::new("d", "a")).map(|o| o.revision), Some(5));
     }
 

@@ -1,5 +1,5 @@
-//! What reaches through an apiserver to a node: what a container has printed, a program in it, a
-//! port of it.
+//! The `log`, `exec`, `attach`, `proxy` and `portforward` subresources, which the apiserver
+//! forwards to a node.
 //!
 //! Models PodLogOptions, PodExecOptions, PodAttachOptions, PodProxyOptions and
 //! PodPortForwardOptions of staging/src/k8s.io/api/core/v1/types.go.
@@ -9,100 +9,96 @@ use std::sync::Arc;
 use super::rpc::{Part, ToServer};
 use super::{HttpRequest, HttpResponse, Key, List, Str, Timestamp};
 
-/// What is asked of a node.
+/// An operation that is forwarded to a node.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Connect {
-    /// What a container has printed.
+    /// Reads a container's log.
     Log(LogOptions),
-    /// To run a program in a container.
+    /// Runs a command in a container.
     Exec(ExecOptions),
-    /// To follow the first process of a container.
+    /// Attaches to a container's main process.
     Attach(ExecOptions),
-    /// An answer from a port.
+    /// Sends an HTTP request to a port.
     Proxy(ProxyOptions),
-    /// Connections to these ports, for as long as somebody wants them.
+    /// Forwards connections to these ports until the client disconnects.
     PortForward(List<u16>),
 }
 
-/// What is wanted of what a container has printed.
+/// The options of a log request.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LogOptions {
-    /// Which container; empty for the only one.
+    /// The container name; empty if the pod has only one.
     pub container: Str,
-    /// Whether to go on with what it prints from now on.
+    /// True to keep streaming new output.
     pub follow: bool,
-    /// Whether the container before this one is meant.
+    /// True for the log of the previous container instance.
     pub previous: bool,
-    /// Not older than so many seconds.
+    /// The maximum age of a line, in seconds.
     pub since_seconds: Option<i64>,
-    /// Not older than this moment.
+    /// The earliest time of a line.
     pub since_time: Option<Timestamp>,
-    /// Whether each line begins with its time.
+    /// True to prefix each line with its timestamp.
     pub timestamps: bool,
-    /// Only so many lines from the end.
+    /// The number of lines to return from the end of the log.
     pub tail_lines: Option<i64>,
-    /// At most so many bytes.
+    /// The maximum number of bytes to return.
     pub limit_bytes: Option<i64>,
 }
 
-/// How a program is run, or followed.
+/// The options of an exec or attach request.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ExecOptions {
-    /// In which container; empty for the only one.
+    /// The container name; empty if the pod has only one.
     pub container: Str,
     /// The program and its arguments.
     pub command: List<Str>,
-    /// Whether something is to be piped into it.
     pub stdin: bool,
-    /// Whether its output is wanted.
     pub stdout: bool,
-    /// Whether its complaints are wanted.
     pub stderr: bool,
-    /// Whether it is to have a terminal.
     pub tty: bool,
-    /// Everything that is piped into it, where that is known from the start.
+    /// The complete stdin, if it is known up front.
     pub input: Option<Str>,
 }
 
-/// What is asked of a port.
+/// The options of a proxy request.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ProxyOptions {
-    /// The port; empty for the first that is declared, and a name for one that is.
+    /// A port number or name; empty for the first declared port.
     pub port: Str,
-    /// From which address it comes; empty for an apiserver's.
+    /// The source address; empty for an apiserver's address.
     pub from: Str,
-    /// The request, as whoever listens at the port gets it.
+    /// The request as the backend receives it.
     pub request: Arc<HttpRequest>,
 }
 
-/// From an apiserver to a kubelet.
+/// A message from an apiserver to a kubelet.
 #[derive(Clone, Debug)]
 pub enum ToNode {
-    /// A request; the answer carries the same number.
+    /// A request and its ID, which the response repeats.
     Ask(u32, Arc<NodeRequest>),
-    /// More for a program that runs, as [`super::rpc::ToServer::Input`] has it.
+    /// Input for a running process, in the format of [`super::rpc::ToServer::Input`].
     Input(u32, Str),
-    /// Nobody waits for more of an answer.
+    /// Cancels the request with this ID.
     Cancel(u32),
 }
 
-/// What an apiserver asks a kubelet.
+/// A request from an apiserver to a kubelet.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeRequest {
-    /// The pod that is meant; empty for the node itself.
+    /// The target pod; empty for the node itself.
     pub pod: Key,
-    /// The container; empty where none is meant.
+    /// The target container; empty if there is none.
     pub container: Str,
-    /// What is asked.
+    /// The operation and its options.
     pub how: Arc<Connect>,
 }
 
-/// From a process of a node, which asks apiservers and answers them.
+/// A message from a node process, which is both a client of apiservers and a server.
 #[derive(Clone, Debug)]
 pub enum Message {
-    /// To an apiserver, as its client.
+    /// A client message to an apiserver.
     Server(ToServer),
-    /// To whoever has asked something at a port.
+    /// A response to a request received on a port.
     Answer(FromNode),
 }
 
@@ -118,21 +114,21 @@ impl From<FromNode> for Message {
     }
 }
 
-/// From a kubelet to an apiserver.
+/// A message from a kubelet to an apiserver.
 #[derive(Clone, Debug)]
 pub enum FromNode {
-    /// The answer to a request; its body may go on.
+    /// The response to a request; a streaming body continues in `More`.
     Answer(u32, Arc<HttpResponse>),
-    /// More of the body.
+    /// The next chunk of a streaming body.
     More(u32, Str),
-    /// The end of a body that went on.
+    /// The end of a streaming body.
     End(u32),
-    /// Nobody listens where the request was to go.
+    /// Connection refused: nothing listens on the target port.
     Refused(u32),
 }
 
 impl Connect {
-    /// The part of the object by which it is asked for.
+    /// Returns the subresource that serves this operation.
     pub fn part(&self) -> Part {
         match self {
             Self::Log(_) => Part::Log,
@@ -143,7 +139,7 @@ impl Connect {
         }
     }
 
-    /// The verb, as authorization knows it.
+    /// Returns the authorization verb.
     pub fn verb(&self) -> &'static str {
         match self {
             Self::Log(_) => "get",
@@ -158,7 +154,7 @@ impl Connect {
         }
     }
 
-    /// The container that is meant; empty for the only one, or none.
+    /// Returns the container name; empty if it is omitted or does not apply.
     pub fn container(&self) -> &str {
         match self {
             Self::Log(options) => &options.container,

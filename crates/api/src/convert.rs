@@ -1,11 +1,12 @@
-//! What is served in two forms: the one in which it is stored, and another.
+//! API version conversion between a resource's storage version and its other served version.
 //!
-//! Models pkg/apis/autoscaling/v1/conversion.go and the two groups of events. Invariant: a value
-//! comes back from the stored form as it went in, but for what the other form cannot say.
+//! Models pkg/apis/autoscaling/v1/conversion.go and the conversion between the two Event groups.
+//! Invariant: a round trip through the storage version preserves a value, except for fields that
+//! the other version cannot represent.
 
 use super::{Resource, Value, decode};
 
-/// Fields of events in the group of their own, and in the core.
+/// Pairs of Event field names in `events.k8s.io` and in the core group.
 const EVENT_FIELDS: [(&str, &str); 7] = [
     ("deprecatedCount", "count"),
     ("deprecatedFirstTimestamp", "firstTimestamp"),
@@ -16,7 +17,7 @@ const EVENT_FIELDS: [(&str, &str); 7] = [
     ("reportingController", "reportingComponent"),
 ];
 
-/// Brings an object of `resource`, decoded, into the form in which it is stored.
+/// Converts a decoded object of `resource` to its storage version.
 pub fn to_stored(resource: Resource, mut object: Value) -> Value {
     let stored = resource.stored();
     match resource {
@@ -36,7 +37,7 @@ pub fn to_stored(resource: Resource, mut object: Value) -> Value {
     written(stored, object)
 }
 
-/// Brings an object from the form in which it is stored into that of `resource`.
+/// Converts an object from its storage version to the version of `resource`.
 pub fn from_stored(resource: Resource, mut object: Value) -> Value {
     match resource {
         Resource::EVENTS_EVENTS => rename(&mut object, EVENT_FIELDS.map(|(new, old)| (old, new))),
@@ -57,8 +58,7 @@ pub fn from_stored(resource: Resource, mut object: Value) -> Value {
     written(resource, object)
 }
 
-/// The value as the server writes an object of `resource`: what its type does not have is left
-/// out.
+/// Sets `apiVersion` for `resource` and drops the fields that its type does not have.
 fn written(resource: Resource, mut object: Value) -> Value {
     *object.entry("apiVersion") = resource.api_version().into();
     decode::examine(resource.ty(), &object).value
@@ -81,7 +81,7 @@ mod tests {
     #[track_caller]
     fn check(resource: Resource, text: &str, path: &[&str]) {
         let object = document(text);
-        let decoded = decode::decode(resource, &object).expect("it is one").value;
+        let decoded = decode::decode(resource, &object).expect("the object is valid").value;
         let stored = to_stored(resource, decoded.clone());
         assert_eq!(stored.at("apiVersion").text(), resource.stored().api_version());
         assert!(!stored.at_path(path).is_null(), "{}", stored.to_json());

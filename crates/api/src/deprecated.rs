@@ -1,4 +1,4 @@
-//! Functions of earlier releases that nothing here uses any more. See `docs/upgrading.md`.
+//! Deprecated functions of earlier releases, unused in this workspace. See `docs/upgrading.md`.
 
 use crate::{Cause, Object, Quantity, Reason, Resource, Status, Str, Uid, Version, quota, quote};
 
@@ -53,7 +53,7 @@ impl Version {
             }
             (Some(number), _) => Ok(match matching {
                 "Exact" => Self::Exact(number),
-                // So it was before there was a choice.
+                // This is the legacy behavior from before `resourceVersionMatch` existed.
                 "" if limit > 0 => Self::Exact(number),
                 _ => Self::NotOlderThan(number),
             }),

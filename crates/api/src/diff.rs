@@ -23,11 +23,11 @@ pub fn unified(old: &str, new: &str) -> String {
         let (first, last) = (&hunk[0], &hunk[hunk.len() - 1]);
         let range_old = header(first.old.start..last.old.end);
         let range_new = header(first.new.start..last.new.end);
-        writeln!(out, "@@ -{range_old} +{range_new} @@").expect("strings take all");
+        writeln!(out, "@@ -{range_old} +{range_new} @@").expect("writing to a string cannot fail");
         for part in hunk {
             let mut lines = |mark: char, lines: &[&str]| {
                 lines.iter().for_each(|line| {
-                    writeln!(out, "{mark}{line}").expect("strings take all");
+                    writeln!(out, "{mark}{line}").expect("writing to a string cannot fail");
                 });
             };
             if part.same {
@@ -97,7 +97,7 @@ fn hunks(parts: &[Part], old_len: usize, new_len: usize) -> Vec<Vec<Part>> {
     hunks
 }
 
-/// The texts cut into stretches, in order.
+/// Splits both texts into equal and changed spans, in order.
 fn blocks(old: &[&str], new: &[&str]) -> Vec<Part> {
     let index = Index::new(new);
     let mut matches = Vec::new();
@@ -120,7 +120,7 @@ fn blocks(old: &[&str], new: &[&str]) -> Vec<Part> {
         }
         (i, j) = (start_old + count, start_new + count);
         match parts.last_mut().filter(|part| part.same) {
-            // Neighbouring matches are one.
+            // Adjacent matches are merged.
             Some(last) => (last.old.end, last.new.end) = (i, j),
             None if count > 0 => {
                 parts.push(Part { same: true, old: start_old..i, new: start_new..j });
@@ -131,7 +131,7 @@ fn blocks(old: &[&str], new: &[&str]) -> Vec<Part> {
     parts
 }
 
-/// Where each line of the new text occurs.
+/// The positions of each line in the new text.
 struct Index<'a>(VecMap<&'a str, Vec<usize>>);
 
 impl<'a> Index<'a> {
@@ -147,8 +147,8 @@ impl<'a> Index<'a> {
         Self(places)
     }
 
-    /// The longest stretch that is the same in both ranges, the first of them: where it starts in
-    /// each and how long it is.
+    /// Finds the earliest longest match within the two ranges. Returns its start in `old`, its
+    /// start in `new` and its length.
     fn longest_match(
         &self,
         old: &[&str],
@@ -176,7 +176,7 @@ impl<'a> Index<'a> {
             }
             lengths = next;
         }
-        // Frequent lines were not considered; those beside the stretch belong to it all the same.
+        // Frequent lines are not indexed, so the match is extended over equal lines on both sides.
         let (mut i, mut j, mut count) = best;
         while i > in_old.start && j > in_new.start && old[i - 1] == new[j - 1] {
             (i, j, count) = (i - 1, j - 1, count + 1);
@@ -219,7 +219,7 @@ mod tests {
         assert!(text.starts_with("@@ -1,7 +1,7 @@\n"), "{text}");
     }
 
-    /// In long texts frequent lines anchor nothing, yet stay where they are.
+    /// In long texts, frequent lines do not anchor a match but are still reported as unchanged.
     #[test]
     fn long_texts() {
         let old: Vec<_> =

@@ -1,38 +1,32 @@
-//! What the server serves, as discovery tells it.
+//! API discovery: the resources that the apiserver serves.
 //!
-//! Models apiserver/pkg/endpoints/discovery. Clients know it from the field table, which is the
-//! same at every moment of the simulation; what is served without being stored is listed here.
+//! Models apiserver/pkg/endpoints/discovery. Clients read stored resources from the field table,
+//! which never changes during a simulation. Virtual resources, which are never stored, are listed
+//! here.
 
 use super::{Fields, Resource, Value};
 
-/// A resource that is served.
+/// A served resource (`APIResource`).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Entry {
-    /// The API group; empty for the core.
+    /// The API group; empty for the core group.
     pub group: &'static str,
-    /// The version.
     pub version: &'static str,
-    /// Its name in paths.
+    /// The resource name used in URL paths.
     pub plural: &'static str,
-    /// Its name for one object.
     pub singular: &'static str,
-    /// The kind of its objects.
     pub kind: &'static str,
-    /// Abbreviations.
     pub short_names: &'static [&'static str],
-    /// Whether its objects live in namespaces.
     pub namespaced: bool,
-    /// What can be done with it.
     pub verbs: &'static [&'static str],
-    /// Groups of resources it is in.
+    /// The categories that include the resource, such as `all`.
     pub categories: &'static [&'static str],
-    /// Its parts.
     pub subresources: &'static [&'static str],
 }
 
 const CREATE: &[&str] = &["create"];
 
-/// What is only ever asked, by creating it: group, plural, kind, whether namespaced.
+/// The virtual resources, which support only `create`: group, plural, kind, namespaced.
 const QUESTIONS: [(&str, &str, &str, bool); 7] = [
     ("", "bindings", "Binding", true),
     ("authentication.k8s.io", "selfsubjectreviews", "SelfSubjectReview", false),
@@ -43,7 +37,7 @@ const QUESTIONS: [(&str, &str, &str, bool); 7] = [
     ("authorization.k8s.io", "subjectaccessreviews", "SubjectAccessReview", false),
 ];
 
-/// Everything that is served.
+/// Returns all built-in served resources.
 pub fn all() -> Vec<Entry> {
     let objects = Resource::served().map(Entry::of);
     let questions = QUESTIONS.iter().map(|(group, plural, kind, namespaced)| Entry {
@@ -62,7 +56,7 @@ pub fn all() -> Vec<Entry> {
 }
 
 impl Entry {
-    /// What is known of a resource by itself: of a custom one neither parts nor other names.
+    /// Returns the entry for `resource`. For a custom resource it has no subresources or aliases.
     pub fn of(resource: Resource) -> Self {
         let info = resource.info();
         Self {
@@ -79,7 +73,7 @@ impl Entry {
         }
     }
 
-    /// `apps/v1`, or `v1` for the core.
+    /// Returns the group version, such as `apps/v1`, or `v1` for the core group.
     pub fn group_version(&self) -> String {
         match self.group {
             "" => self.version.to_owned(),
@@ -87,7 +81,7 @@ impl Entry {
         }
     }
 
-    /// `deployments.apps`, or `pods` for the core.
+    /// Returns the group-qualified name, such as `deployments.apps`, or `pods` for the core group.
     pub fn qualified(&self) -> String {
         match self.group {
             "" => self.plural.to_owned(),
@@ -96,7 +90,7 @@ impl Entry {
     }
 }
 
-/// What `/version` says of a program of this version, such as `1.36.2`.
+/// Returns the `/version` response for a version such as `1.36.2`.
 pub fn version(version: &str) -> Value {
     let minor = version.split('.').nth(1).unwrap_or_default();
     let before = minor.parse::<u32>().unwrap_or_default().saturating_sub(1).to_string();

@@ -1,10 +1,10 @@
-//! Durations in the notation of Go.
+//! Go's `time.ParseDuration`.
 
 use super::quote;
 use orrery_sim::Duration;
 
-/// A duration as Go reads one, such as `1h2m3.5s`; negative ones are zero.
-/// Models time.ParseDuration.
+/// Parses a Go duration such as `1h2m3.5s`. Negative durations become zero. Models
+/// time.ParseDuration.
 pub fn parse_duration(text: &str) -> Result<Duration, String> {
     const UNITS: [(&str, u64); 8] = [
         ("ns", 1),
@@ -49,7 +49,7 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
     Ok(if negative { Duration::ZERO } else { Duration::from_nanos(nanos) })
 }
 
-/// The digits at the beginning of a text, and the rest.
+/// Splits `text` after its leading digits.
 fn digits(text: &str) -> (&str, &str) {
     text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()))
 }

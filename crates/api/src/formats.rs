@@ -1,12 +1,13 @@
-//! What texts may look like: names, labels, ports, keys.
+//! String format validation: names, labels, ports and keys.
 //!
 //! Models apimachinery/pkg/util/validation/validation.go and pkg/api/validate/content. Each check
-//! returns the messages about what is wrong; none for what is right, and then it costs nothing.
-//! The patterns are matched by hand: they are simple, and a pod passes through dozens of them.
+//! returns a list of error messages; for valid input the list is empty and nothing is allocated.
+//! The patterns are matched without regular expressions, because they are simple and each pod goes
+//! through dozens of them.
 
 use std::borrow::Cow;
 
-/// What is wrong with a text.
+/// Validation error messages; empty if the input is valid.
 pub type Messages = Vec<Cow<'static, str>>;
 
 macro_rules! label_pattern {
@@ -90,12 +91,12 @@ const VARIABLE: &str = "\
      a valid environment variable name must consist only of printable ASCII characters other than \
      '='";
 
-/// How long a label may be.
+/// The maximum length of a label.
 const LABEL_MAX: usize = 63;
-/// How long a subdomain or a config key may be.
+/// The maximum length of a subdomain or a ConfigMap key.
 const SUBDOMAIN_MAX: usize = 253;
 
-/// A label of DNS. Models IsDNS1123Label.
+/// Validates an RFC 1123 DNS label. Models IsDNS1123Label.
 pub fn dns1123_label(text: &str) -> Messages {
     let mut messages = longer_than(LABEL_MAX, text);
     if !is_label(text) {
@@ -105,7 +106,7 @@ pub fn dns1123_label(text: &str) -> Messages {
     messages
 }
 
-/// Labels joined by dots. Models IsDNS1123Subdomain.
+/// Validates an RFC 1123 subdomain: labels joined by dots. Models IsDNS1123Subdomain.
 pub fn dns1123_subdomain(text: &str) -> Messages {
     let mut messages = longer_than(SUBDOMAIN_MAX, text);
     if !text.split('.').all(is_label) {
@@ -114,7 +115,7 @@ pub fn dns1123_subdomain(text: &str) -> Messages {
     messages
 }
 
-/// A label as DNS had it at first: it begins with a letter. Models IsDNS1035Label.
+/// Validates an RFC 1035 DNS label, which must start with a letter. Models IsDNS1035Label.
 pub fn dns1035_label(text: &str) -> Messages {
     let mut messages = longer_than(LABEL_MAX, text);
     if !is_label(text) || !text.starts_with(|c: char| c.is_ascii_lowercase()) {
@@ -123,7 +124,7 @@ pub fn dns1035_label(text: &str) -> Messages {
     messages
 }
 
-/// A subdomain of which the first label is an asterisk. Models IsWildcardDNS1123Subdomain.
+/// Validates a subdomain whose first label is `*`. Models IsWildcardDNS1123Subdomain.
 pub fn wildcard_subdomain(text: &str) -> Messages {
     match text.strip_prefix("*.") {
         Some(rest) if rest.split('.').all(is_label) => Messages::new(),
@@ -131,8 +132,8 @@ pub fn wildcard_subdomain(text: &str) -> Messages {
     }
 }
 
-/// Labels that may begin with and contain underscores, joined by dots.
-/// Models IsDNS1123SubdomainWithUnderscore.
+/// Validates a subdomain whose labels may start with or contain underscores. Models
+/// IsDNS1123SubdomainWithUnderscore.
 pub fn dns1123_subdomain_with_underscore(text: &str) -> Messages {
     let mut messages = longer_than(SUBDOMAIN_MAX, text);
     let is_part = |part: &str| {
@@ -146,7 +147,7 @@ pub fn dns1123_subdomain_with_underscore(text: &str) -> Messages {
     messages
 }
 
-/// A name with an optional domain before it. Models IsQualifiedName.
+/// Validates a name with an optional DNS subdomain prefix. Models IsQualifiedName.
 pub fn qualified_name(text: &str) -> Messages {
     let mut messages = Messages::new();
     let mut parts = text.split('/');
@@ -177,7 +178,7 @@ pub fn qualified_name(text: &str) -> Messages {
     messages
 }
 
-/// The value of a label. Models IsValidLabelValue.
+/// Validates a label value. Models IsValidLabelValue.
 pub fn label_value(text: &str) -> Messages {
     let mut messages = Messages::new();
     if text.len() > LABEL_MAX {
@@ -189,7 +190,7 @@ pub fn label_value(text: &str) -> Messages {
     messages
 }
 
-/// A key of a ConfigMap. Models IsConfigMapKey.
+/// Validates a ConfigMap key. Models IsConfigMapKey.
 pub fn config_map_key(text: &str) -> Messages {
     let mut messages = longer_than(SUBDOMAIN_MAX, text);
     let allowed = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'.' | b'_');
@@ -205,7 +206,7 @@ pub fn config_map_key(text: &str) -> Messages {
     messages
 }
 
-/// The name of an environment variable. Models IsRelaxedEnvVarName.
+/// Validates an environment variable name. Models IsRelaxedEnvVarName.
 pub fn variable_name(text: &str) -> Messages {
     if text.is_empty() {
         return vec!["environment variable name must be non-empty".into()];
@@ -214,7 +215,7 @@ pub fn variable_name(text: &str) -> Messages {
     if text.bytes().all(printable) { Messages::new() } else { vec![VARIABLE.into()] }
 }
 
-/// The name of a port. Models IsValidPortName.
+/// Validates a port name. Models IsValidPortName.
 pub fn port_name(text: &str) -> Messages {
     let mut messages = longer_than(15, text);
     if text.is_empty() || !text.bytes().all(|b| is_lower_alnum(b) || b == b'-') {
@@ -233,17 +234,17 @@ pub fn port_name(text: &str) -> Messages {
     messages
 }
 
-/// The number of a port. Models IsValidPortNum.
+/// Validates a port number. Models IsValidPortNum.
 pub fn port_number(number: i64) -> Messages {
     in_range(number, 1, 65_535)
 }
 
-/// The number of a user or group. Models IsValidUserID and IsValidGroupID.
+/// Validates a Unix user or group ID. Models IsValidUserID and IsValidGroupID.
 pub fn user_or_group(id: i64) -> Messages {
     in_range(id, 0, i64::from(i32::MAX))
 }
 
-/// A number within bounds. Models IsInRange.
+/// Validates that `number` is in `min..=max`. Models IsInRange.
 pub fn in_range(number: i64, min: i64, max: i64) -> Messages {
     if (min..=max).contains(&number) {
         return Messages::new();
@@ -251,34 +252,36 @@ pub fn in_range(number: i64, min: i64, max: i64) -> Messages {
     vec![format!("must be between {min} and {max}, inclusive").into()]
 }
 
-/// A percentage. Models IsValidPercent.
+/// Validates a percentage such as `10%`. Models IsValidPercent.
 pub fn percent(text: &str) -> Messages {
     let digits = text.strip_suffix('%').unwrap_or("");
     let valid = !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit());
     if valid { Messages::new() } else { vec![PERCENT.into()] }
 }
 
-/// The name of an HTTP header. Models IsHTTPHeaderName.
+/// Validates an HTTP header name. Models IsHTTPHeaderName.
 pub fn http_header(text: &str) -> Messages {
     let valid = !text.is_empty() && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
     if valid { Messages::new() } else { vec![HEADER.into()] }
 }
 
-/// A check of an object's name. With `prefix` the text is a `generateName`, which may end in a
+/// A validator for object names. If `prefix` is set, the text is a `generateName` and may end in a
 /// dash. Models apimachinery/pkg/api/validation ValidateNameFunc.
 pub type NameCheck = fn(text: &str, prefix: bool) -> Messages;
 
-/// Names that are subdomains, as most are. Models NameIsDNSSubdomain.
+/// Validates a name that must be a DNS subdomain, as most must. Models NameIsDNSSubdomain.
 pub fn name_is_subdomain(text: &str, prefix: bool) -> Messages {
     dns1123_subdomain(&unless_dash(text, prefix))
 }
 
-/// Names that are labels: namespaces, and services since 1.36. Models NameIsDNSLabel.
+/// Validates a name that must be a DNS label: namespaces, and services since 1.36. Models
+/// NameIsDNSLabel.
 pub fn name_is_label(text: &str, prefix: bool) -> Messages {
     dns1123_label(&unless_dash(text, prefix))
 }
 
-/// Names that only have to fit into a path. Models pkg/api/validation/path ValidatePathSegmentName.
+/// Validates a name that only has to be a URL path segment. Models pkg/api/validation/path
+/// ValidatePathSegmentName.
 pub fn name_is_path_segment(text: &str, prefix: bool) -> Messages {
     match text {
         "." | ".." if !prefix => vec![format!("may not be '{text}'").into()],
@@ -289,7 +292,8 @@ pub fn name_is_path_segment(text: &str, prefix: bool) -> Messages {
     }
 }
 
-/// A dash at the end is as good as a letter when more is to follow. Models maskTrailingDash.
+/// Replaces the trailing dash of a prefix with a letter, since a suffix will follow. Models
+/// maskTrailingDash.
 fn unless_dash(text: &str, prefix: bool) -> Cow<'_, str> {
     match text.strip_suffix('-') {
         Some(rest) if prefix && !rest.is_empty() => format!("{rest}a").into(),
@@ -312,13 +316,13 @@ fn is_label(text: &str) -> bool {
     is_framed(text, is_lower_alnum, |b| is_lower_alnum(b) || b == b'-')
 }
 
-/// Whether `text` is what follows an optional domain in a key, or a label's value.
+/// Returns whether `text` is a valid name part of a qualified name, or a non-empty label value.
 fn is_name(text: &str) -> bool {
     let inner = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.');
     is_framed(text, |b| b.is_ascii_alphanumeric(), inner)
 }
 
-/// Whether `text` begins and ends with `outer` characters and has only `inner` ones between.
+/// Returns whether `text` starts and ends with an `outer` byte and has only `inner` bytes between.
 fn is_framed(text: &str, outer: impl Fn(u8) -> bool, inner: impl Fn(u8) -> bool) -> bool {
     match text.as_bytes() {
         [] => false,

@@ -1,4 +1,4 @@
-//! Feature gates: which there are, and which values a program refuses.
+//! Feature gates: the known gates, and parsing and validation of `--feature-gates`.
 //!
 //! Models component-base/featuregate.
 
@@ -6,17 +6,17 @@ use super::{Str, parse_bool};
 
 const TABLE: &str = include_str!("gates.txt");
 
-/// What a program has been told about feature gates.
+/// The feature gates that are set explicitly for a component.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Gates(Vec<(Str, bool)>);
 
-/// A line of the table.
+/// A gate from the table.
 struct Gate {
     name: &'static str,
     default: bool,
-    /// `locked`, or the name that sets all gates of its stage.
+    /// `locked`, `alone`, or the name that sets all gates of its stage (`AllAlpha`, `AllBeta`).
     stage: &'static str,
-    /// The gates that it needs, with `>` between them.
+    /// The gates it depends on, separated by `>`.
     needs: &'static str,
 }
 
@@ -31,17 +31,17 @@ fn all() -> impl Iterator<Item = Gate> {
     })
 }
 
-/// Whether a gate is on when nothing is said of it.
+/// Returns a gate's default; `None` for an unknown gate.
 pub fn default_of(name: &str) -> Option<bool> {
     all().find(|gate| gate.name == name).map(|gate| gate.default)
 }
 
 impl Gates {
-    /// Reads `A=true,B=false`. Of two values for one gate the later counts.
+    /// Parses `A=true,B=false`. If a gate is repeated, the last value wins.
     ///
     /// # Errors
     ///
-    /// What a program says of it before it ends.
+    /// Returns the message that a component prints before it exits.
     pub fn read(text: &str) -> Result<Self, String> {
         let mut gates = Self::default();
         for part in text.split(',').filter(|part| !part.is_empty()) {
@@ -68,7 +68,8 @@ impl Gates {
         gates.unmet_need().map_or(Ok(gates), Err)
     }
 
-    /// What has been said of a gate, by its name or by its stage. `None` leaves it at its default.
+    /// Returns the value set for a gate, by name or else by stage. `None` means the default
+    /// applies.
     pub fn get(&self, name: &str) -> Option<bool> {
         if self.0.is_empty() {
             return None;

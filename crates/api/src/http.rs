@@ -1,52 +1,51 @@
-//! A request to the API as HTTP carries it, and its answer: data, without a connection.
+//! HTTP requests and responses as plain data, without a connection.
 //!
-//! What real clients say reaches the simulation in this form, and `kubectl get --raw` speaks it as
-//! well. Models net/http as far as apiserver/pkg/endpoints looks at it. Bodies are text: of the
-//! media types that the server takes, none is binary.
+//! Requests from real clients and from `kubectl get --raw` use this form. Models net/http as far as
+//! apiserver/pkg/endpoints uses it. Bodies are strings, because the server accepts no binary media
+//! type.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Clock, List, Str};
 
-/// A request.
+/// An HTTP request.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct HttpRequest {
     /// The method, such as `GET`.
     pub method: Str,
-    /// The path, beginning with a slash.
+    /// The path, with a leading slash.
     pub path: Str,
-    /// What follows the question mark; empty if there is none.
+    /// The query string without the `?`; may be empty.
     pub query: Str,
-    /// The headers, their names in lower case.
+    /// The headers, with lowercase names.
     pub headers: Vec<(Str, Str)>,
-    /// The body.
     pub body: Str,
-    /// By which clock the client reads times.
+    /// The client's clock, used to convert timestamps.
     #[serde(default, skip_serializing_if = "Clock::is_same")]
     pub clock: Clock,
 }
 
-/// An answer.
+/// An HTTP response.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HttpResponse {
     /// The status code.
     pub code: u16,
-    /// What the body is, such as `application/json`.
+    /// The `Content-Type`, such as `application/json`.
     pub media_type: &'static str,
-    /// Warnings for the person.
+    /// The `Warning` headers.
     pub warnings: List<Str>,
-    /// After how many seconds to try again; 0 when not told.
+    /// The `Retry-After` header in seconds; 0 if absent.
     pub retry_after_secs: u32,
-    /// Where else what was asked for is; empty where nobody is sent on.
+    /// The `Location` header; empty unless this is a redirect.
     pub location: Str,
-    /// Whether the body goes on, frame by frame.
+    /// True if the body continues in further frames.
     pub streams: bool,
-    /// The body, or what there is of it so far.
+    /// The body, or its first part if it streams.
     pub body: Str,
 }
 
 impl HttpRequest {
-    /// A request for what is at `target`, a path with or without a query.
+    /// Creates a GET request for `target`, a path with an optional query.
     pub fn get(target: &str) -> Self {
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
         Self {
@@ -57,30 +56,30 @@ impl HttpRequest {
         }
     }
 
-    /// A request that leaves `body` at `target`.
+    /// Creates a POST request that sends `body` to `target`.
     pub fn post(target: &str, body: impl Into<Str>) -> Self {
         Self { method: Str::new_static("POST"), body: body.into(), ..Self::get(target) }
     }
 
-    /// What a header says, the first of its name; empty if it is not there.
+    /// Returns the first value of the header `name`, or an empty string if it is absent.
     pub fn header(&self, name: &str) -> &str {
         self.headers_named(name).next().unwrap_or_default()
     }
 
-    /// What all headers of a name say.
+    /// Returns all values of the header `name`.
     pub fn headers_named(&self, name: &str) -> impl Iterator<Item = &str> {
         let named = self.headers.iter().filter(move |(known, _)| known == name);
         named.map(|(_, value)| value.as_str())
     }
 
-    /// The parameters of the query, decoded, in order.
+    /// Returns the decoded query parameters, in order.
     pub fn parameters(&self) -> Vec<(String, String)> {
         let pairs = self.query.split('&').filter(|pair| !pair.is_empty());
         let split = pairs.map(|pair| pair.split_once('=').unwrap_or((pair, "")));
         split.map(|(name, value)| (decoded(name, true), decoded(value, true))).collect()
     }
 
-    /// The parts of the path, decoded.
+    /// Returns the decoded path segments.
     pub fn segments(&self) -> Vec<String> {
         let segments = self.path.split('/').filter(|segment| !segment.is_empty());
         segments.map(|segment| decoded(segment, false)).collect()
@@ -88,7 +87,7 @@ impl HttpRequest {
 }
 
 impl HttpResponse {
-    /// An answer with a whole body.
+    /// Creates a non-streaming response.
     pub fn new(code: u16, media_type: &'static str, body: impl Into<Str>) -> Self {
         Self {
             code,
@@ -102,7 +101,7 @@ impl HttpResponse {
     }
 }
 
-/// Text with its percent signs resolved; one that is malformed stays as it is.
+/// Percent-decodes `text`, leaving malformed escapes as they are.
 fn decoded(text: &str, plus_is_space: bool) -> String {
     let bytes = text.as_bytes();
     let mut out = Vec::with_capacity(bytes.len());

@@ -1,22 +1,20 @@
-//! A number or text. Models apimachinery/pkg/util/intstr/intstr.go.
+//! `IntOrString`. Models apimachinery/pkg/util/intstr/intstr.go.
 
 use std::fmt;
 
 use super::codec::{Codec, Measure};
 use super::{Str, Value};
 
-/// A number, or text such as `25%` or the name of a port.
+/// An integer, or a string such as `25%` or a port name.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum IntOrString {
-    /// A number.
     Int(i32),
-    /// Text.
     Str(Str),
 }
 
 impl IntOrString {
-    /// The number meant when percentages are of `total`, rounded as told; `None` for text that is
-    /// no percentage. Models GetScaledValueFromIntOrPercent.
+    /// Returns the integer, or the percentage of `total` rounded up or down; `None` for a string
+    /// that is not a percentage. Models GetScaledValueFromIntOrPercent.
     pub fn scaled(&self, total: i32, round_up: bool) -> Option<i32> {
         match self {
             Self::Int(number) => Some(*number),

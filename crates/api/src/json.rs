@@ -1,4 +1,4 @@
-//! JSON text of a value, as Go's `encoding/json` writes it.
+//! JSON serialization and syntax checking, compatible with Go's `encoding/json`.
 
 use std::fmt::Write;
 
@@ -6,26 +6,26 @@ use super::Value;
 use orrery_sim::SharedSort;
 
 impl Value {
-    /// The value as JSON on one line, keys sorted.
+    /// Returns compact JSON with sorted keys.
     pub fn to_json(&self) -> String {
         let mut out = String::new();
         self.write_json(&mut out);
         out
     }
 
-    /// The same, behind what `out` holds.
+    /// Appends compact JSON to `out`.
     pub fn write_json(&self, out: &mut String) {
         write_value(out, self, None);
     }
 
-    /// The same, with the keys of `first` before all others, in that order.
+    /// Returns indented JSON with the keys in `first` before all others, in that order.
     pub fn to_json_pretty_from(&self, first: &[&str]) -> String {
         let mut out = String::new();
         write_ordered(&mut out, self, first, 0);
         out
     }
 
-    /// The value as JSON over several lines, as `kubectl -o json` indents it.
+    /// Returns JSON indented like `kubectl -o json`.
     pub fn to_json_pretty(&self) -> String {
         let mut out = String::new();
         write_value(&mut out, self, Some(0));
@@ -33,7 +33,7 @@ impl Value {
     }
 }
 
-/// Columns per level of [`Value::to_json_pretty`].
+/// Spaces per indentation level of [`Value::to_json_pretty`].
 const INDENT: usize = 4;
 
 fn write_value(out: &mut String, value: &Value, depth: Option<usize>) {
@@ -112,7 +112,7 @@ fn close(out: &mut String, bracket: char, depth: Option<usize>) {
     out.push(bracket);
 }
 
-/// Writes `text` quoted. Go also escapes what HTML could stumble over.
+/// Writes `text` as a JSON string. Like Go, it also escapes HTML special characters.
 fn write_string(out: &mut String, text: &str) {
     out.push('"');
     for c in text.chars() {
@@ -133,7 +133,7 @@ fn write_string(out: &mut String, text: &str) {
     out.push('"');
 }
 
-/// A float as Go prints it: shortest form, exponents only when very large or very small.
+/// Formats a float like Go: the shortest form, with an exponent only if very large or very small.
 pub(crate) fn float(number: f64) -> String {
     let magnitude = number.abs();
     if magnitude != 0.0 && !(1e-6..1e21).contains(&magnitude) {
@@ -148,8 +148,8 @@ pub(crate) fn float(number: f64) -> String {
     format!("{number}")
 }
 
-/// Says what is wrong with a text that should be a JSON object, in the words of Go's
-/// `encoding/json`. Numbers are taken as they come.
+/// Checks that `text` is a JSON object, failing with the error message of Go's `encoding/json`. The
+/// syntax of numbers is not checked.
 pub fn check(text: &[u8]) -> Result<(), String> {
     let mut scanner = Scanner { text, at: 0 };
     let first = scanner.value("looking for beginning of value", NESTED_MAX)?;
@@ -166,7 +166,7 @@ pub fn check(text: &[u8]) -> Result<(), String> {
     Err(format!("json: cannot unmarshal {kind} into Go value of type map[string]interface {{}}"))
 }
 
-/// How deep values may nest.
+/// The maximum nesting depth.
 const NESTED_MAX: usize = 100;
 
 struct Scanner<'a> {
@@ -175,7 +175,7 @@ struct Scanner<'a> {
 }
 
 fn unexpected(byte: u8, place: &str) -> String {
-    // Go takes the byte for the number of a character.
+    // Go interprets the byte as a code point.
     let shown = super::quote(&char::from(byte).to_string());
     let shown = match byte {
         b'\'' => "\\'",
@@ -186,7 +186,7 @@ fn unexpected(byte: u8, place: &str) -> String {
 }
 
 impl Scanner<'_> {
-    /// The next byte that is no space.
+    /// Skips whitespace and returns the next byte without consuming it.
     fn peek(&mut self) -> Option<u8> {
         while self.text.get(self.at).is_some_and(|byte| b" \t\r\n".contains(byte)) {
             self.at += 1;
@@ -200,14 +200,14 @@ impl Scanner<'_> {
         byte.ok_or_else(|| "unexpected end of JSON input".to_owned())
     }
 
-    /// The next byte that is no space must be one of `wanted`.
+    /// Skips whitespace and consumes the next byte, which must be one of `allowed`.
     fn need(&mut self, wanted: &[u8], place: &str) -> Result<u8, String> {
         self.peek();
         let byte = self.next()?;
         if wanted.contains(&byte) { Ok(byte) } else { Err(unexpected(byte, place)) }
     }
 
-    /// Passes over one value and returns its first byte.
+    /// Skips one value and returns its first byte.
     fn value(&mut self, place: &str, nested_left: usize) -> Result<u8, String> {
         self.peek();
         let first = self.next()?;

@@ -1,16 +1,16 @@
-//! The name of an object within its resource.
+//! Object keys: `namespace/name`.
 
 use std::fmt;
 
 use super::Str;
 
-/// The name of an object within its resource: `namespace/name`, or `name` alone where there are no
-/// namespaces. Ordered as the store orders its keys.
+/// The key of an object within its resource: `namespace/name`, or `name` if it is cluster-scoped.
+/// Keys sort in the store's order.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Key(Str);
 
 impl Key {
-    /// The key of `name` in `namespace`; an empty namespace is none.
+    /// Creates a key. `namespace` is empty for a cluster-scoped object.
     pub fn new(namespace: &str, name: &str) -> Self {
         if namespace.is_empty() {
             return Self(name.into());
@@ -18,28 +18,25 @@ impl Key {
         Self([namespace, "/", name].concat().into())
     }
 
-    /// Reads `namespace/name` or `name`.
+    /// Parses `namespace/name` or `name`.
     pub fn parse(text: &str) -> Self {
         Self(text.into())
     }
 
-    /// The namespace; empty where there is none.
+    /// Returns the namespace; empty for a cluster-scoped object.
     pub fn namespace(&self) -> &str {
         self.0.split_once('/').map_or("", |(namespace, _)| namespace)
     }
 
-    /// The name.
     pub fn name(&self) -> &str {
         self.0.split_once('/').map_or(&self.0, |(_, name)| name)
     }
 
-    /// The key as text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// The least key that is not in `namespace`, `namespace/` being the greatest below all of
-    /// them: the bounds of a range over one namespace.
+    /// Returns the range that contains exactly the keys in `namespace`.
     pub fn namespace_range(namespace: &str) -> std::ops::Range<Self> {
         // '0' is the character after '/'.
         Self([namespace, "/"].concat().into())..Self([namespace, "0"].concat().into())

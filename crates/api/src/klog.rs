@@ -1,10 +1,10 @@
-//! Log lines, which every component of Kubernetes writes alike. Models k8s.io/klog.
+//! The klog line format, which all Kubernetes components use. Models k8s.io/klog.
 
 use super::MicroTime;
 use orrery_sim::Time;
 
-/// A line of the process `pid`, with its end: `I1223 16:47:04.123456       1 serving.go:411] text`.
-/// `from` is the place in the source that writes it.
+/// Formats a newline-terminated log line of the process `pid`:
+/// `I1223 16:47:04.123456       1 serving.go:411] text`. `from` is the source file and line.
 pub fn line(level: char, at: Time, pid: u32, from: &str, text: &str) -> String {
     let time = MicroTime::at(at).to_string();
     let (date, clock) = time.trim_end_matches('Z').split_once('T').unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Which objects are meant: label selectors and field selectors.
+//! Label selectors and field selectors.
 //!
 //! Models apimachinery/pkg/labels/selector.go and apimachinery/pkg/fields/selector.go.
 
@@ -13,71 +13,70 @@ use orrery_sim::SharedSort;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Selector {
     requirements: List<Requirement>,
-    /// Selects nothing, which no list of requirements can say.
+    /// True if the selector matches nothing, which requirements cannot express.
     nothing: bool,
 }
 
 /// One requirement on the labels of an object.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Requirement {
-    /// The label.
+    /// The label key.
     pub key: Str,
-    /// What must hold of it.
     pub operator: Operator,
-    /// The values it is compared with, sorted.
+    /// The values to compare with, sorted.
     pub values: List<Str>,
 }
 
-/// How a label is compared.
+/// A label selector operator.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Operator {
-    /// One of the values, written `=`.
+    /// `key=value`.
     Equals,
-    /// One of the values, written `==`.
+    /// `key==value`.
     DoubleEquals,
-    /// Anything but the value, or absent, written `!=`.
+    /// `key!=value`; also matches if the label is absent.
     NotEquals,
-    /// One of the values.
+    /// `key in (a,b)`.
     In,
-    /// None of the values, or absent.
+    /// `key notin (a,b)`; also matches if the label is absent.
     NotIn,
-    /// There.
+    /// `key`.
     Exists,
-    /// Absent.
+    /// `!key`.
     DoesNotExist,
-    /// A whole number above the value.
+    /// `key>value`, compared as integers.
     GreaterThan,
-    /// A whole number below the value.
+    /// `key<value`, compared as integers.
     LessThan,
 }
 
 impl Selector {
-    /// Selects every object.
+    /// Returns a selector that matches every object.
     pub fn everything() -> Self {
         Self::default()
     }
 
-    /// Selects no object.
+    /// Returns a selector that matches no object.
     pub fn nothing() -> Self {
         Self { nothing: true, ..Self::default() }
     }
 
-    /// Whether every object is selected.
+    /// Returns whether the selector matches every object.
     pub fn is_everything(&self) -> bool {
         !self.nothing && self.requirements.is_empty()
     }
 
-    /// The requirements, in the order of their keys.
+    /// Returns the requirements, sorted by key.
     pub fn requirements(&self) -> &[Requirement] {
         &self.requirements
     }
 
-    /// Whether `labels` are selected.
+    /// Returns whether `labels` satisfy the selector.
     pub fn matches(&self, labels: &StrMap) -> bool {
         !self.nothing && self.requirements.iter().all(|requirement| requirement.matches(labels))
     }
 
-    /// Requires every label of `map` to have its value. Models SelectorFromSet.
+    /// Returns a selector that requires every label in `map`. Models SelectorFromSet.
     pub fn from_map(map: &StrMap) -> Self {
         let equals = |(key, value): (&Str, &Str)| Requirement {
             key: key.clone(),
@@ -87,15 +86,15 @@ impl Selector {
         Self { requirements: map.iter().map(equals).collect(), nothing: false }
     }
 
-    /// Requires all of `requirements`, whatever their order.
+    /// Returns a selector for `requirements`, which may be in any order.
     pub(super) fn from_requirements(mut requirements: Vec<Requirement>) -> Self {
         requirements.shared_sort_by(|a, b| a.key.cmp(&b.key));
         Self { requirements: requirements.into(), nothing: false }
     }
 }
 
-/// A selector that is asked about many objects, one after another: of those that share their
-/// labels, as the pods of one template do, it looks at the first alone.
+/// A selector that caches its last result. Consecutive objects that share one label map, such as
+/// the pods of a template, are evaluated only once.
 #[derive(Debug)]
 pub struct Matcher<'a> {
     selector: &'a Selector,
@@ -103,12 +102,11 @@ pub struct Matcher<'a> {
 }
 
 impl<'a> Matcher<'a> {
-    /// A matcher that has not been asked yet.
     pub const fn new(selector: &'a Selector) -> Self {
         Self { selector, last: None }
     }
 
-    /// Whether `labels` are selected.
+    /// Returns whether `labels` satisfy the selector.
     pub fn matches(&mut self, labels: &StrMap) -> bool {
         match &self.last {
             Some((last, matched)) if last.same(labels) => *matched,
@@ -134,7 +132,7 @@ impl From<&LabelSelector> for Selector {
     }
 }
 
-/// A selector that is not given selects nothing.
+/// Converts `None` to a selector that matches nothing.
 impl From<Option<&LabelSelector>> for Selector {
     fn from(selector: Option<&LabelSelector>) -> Self {
         selector.map_or_else(Self::nothing, Self::from)
@@ -142,7 +140,7 @@ impl From<Option<&LabelSelector>> for Selector {
 }
 
 impl Requirement {
-    /// Whether the labels satisfy it.
+    /// Returns whether `labels` satisfy the requirement.
     pub fn matches(&self, labels: &StrMap) -> bool {
         let value = labels.get(&self.key);
         match self.operator {
@@ -181,7 +179,7 @@ impl Requirement {
     }
 }
 
-/// Writes the selector as kubectl does: `app=web,tier in (a,b)`.
+/// Formats the selector like kubectl: `app=web,tier in (a,b)`.
 impl fmt::Display for Selector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (at, requirement) in self.requirements.iter().enumerate() {
@@ -226,13 +224,14 @@ struct FieldTerm {
 }
 
 impl FieldSelector {
-    /// Selects objects whose field at `path` is `value`.
+    /// Returns a selector that requires the field at `path` to equal `value`.
     pub fn equal(path: &'static str, value: impl Into<Str>) -> Self {
         let term = FieldTerm { path: Str::new_static(path), value: value.into(), equal: true };
         Self { terms: [term].into() }
     }
 
-    /// Reads `status.phase=Running,spec.nodeName!=a`. An error is the term at fault.
+    /// Parses a selector such as `status.phase=Running,spec.nodeName!=a`. The error is the invalid
+    /// term.
     pub fn parse(text: &str) -> Result<Self, Str> {
         let terms = text.split(',').filter(|term| !term.is_empty()).map(|term| {
             let split = |mark, equal| {
@@ -247,22 +246,22 @@ impl FieldSelector {
         Ok(Self { terms: terms.collect::<Result<_, _>>()? })
     }
 
-    /// Whether every object is selected.
+    /// Returns whether the selector matches every object.
     pub fn is_everything(&self) -> bool {
         self.terms.is_empty()
     }
 
-    /// The paths that are asked about.
+    /// Returns the field paths that the selector refers to.
     pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.terms.iter().map(|term| term.path.as_str())
     }
 
-    /// The value that the field at `path` must have, if one is required.
+    /// Returns the value that the field at `path` must equal, if any.
     pub fn required(&self, path: &str) -> Option<&Str> {
         self.terms.iter().find(|term| term.equal && term.path == path).map(|term| &term.value)
     }
 
-    /// Whether `object` is selected.
+    /// Returns whether `object` satisfies the selector.
     pub fn matches(&self, object: &Object) -> bool {
         self.terms.iter().all(|term| {
             let field = object.field(&term.path).unwrap_or_default();

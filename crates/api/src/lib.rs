@@ -1,8 +1,8 @@
 //! The Kubernetes API: types, the field table, labels, quantities, patches, requests and responses.
 //! Defaults and validation are in `orrery-validation`.
 //!
-//! Models staging/src/k8s.io/api and apimachinery. Everyone speaks in these; they speak to no one:
-//! nothing here knows a component.
+//! Models staging/src/k8s.io/api and apimachinery. Every component depends on this crate, and it
+//! depends on no component.
 
 mod access;
 pub mod age;

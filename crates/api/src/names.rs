@@ -1,21 +1,21 @@
-//! Names that are made up: `generateName` and the hash of a pod template.
+//! Generated names: `generateName` suffixes, pod template hashes and revision hashes.
 
 use super::codec::Codec;
 use super::types::PodTemplateSpec;
 use super::{Str, Value};
 use orrery_sim::Rng;
 
-/// Letters and digits that form no words. Models apimachinery/pkg/util/rand alphanums.
+/// Consonants and digits, which cannot spell words. Models apimachinery/pkg/util/rand alphanums.
 const ALPHABET: &[u8; 27] = b"bcdfghjklmnpqrstvwxz2456789";
 
-/// How many of them are appended to a base.
+/// The length of the random suffix.
 const SUFFIX: usize = 5;
 
-/// How long a base may be, so that the name is a label still.
+/// The maximum base length at which the name still fits in a DNS label.
 const BASE_MAX: usize = 63 - SUFFIX;
 
-/// A name that begins with `base` and goes on at random.
-/// Models apiserver/pkg/storage/names/generate.go GenerateName.
+/// Returns `base`, truncated if needed, with a random suffix. Models
+/// apiserver/pkg/storage/names/generate.go GenerateName.
 pub fn generate(base: &str, rng: &mut Rng) -> Str {
     let mut cut = base.len().min(BASE_MAX);
     while !base.is_char_boundary(cut) {
@@ -25,9 +25,9 @@ pub fn generate(base: &str, rng: &mut Rng) -> Str {
     base[..cut].chars().chain(suffix).collect()
 }
 
-/// The `pod-template-hash` of a template: equal for equal templates, different for another
-/// `collisions`. The value is our own, since upstream hashes a dump of Go structs; its looks are
-/// upstream's. Models pkg/controller/controller_utils.go ComputeHash.
+/// Computes the `pod-template-hash` from a template and its collision count. It has upstream's
+/// format but not its value, since upstream hashes a dump of Go structs. Models
+/// pkg/controller/controller_utils.go ComputeHash.
 pub fn pod_template_hash(template: &PodTemplateSpec, collisions: Option<i32>) -> Str {
     let mut hash = fnv1a(FNV_OFFSET, template.dump().to_json().as_bytes());
     if let Some(collisions) = collisions {
@@ -36,15 +36,15 @@ pub fn pod_template_hash(template: &PodTemplateSpec, collisions: Option<i32>) ->
     letters(hash)
 }
 
-/// The hash of what a ControllerRevision of a StatefulSet holds.
-/// Models pkg/controller/history/controller_history.go HashControllerRevision.
+/// Hashes the data of a StatefulSet's ControllerRevision. Models
+/// pkg/controller/history/controller_history.go HashControllerRevision.
 pub fn revision_hash(data: &Value, collisions: i64) -> Str {
     let text = format!("{}{collisions}", data.to_json());
     let step = |hash: u32, byte: u8| hash.wrapping_mul(FNV_PRIME) ^ u32::from(byte);
     letters(text.bytes().fold(FNV_OFFSET, step))
 }
 
-/// A number in letters that make no words. Models util/rand SafeEncodeString.
+/// Encodes the decimal digits of `number` in `ALPHABET`. Models util/rand SafeEncodeString.
 fn letters(number: u32) -> Str {
     number.to_string().bytes().map(|b| char::from(ALPHABET[usize::from(b) % 27])).collect()
 }

@@ -1,4 +1,4 @@
-//! An object of any kind, and the handle by which everyone holds it.
+//! API objects of any kind, behind a shared immutable handle.
 
 use std::fmt;
 use std::sync::Arc;
@@ -8,13 +8,13 @@ use super::codec::{Codec, Measure, share_fields};
 use super::types::*;
 use super::{Fields, Key, Resource, Str, Value};
 
-/// A handle on an object as it was at one revision of the store.
+/// A handle to an object at one store revision.
 ///
-/// One object, once made, is shared by the store's members, every cache and every message; clones
-/// cost a count. `revision` is its `resourceVersion`, 0 while it has not been stored.
+/// The store's members, all caches and all messages share one allocation; cloning increments a
+/// reference count. `revision` is the `resourceVersion`, or 0 if the object has not been stored.
 #[derive(Clone)]
 pub struct Object {
-    /// The revision at which the store wrote it.
+    /// The revision at which the store wrote the object.
     pub revision: u64,
     data: Arc<Data>,
 }
@@ -23,48 +23,45 @@ pub struct Object {
 struct Data {
     head: Arc<Head>,
     body: Body,
-    /// Its hash and its encoded size, each 0 until it is first asked for. A lock around them would
-    /// make every revision of every object a quarter larger.
+    /// The cached hash and encoded size, each 0 until first computed. A lock would make every
+    /// revision of every object 25% larger.
     measure: [AtomicU64; 2],
 }
 
-/// What most revisions of an object have in common.
+/// The metadata and key, which most revisions of an object share.
 #[derive(Debug)]
 struct Head {
     meta: ObjectMeta,
-    /// A dozen caches hold it, and all hold the same text.
+    /// The key, stored here so that about a dozen caches share one string.
     key: Key,
 }
 
 /// A kind that has a Rust struct.
 pub trait Kind: Clone + Default {
-    /// The resource of its objects.
     const RESOURCE: Resource;
 
-    /// The body as this kind, if it is one.
+    /// Downcasts `body` to this kind.
     fn of(body: &Body) -> Option<&Self>;
 
-    /// A body of this kind.
     fn into_body(self) -> Body;
 }
 
-/// Lists the kinds that have a Rust struct, and the parts of each. `*` is a part that lies open at
-/// the top level of the object.
+/// Declares the kinds that have a Rust struct, and the top-level fields of each. `*` marks a field
+/// that is inlined at the top level of the object.
 macro_rules! kinds {
     ($($kind:ident $resource:ident { $($part:ident $json:tt),* })*) => {
-        /// What an object holds beside its metadata.
+        /// The contents of an object other than its metadata.
         #[derive(Clone, PartialEq, Debug)]
         pub enum Body {
             $(
                 #[doc = concat!("A ", stringify!($kind), ".")]
                 $kind($kind),
             )*
-            /// A kind that the simulation does not read.
+            /// A kind without a Rust struct, kept unstructured.
             Other(Resource, Arc<Fields>),
         }
 
         impl Body {
-            /// The resource of the object.
             pub fn resource(&self) -> Resource {
                 match self {
                     $(Self::$kind(_) => Resource::$resource,)*
@@ -72,7 +69,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// Reads the body of an object of `resource`.
+            /// Loads the body from an object of `resource`.
             pub fn load(resource: Resource, value: &Value) -> Self {
                 let open = || {
                     let mut open = value.clone();
@@ -93,7 +90,7 @@ macro_rules! kinds {
                 }
             }
 
-            /// This body with the status of `other`, which is of the same kind.
+            /// Returns this body with the status of `other`, which must be of the same kind.
             #[must_use]
             pub fn with_status(&self, other: &Self) -> Self {
                 match (self, other) {
@@ -191,7 +188,7 @@ kinds! {
 }
 
 impl Object {
-    /// An object that has not been stored yet.
+    /// Creates an object that has not been stored yet.
     pub fn new(meta: ObjectMeta, body: impl Into<Body>) -> Self {
         Self::from_parts(0, Head::of(meta), body.into())
     }
@@ -200,7 +197,7 @@ impl Object {
         Self { revision, data: Arc::new(Data { head, body, measure: Default::default() }) }
     }
 
-    /// Reads an object of `resource` from a value whose types have been checked.
+    /// Loads an object of `resource` from a type-checked value.
     pub fn load(resource: Resource, value: &Value) -> Self {
         let mut meta = ObjectMeta::load(value.at("metadata"));
         let version = meta.rest.remove("resourceVersion");
@@ -208,7 +205,7 @@ impl Object {
         Self::from_parts(revision, Head::of(meta), Body::load(resource, value))
     }
 
-    /// The object as a person reads it, `apiVersion`, `kind` and `resourceVersion` included.
+    /// Returns the full unstructured object, including `apiVersion`, `kind` and `resourceVersion`.
     pub fn to_value(&self) -> Value {
         let info = self.resource().info();
         let mut fields = self.data.body.dump();
@@ -222,28 +219,26 @@ impl Object {
         fields.into()
     }
 
-    /// The resource it belongs to.
     pub fn resource(&self) -> Resource {
         self.data.body.resource()
     }
 
-    /// Its metadata.
     pub fn meta(&self) -> &ObjectMeta {
         &self.data.head.meta
     }
 
-    /// Whether both have one and the same metadata, which tells without comparing it.
+    /// Returns whether both objects share one metadata allocation, a cheap test that implies equal
+    /// metadata.
     pub fn shares_meta_with(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.data.head, &other.data.head)
     }
 
-    /// What it holds beside its metadata.
     pub fn body(&self) -> &Body {
         &self.data.body
     }
 
-    /// A part of an object whose kind has no struct, such as the rules of a role; `Null` when there
-    /// is none.
+    /// Returns a top-level field of an unstructured object, such as the `rules` of a Role; `Null`
+    /// if the field is missing or the kind has a struct.
     pub fn part(&self, name: &str) -> &Value {
         match self.body() {
             Body::Other(_, fields) => fields.at(name),
@@ -251,27 +246,24 @@ impl Object {
         }
     }
 
-    /// Its name.
     pub fn name(&self) -> &str {
         &self.data.head.meta.name
     }
 
-    /// Its namespace; empty where there is none.
+    /// Returns the namespace; empty for a cluster-scoped object.
     pub fn namespace(&self) -> &str {
         &self.data.head.meta.namespace
     }
 
-    /// Its name within its resource.
     pub fn key(&self) -> Key {
         self.data.head.key.clone()
     }
 
-    /// Its identity.
     pub fn uid(&self) -> Uid {
         self.data.head.meta.uid
     }
 
-    /// A reference to it, as events carry.
+    /// Returns a reference to the object, as used in Events.
     pub fn reference(&self) -> ObjectReference {
         ObjectReference {
             kind: Str::new_static(self.resource().info().kind),
@@ -288,7 +280,7 @@ impl Object {
         }
     }
 
-    /// The value of a field that field selectors may ask about; `None` when the resource has no
+    /// Returns the value of a field that field selectors support; `None` if the resource has no
     /// such field. Models pkg/registry/*/strategy.go ToSelectableFields.
     pub fn field(&self, path: &str) -> Option<Str> {
         match (path, self.body()) {
@@ -324,12 +316,12 @@ impl Object {
         }
     }
 
-    /// The object as kind `K`, if it is one.
+    /// Downcasts the object to kind `K`.
     pub fn get<K: Kind>(&self) -> Option<&K> {
         K::of(&self.data.body)
     }
 
-    /// The object with other metadata.
+    /// Returns a copy with `change` applied to the metadata.
     #[must_use]
     pub fn with_meta(&self, change: impl FnOnce(&mut ObjectMeta)) -> Self {
         let mut meta = self.meta().clone();
@@ -339,14 +331,14 @@ impl Object {
         Self::from_parts(self.revision, head, self.data.body.clone())
     }
 
-    /// The object with another body.
+    /// Returns a copy with the body replaced.
     #[must_use]
     pub fn with_body(&self, body: impl Into<Body>) -> Self {
         Self::from_parts(self.revision, self.data.head.clone(), body.into())
     }
 
-    /// Takes the parts that are alike from `other`: most objects are made by the thousand from one
-    /// template. To be done before anyone else holds this one.
+    /// Shares memory with `other` where parts are equal, since most objects are created by the
+    /// thousand from one template. Has no effect once this handle has been cloned.
     pub fn share_with(&mut self, other: &Self) {
         if let Some(data) = Arc::get_mut(&mut self.data) {
             let head = &other.data.head;
@@ -357,23 +349,23 @@ impl Object {
         }
     }
 
-    /// The same object as written at `revision`.
+    /// Returns a handle to the same contents at `revision`.
     #[must_use]
     pub fn at_revision(&self, revision: u64) -> Self {
         Self { revision, data: self.data.clone() }
     }
 
-    /// A hash of everything in it but the revision.
+    /// Returns a hash of everything except the revision.
     pub fn hash(&self) -> u64 {
         self.measured(0)
     }
 
-    /// About as many bytes as it takes in the store.
+    /// Returns the approximate size in the store, in bytes.
     pub fn encoded_len(&self) -> usize {
         self.measured(1) as usize
     }
 
-    /// Whether both handles hold the very same object, whatever their revisions.
+    /// Returns whether both handles point to the same allocation, regardless of revision.
     pub fn same(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.data, &other.data)
     }
@@ -403,7 +395,7 @@ impl<K: Kind> From<K> for Body {
     }
 }
 
-/// Equal in everything but the revision.
+/// Compares everything except the revision.
 impl PartialEq for Object {
     fn eq(&self, other: &Self) -> bool {
         let (a, b) = (&*self.data, &*other.data);
@@ -430,7 +422,7 @@ mod tests {
             ("spec", Value::map([("dnsPolicy", Value::from("Default"))])),
             ("status", Value::map::<&str, 0>([])),
         ]);
-        // What has to be there and is empty is null.
+        // An empty required list is serialized as null.
         *value.entry_path(&["spec", "containers"]) = Value::Null;
         let object = Object::load(Resource::PODS, &value);
         assert_eq!((object.revision, object.name()), (7, "a"));

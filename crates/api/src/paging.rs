@@ -1,36 +1,36 @@
-//! How much of a list is wanted at once, and as of when.
+//! List pagination and `resourceVersion` semantics.
 //!
 //! Models apimachinery/pkg/apis/meta/v1 ListOptions and ListMeta.
 
 use super::Str;
 
-/// As of when a list is wanted.
+/// The `resourceVersion` at which a list is read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Version {
-    /// As of now.
+    /// The most recent revision.
     #[default]
     Newest,
-    /// As of whenever; what a cache holds is good enough (`resourceVersion=0`).
+    /// Any revision, so a cache may serve the list (`resourceVersion=0`).
     Any,
-    /// As of this revision or a later one.
+    /// This revision or a later one.
     NotOlderThan(u64),
-    /// As of exactly this revision.
+    /// Exactly this revision.
     Exact(u64),
 }
 
-/// What a list says of itself beside its items.
+/// The metadata of a list response.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ListMeta {
-    /// The revision at which everything was so.
+    /// The revision at which the list was read.
     pub revision: u64,
-    /// What to ask with for the rest; empty when this is all.
+    /// The `continue` token for the next page; empty on the last page.
     pub continuation: Str,
-    /// How many more there are, where that is known.
+    /// The `remainingItemCount`, if known.
     pub remaining: Option<u64>,
 }
 
 impl ListMeta {
-    /// Of a list that is complete.
+    /// Returns the metadata of a list with no further pages.
     pub fn complete(revision: u64) -> Self {
         Self { revision, ..Self::default() }
     }

@@ -1,39 +1,38 @@
-//! The parts of objects: what a path names after the name of an object.
+//! Subresources: the path segment after an object's name.
 //!
 //! Models the subresources of apiserver/pkg/endpoints/installer.go.
 
-/// A part of an object that is read and written by itself.
+/// A subresource, or the main resource.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum Part {
-    /// Everything but the status.
+    /// The main resource: everything except the status.
     #[default]
     Main,
-    /// The status.
     Status,
-    /// The number of replicas.
+    /// The replica count.
     Scale,
-    /// What keeps a namespace from vanishing.
+    /// The finalizers of a namespace.
     Finalize,
-    /// What a container has printed.
+    /// A container's log.
     Log,
-    /// A program in a container.
+    /// Running a command in a container.
     Exec,
-    /// The first process of a container.
+    /// Attaching to a container's main process.
     Attach,
-    /// A port.
+    /// Proxying HTTP requests to a port.
     Proxy,
-    /// Connections to ports.
+    /// Forwarding connections to ports.
     PortForward,
-    /// Whether a certificate is to be signed.
+    /// The approval or denial of a CertificateSigningRequest.
     Approval,
-    /// Containers that are added to a pod while it runs.
+    /// The ephemeral containers added to a running pod.
     EphemeralContainers,
-    /// What the containers of a pod ask for and may use, while it runs.
+    /// In-place resize of the requests and limits of a running pod.
     Resize,
 }
 
 impl Part {
-    /// Its name in paths; empty for the whole.
+    /// Returns the URL path segment; empty for the main resource.
     pub fn name(self) -> &'static str {
         match self {
             Self::Main => "",

@@ -1,4 +1,4 @@
-//! What a pod says of the nodes it may be on: tolerations, and required affinity.
+//! Tolerations, node selectors and required node affinity.
 //!
 //! Models k8s.io/api/core/v1/toleration.go and component-helpers/scheduling/corev1/nodeaffinity,
 //! which the scheduler, the kubelet and several controllers share.
@@ -7,7 +7,7 @@ use super::StrMap;
 use super::types::{NodeSelectorRequirement, NodeSelectorTerm, PodSpec, Taint, Toleration};
 
 impl Toleration {
-    /// Whether it puts up with `taint`. Models ToleratesTaint.
+    /// Returns whether this toleration matches `taint`. Models ToleratesTaint.
     pub fn tolerates(&self, taint: &Taint) -> bool {
         let any_or = |wanted: &str, actual: &str| wanted.is_empty() || wanted == actual;
         any_or(&self.effect, &taint.effect)
@@ -21,8 +21,8 @@ impl Toleration {
 }
 
 impl NodeSelectorTerm {
-    /// Whether a node of this name with these labels meets every requirement; a term without
-    /// requirements is met by none.
+    /// Returns whether a node with this name and these labels meets every requirement. An empty
+    /// term matches no node.
     pub fn is_met(&self, name: &str, labels: &StrMap) -> bool {
         let is_empty = self.match_expressions.is_empty() && self.match_fields.is_empty();
         let label =
@@ -57,8 +57,8 @@ impl NodeSelectorRequirement {
 }
 
 impl PodSpec {
-    /// Whether its node selector and required affinity allow a node of this name with these labels.
-    /// Models GetRequiredNodeAffinity.
+    /// Returns whether the pod's node selector and required node affinity match a node with this
+    /// name and these labels. Models GetRequiredNodeAffinity.
     pub fn selects_node(&self, name: &str, labels: &StrMap) -> bool {
         let selected = self.node_selector.iter().all(|(key, value)| labels.get(key) == Some(value));
         let affinity = self.affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref());

@@ -1,26 +1,27 @@
-//! Pages in Prometheus' text format, as every component serves them at `/metrics`.
+//! The Prometheus text exposition format, which every component serves at `/metrics`.
 
 use std::fmt::{Display, Write};
 
 use super::HttpResponse;
 
-/// A page that is being written.
+/// A builder for a `/metrics` response.
 #[derive(Default, Debug)]
 pub struct Page(String);
 
-/// The samples of one name.
+/// A metric family: the samples that share one name.
 #[derive(Debug)]
 pub struct Family<'a> {
     text: &'a mut String,
     name: &'a str,
-    /// What stands before the first sample. A family without any is left out.
+    /// The `HELP` and `TYPE` lines, written with the first sample so that empty families are
+    /// omitted.
     head: String,
 }
 
 /// A Prometheus histogram with `N` buckets. Their bounds are not stored: each call passes them.
 #[derive(Clone, Debug)]
 pub struct Histogram<const N: usize> {
-    /// Each value is counted at the first bound that it does not exceed.
+    /// Non-cumulative bucket counts: each value is counted at the first bound it does not exceed.
     within: [u32; N],
     count: u64,
     sum: f64,
@@ -33,7 +34,7 @@ impl<const N: usize> Default for Histogram<N> {
 }
 
 impl<const N: usize> Histogram<N> {
-    /// Counts a value.
+    /// Records a value.
     pub fn observe(&mut self, bounds: &[f64; N], value: f64) {
         if let Some(at) = bounds.iter().position(|bound| value <= *bound) {
             self.within[at] = self.within[at].saturating_add(1);
@@ -41,24 +42,24 @@ impl<const N: usize> Histogram<N> {
         (self.count, self.sum) = (self.count + 1, self.sum + value);
     }
 
-    /// How many values there were.
+    /// Returns the number of observations.
     pub fn count(&self) -> u64 {
         self.count
     }
 }
 
 impl Page {
-    /// Begins the samples of a value that goes up and down. `help` may be empty.
+    /// Starts a gauge family. `help` may be empty.
     pub fn gauge<'a>(&'a mut self, name: &'a str, help: &str) -> Family<'a> {
         self.family(name, "gauge", help)
     }
 
-    /// Begins those of one that only grows.
+    /// Starts a counter family.
     pub fn counter<'a>(&'a mut self, name: &'a str, help: &str) -> Family<'a> {
         self.family(name, "counter", help)
     }
 
-    /// Begins those of a histogram.
+    /// Starts a histogram family.
     pub fn histogram<'a>(&'a mut self, name: &'a str, help: &str) -> Family<'a> {
         self.family(name, "histogram", help)
     }
@@ -70,7 +71,7 @@ impl Page {
 }
 
 impl Family<'_> {
-    /// Adds a sample. Labels have names of Kubernetes as their values, which need no escapes.
+    /// Adds a sample. Label values are Kubernetes names, so they are not escaped.
     pub fn add(&mut self, labels: &[(&str, &str)], value: impl Display) {
         self.sample("", labels, &value);
     }

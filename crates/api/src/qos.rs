@@ -1,5 +1,5 @@
-//! How safe a pod is when its node runs short. Models pkg/apis/core/helper/qos/qos.go and
-//! component-helpers.
+//! Pod quality-of-service (QoS) classes, which rank pods under node pressure. Models
+//! pkg/apis/core/helper/qos/qos.go and component-helpers.
 
 use std::borrow::Borrow;
 
@@ -8,18 +8,18 @@ use super::{Codec, Quantity, Str, Value};
 
 /// The quality-of-service class of a pod.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[allow(missing_docs)] // They are Kubernetes' own words.
+#[allow(missing_docs)]
 pub enum QosClass {
     Guaranteed,
     Burstable,
     BestEffort,
 }
 
-/// The resources that count.
+/// The resources that determine the class.
 const COMPUTE: [&str; 2] = ["cpu", "memory"];
 
 impl QosClass {
-    /// The class of a pod with this spec. Models ComputePodQOS.
+    /// Computes the class of a pod. Models ComputePodQOS.
     pub fn of(spec: &PodSpec) -> Self {
         if let Some(pod_level) = &spec.resources
             && !is_empty(pod_level)
@@ -30,7 +30,7 @@ impl QosClass {
         Self::of_requirements(containers.map(|container| &container.resources))
     }
 
-    /// The class of a pod whose spec is still a value.
+    /// Computes the class from an unstructured pod spec.
     pub fn of_value(spec: &Value) -> Self {
         let pod_level = ResourceRequirements::load(spec.at("resources"));
         if !is_empty(&pod_level) {
@@ -41,7 +41,7 @@ impl QosClass {
         Self::of_requirements(all.map(|c| ResourceRequirements::load(c.at("resources"))))
     }
 
-    /// As the API writes it.
+    /// Returns the name used in the API.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Guaranteed => "Guaranteed",
@@ -78,7 +78,7 @@ fn is_empty(requirements: &ResourceRequirements) -> bool {
     requirements.requests.is_empty() && requirements.limits.is_empty()
 }
 
-/// The amount of a resource; amounts that are not positive count as none.
+/// Returns the quantity of the resource `name`, or zero if it is missing or negative.
 fn positive(list: &ResourceList, name: &str) -> Quantity {
     list.get(name).filter(|amount| !amount.is_negative()).unwrap_or_default()
 }

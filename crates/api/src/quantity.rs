@@ -1,4 +1,4 @@
-//! Amounts of resources: `500m`, `2Gi`, `1e3`.
+//! Resource quantities: `500m`, `2Gi`, `1e3`.
 //!
 //! Models apimachinery/pkg/api/resource/quantity.go.
 
@@ -8,17 +8,17 @@ use std::fmt;
 use super::codec::{Codec, Measure};
 use super::{Str, Value};
 
-/// An exact amount, and the family of suffixes it is written with.
+/// An exact amount and the format in which it is printed.
 ///
-/// Equality and order are those of the amount: `1` equals `1000m`.
+/// Equality and ordering ignore the format: `1` equals `1000m`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Quantity {
-    /// In billionths, the smallest unit there is.
+    /// The amount in billionths, the smallest unit.
     nanos: i128,
     format: Format,
 }
 
-/// The family of suffixes of a quantity.
+/// The suffix style of a quantity.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Format {
     /// `Ki`, `Mi`, `Gi` …
@@ -32,7 +32,7 @@ pub enum Format {
 
 const NANO: i128 = 1_000_000_000;
 
-/// More than any amount means; values beyond are cut to it, as upstream cuts them.
+/// The maximum magnitude in billionths. Larger values are clamped, as upstream does.
 const LIMIT: i128 = (1 << 63) * NANO - NANO;
 
 const DECIMAL: [(&str, i32); 10] = [
@@ -52,17 +52,17 @@ const BINARY: [(&str, u32); 6] =
     [("Ki", 10), ("Mi", 20), ("Gi", 30), ("Ti", 40), ("Pi", 50), ("Ei", 60)];
 
 impl Quantity {
-    /// `value` whole units, written with the suffixes of `format`.
+    /// Creates a quantity of `value` whole units.
     pub const fn new(value: i64, format: Format) -> Self {
         Self { nanos: value as i128 * NANO, format }
     }
 
-    /// `value` thousandths.
+    /// Creates a quantity of `value` thousandths.
     pub const fn milli(value: i64) -> Self {
         Self { nanos: value as i128 * (NANO / 1000), format: Format::DecimalSi }
     }
 
-    /// Reads a quantity; `None` when it is malformed.
+    /// Parses a quantity; `None` if it is malformed.
     pub fn parse(text: &str) -> Option<Self> {
         let (negative, unsigned) = match text.as_bytes().first()? {
             b'-' => (true, &text[1..]),
@@ -80,17 +80,17 @@ impl Quantity {
         Some(Self { nanos: if negative { -nanos } else { nanos }, format })
     }
 
-    /// In whole units, rounded up.
+    /// Returns the amount in whole units, rounded up.
     pub fn value(self) -> i64 {
         self.scaled(NANO)
     }
 
-    /// In thousandths, rounded up.
+    /// Returns the amount in thousandths, rounded up.
     pub fn milli_value(self) -> i64 {
         self.scaled(NANO / 1000)
     }
 
-    /// The amount with nothing finer than a thousandth, rounded up: what the API stores.
+    /// Rounds up to thousandths, the precision that the API stores.
     #[must_use]
     pub fn round_up_to_milli(self) -> Self {
         const MILLI: i128 = NANO / 1000;
@@ -98,29 +98,27 @@ impl Quantity {
         Self { nanos: rounded * MILLI, ..self }
     }
 
-    /// Whether the amount is zero.
     pub fn is_zero(self) -> bool {
         self.nanos == 0
     }
 
-    /// Whether the amount is below zero.
     pub fn is_negative(self) -> bool {
         self.nanos < 0
     }
 
-    /// Whether the amount is a whole number of units.
+    /// Returns whether the amount is an integer.
     pub fn is_whole(self) -> bool {
         self.nanos % NANO == 0
     }
 
-    /// The sum, written as this one is; an unset zero takes the other's form.
+    /// Returns the sum in the format of `self`, or of `other` if `self` is zero.
     #[must_use]
     pub fn plus(self, other: Self) -> Self {
         let format = if self.is_zero() { other.format } else { self.format };
         Self { nanos: (self.nanos + other.nanos).clamp(-LIMIT, LIMIT), format }
     }
 
-    /// The difference, written as this one is.
+    /// Returns the difference, formatted as by [`Quantity::plus`].
     #[must_use]
     pub fn minus(self, other: Self) -> Self {
         self.plus(Self { nanos: -other.nanos, ..other })
@@ -132,7 +130,7 @@ impl Quantity {
     }
 }
 
-/// What a suffix multiplies by.
+/// The multiplier of a suffix, as a power of 10 or 2.
 enum Scale {
     Decimal(i32),
     Binary(u32),
@@ -151,7 +149,7 @@ impl Scale {
         if digits.is_empty() || !digits.bytes().all(|b| b.is_ascii_digit()) {
             return None;
         }
-        // Beyond 10^±100 everything is the limit or nothing; the clamp keeps loops short.
+        // Beyond 10^±100 every result saturates; clamping keeps the loops short.
         let power = exponent
             .trim_start_matches('+')
             .parse()
@@ -159,13 +157,13 @@ impl Scale {
         Some((Self::Decimal(i32::clamp(power, -100, 100)), Format::DecimalExponent))
     }
 
-    /// `whole.fraction` times the scale, in billionths rounded up.
+    /// Returns `integer.fraction` times the scale, in billionths rounded up.
     fn nanos(&self, whole: &str, fraction: &str) -> i128 {
         let mut digits = whole.trim_start_matches('0').to_owned();
         if digits.len() > 30 {
             return LIMIT;
         }
-        // More decimals than this are below a billionth whatever the suffix.
+        // Further decimals are below a billionth for any suffix.
         let fraction = &fraction[..fraction.len().min(36 - digits.len().min(30))];
         digits.push_str(fraction);
         let mantissa: i128 = digits.parse().unwrap_or(0);
@@ -181,7 +179,7 @@ impl Scale {
     }
 }
 
-/// `mantissa * 10^power`, rounded up and cut to the limit.
+/// Returns `mantissa * 10^power` rounded up, or `LIMIT` on overflow.
 fn shift_decimal(mantissa: i128, power: i32) -> i128 {
     if mantissa == 0 {
         return 0;
@@ -193,13 +191,14 @@ fn shift_decimal(mantissa: i128, power: i32) -> i128 {
     divisor.map_or(1, |divisor| mantissa.div_euclid(divisor) + i128::from(mantissa % divisor > 0))
 }
 
-/// Writes the canonical form: the largest suffix of the family that leaves no fraction.
+/// Formats the canonical form: the largest suffix of the format that leaves no fraction.
 impl fmt::Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.nanos == 0 {
             return f.write_str("0");
         }
-        // Upstream writes what is no multiple of a Ki in decimal form.
+        // Like upstream, this falls back to decimal suffixes for fractional amounts and those below
+        // 1Ki.
         if self.format == Format::BinarySi
             && self.nanos % NANO == 0
             && self.nanos.abs() >= 1024 * NANO

@@ -1,7 +1,7 @@
-//! What an object uses of a quota, and whether a quota is about it at all.
+//! ResourceQuota evaluators: an object's usage, and whether a quota's scopes match it.
 //!
-//! Models pkg/quota/v1/evaluator/core and apiserver/pkg/quota/v1/generic; admission charges by it,
-//! and the controller adds it up.
+//! Models pkg/quota/v1/evaluator/core and apiserver/pkg/quota/v1/generic. Both quota admission and
+//! the quota controller use it.
 
 use super::qos::QosClass;
 use super::resources::{pod_limits, pod_requests};
@@ -13,14 +13,15 @@ use orrery_sim::{Duration, Time};
 pub use crate::deprecated::{amount, resource_of};
 
 const ONE: Quantity = Quantity::new(1, Format::DecimalSi);
-/// Between a StorageClass and what is limited of it.
+/// The separator between a StorageClass name and the resource limited for that class.
 const BY_CLASS: &str = ".storageclass.storage.k8s.io/";
-/// Behind a DeviceClass, for the devices of it that are claimed.
+/// The suffix after a DeviceClass name in the quota for its claimed devices.
 const DEVICES: &str = ".deviceclass.resource.k8s.io/devices";
-/// How many devices a claim for all that there are may get. Models AllocationResultsMaxSize.
+/// The number of devices charged for `allocationMode: All`. Models AllocationResultsMaxSize.
 const ALL_DEVICES: i64 = 32;
 
-/// Whether objects of `resource` use what a quota calls `name`. Models MatchingResources.
+/// Returns whether objects of `resource` count toward the quota resource `name`. Models
+/// MatchingResources.
 pub fn counts(resource: Resource, name: &str) -> bool {
     let info = resource.info();
     if let Some(counted) = name.strip_prefix("count/") {
@@ -44,7 +45,8 @@ pub fn counts(resource: Resource, name: &str) -> bool {
     }
 }
 
-/// Models podEvaluator MatchingResources.
+/// Returns whether pods count toward the quota resource `name`. Models podEvaluator
+/// MatchingResources.
 fn is_of_pods(name: &str) -> bool {
     let (is_requested, what) = match name.strip_prefix("requests.") {
         Some(what) => (true, what),
@@ -57,7 +59,7 @@ fn is_of_pods(name: &str) -> bool {
         || is_requested && (is_extended || what.starts_with("deviceclass.resource.kubernetes.io/"))
 }
 
-/// How much an object uses of each of the `names` that it [`counts`] for, in their order.
+/// Returns the object's usage of each of `names`, in order. The names must satisfy [`counts`].
 /// Models the Usage of the evaluators.
 pub fn usage<'a>(
     object: &Object,
@@ -103,8 +105,8 @@ fn of_pod<'a>(
     names.map(amount).collect()
 }
 
-/// Whether a pod uses anything but its place in the store: not when it has ended, nor when it
-/// should have long been gone. Models QuotaV1Pod.
+/// Returns whether a pod is charged for more than its object count. Terminal pods and pods past
+/// their deletion grace period are not. Models QuotaV1Pod.
 pub fn is_charged(object: &Object, now: Time) -> bool {
     let meta = object.meta();
     let end = meta.deletion_timestamp.zip(meta.deletion_grace_period_seconds);
@@ -113,7 +115,7 @@ pub fn is_charged(object: &Object, now: Time) -> bool {
     !is_overdue && object.get::<Pod>().is_some_and(|pod| !pod.is_terminal())
 }
 
-/// Models serviceEvaluator Usage: each port on the nodes counts.
+/// Returns a Service's usage; each node port counts separately. Models serviceEvaluator Usage.
 fn of_service(service: &Value, name: &str) -> Quantity {
     let spec = service.at("spec");
     let ports = spec.at("ports").items();
@@ -133,7 +135,8 @@ fn of_service(service: &Value, name: &str) -> Quantity {
     Quantity::new(count, Format::DecimalSi)
 }
 
-/// Models pvcEvaluator Usage: of what is asked for and what has been made ready the greater counts.
+/// Returns a PVC's usage: the greater of requested and allocated storage. Models pvcEvaluator
+/// Usage.
 fn of_claim(claim: &Value, name: &str) -> Quantity {
     let what = match name.split_once(BY_CLASS) {
         Some((class, _)) if class != volumes::class_of(claim) => return Quantity::default(),
@@ -148,13 +151,14 @@ fn of_claim(claim: &Value, name: &str) -> Quantity {
         &["status", "allocatedResources", "storage"],
     ];
     let amounts = paths.map(|path| Quantity::parse(claim.at_path(path).text()).unwrap_or_default());
-    // Bytes are whole, however they are asked for.
+    // Storage is rounded up to whole bytes.
     let rounded = |q: Quantity| q.plus(Quantity::new(q.value(), Format::DecimalSi).minus(q));
     let [asked, ready] = amounts.map(rounded);
     if ready > asked { ready } else { asked }
 }
 
-/// How many devices of a class a claim may get. Models claimEvaluator Usage.
+/// Returns the maximum number of devices of `class` that a claim can be allocated. Models
+/// claimEvaluator Usage.
 fn devices(claim: &Value, class: &str) -> Quantity {
     let of = |request: &Value| match request.at("allocationMode").text() {
         _ if request.at("deviceClassName").text() != class => 0,
@@ -165,13 +169,13 @@ fn devices(claim: &Value, class: &str) -> Quantity {
     let requests = claim.at_path(&["spec", "devices", "requests"]).items().iter();
     let count = requests.map(|request| match request.at("firstAvailable").items() {
         [] => of(request.at("exactly")),
-        // One of them is taken: the worst counts.
+        // Only one subrequest is allocated, so the largest is charged.
         some => some.iter().map(of).max().unwrap_or(0),
     });
     Quantity::new(count.sum(), Format::DecimalSi)
 }
 
-/// Whether the scopes of a quota take an object in. Models Matches.
+/// Returns whether all of the quota's scopes match `object`. Models Matches.
 pub fn is_counted(quota: &ResourceQuotaSpec, object: &Object) -> bool {
     let selected = quota.scope_selector.at("matchExpressions").items();
     if quota.scopes.is_empty() && selected.is_empty() {
@@ -183,7 +187,7 @@ pub fn is_counted(quota: &ResourceQuotaSpec, object: &Object) -> bool {
     };
     let is_in = |scope: &str, selector: &Value| match object.get::<Pod>() {
         Some(pod) => is_in_scope(&pod.spec, scope, selector),
-        // Of all others only claims have a scope.
+        // Apart from pods, only PVCs have a scope.
         None => scope == "VolumeAttributesClass" && selects(selector, &attributes_of(&claim)),
     };
     quota.scopes.iter().all(|scope| is_in(scope, &Value::Null))
@@ -207,13 +211,13 @@ fn is_in_scope(pod: &PodSpec, scope: &str, selector: &Value) -> bool {
     }
 }
 
-/// Whether a pod is to end after some time. Models IsTerminating.
+/// Returns whether the pod has an `activeDeadlineSeconds`. Models IsTerminating.
 pub fn is_terminating(pod: &PodSpec) -> bool {
     pod.active_deadline_seconds.is_some_and(|seconds| seconds >= 0)
 }
 
-/// Whether an object with these classes is meant, of which one is enough. Without a selector any
-/// class is. Models ScopedResourceSelectorRequirementsAsSelector.
+/// Returns whether the scope selector matches at least one of an object's `classes`. A null
+/// selector matches any class. Models ScopedResourceSelectorRequirementsAsSelector.
 fn selects(selector: &Value, classes: &[&str]) -> bool {
     let listed = selector.at("values").items();
     let is_listed = |class: &&str| listed.iter().any(|value| value.text() == *class);
@@ -225,8 +229,8 @@ fn selects(selector: &Value, classes: &[&str]) -> bool {
     }
 }
 
-/// The VolumeAttributesClasses that a claim has, wants and is being given.
-/// Models getReferencedVolumeAttributesClassNames.
+/// Returns a PVC's requested, current and target VolumeAttributesClass names. Models
+/// getReferencedVolumeAttributesClassNames.
 fn attributes_of(claim: &Value) -> Vec<&str> {
     let status = claim.at("status");
     let classes = [
@@ -237,7 +241,8 @@ fn attributes_of(claim: &Value) -> Vec<&str> {
     classes.map(Value::text).into_iter().filter(|class| !class.is_empty()).collect()
 }
 
-/// Whether a pod looks at pods of other namespaces. Models usesCrossNamespacePodAffinity.
+/// Returns whether a pod's affinity or anti-affinity terms refer to other namespaces. Models
+/// usesCrossNamespacePodAffinity.
 fn reaches_out(pod: &PodSpec) -> bool {
     let Some(affinity) = &pod.affinity else { return false };
     let reaches =

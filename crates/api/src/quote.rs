@@ -1,8 +1,8 @@
-//! Text in quotes, as Go writes it.
+//! Go's `strconv.Quote`.
 
 use std::fmt::Write;
 
-/// `text` in double quotes with Go's escapes: what `%q` and `strconv.Quote` print.
+/// Returns `text` double-quoted and escaped, like Go's `%q` and `strconv.Quote`.
 pub fn quote(text: &str) -> String {
     let mut out = String::with_capacity(text.len() + 2);
     out.push('"');
@@ -18,7 +18,7 @@ pub fn quote(text: &str) -> String {
             '\t' => out.push_str("\\t"),
             '\u{b}' => out.push_str("\\v"),
             c if (c as u32) < 0x20 || c as u32 == 0x7f => hex(&mut out, c),
-            // Go escapes what it does not count as printable; of those, these occur in practice.
+            // Go escapes all non-printable characters; these are the ones that occur in practice.
             '\u{80}'..='\u{a0}'
             | '\u{ad}'
             | '\u{200b}'..='\u{200f}'

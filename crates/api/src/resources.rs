@@ -1,13 +1,13 @@
-//! What a pod asks for as a whole.
+//! Effective resource requests and limits of a pod.
 //!
-//! Models component-helpers/resource/helpers.go: containers run side by side, init containers one
-//! after another before them, sidecars from their turn to the end.
+//! Models component-helpers/resource/helpers.go: init containers run one at a time, app containers
+//! run concurrently after them, and sidecars run from their start until the pod ends.
 
 use super::types::{Container, PodSpec, ResourceList};
 use super::{Codec, Quantity, Str, Value};
 
-/// What scheduling and quota count for a pod: containers, init containers and sidecars, requests
-/// for the pod as a whole where there are any, overhead. Models PodRequests.
+/// Returns the requests that scheduling and quota count: the total of app, init and sidecar
+/// containers, overridden by any pod-level requests, plus overhead. Models PodRequests.
 pub fn pod_requests(spec: &PodSpec) -> ResourceList {
     let mut sum = aggregate(spec, |container| &container.resources.requests);
     replace_by(&mut sum, spec.resources.as_ref().map(|own| &own.requests));
@@ -15,12 +15,12 @@ pub fn pod_requests(spec: &PodSpec) -> ResourceList {
     sum.into_iter().collect()
 }
 
-/// What a pod may use at most. Models PodLimits.
+/// Returns the pod's effective limits. Models PodLimits.
 pub fn pod_limits(spec: &PodSpec) -> ResourceList {
     let mut sum = aggregate(spec, |container| &container.resources.limits);
     replace_by(&mut sum, spec.resources.as_ref().map(|own| &own.limits));
     for (name, quantity) in spec.overhead.iter() {
-        // What is not limited stays so.
+        // Overhead is not added to an unlimited resource.
         if let Some((_, limit)) = sum.iter_mut().find(|(n, limit)| n == name && !limit.is_zero()) {
             *limit = limit.plus(quantity);
         }
@@ -28,14 +28,14 @@ pub fn pod_limits(spec: &PodSpec) -> ResourceList {
     sum.into_iter().collect()
 }
 
-/// What the containers of a pod whose spec is still a value ask for together.
-/// Models AggregateContainerRequests.
+/// Returns the total container requests of an unstructured pod spec. Models
+/// AggregateContainerRequests.
 pub fn aggregate_container_requests(spec: &Value) -> ResourceList {
     let spec = PodSpec::load(spec);
     aggregate(&spec, |container| &container.resources.requests).into_iter().collect()
 }
 
-/// Whether a resource can be asked for by a pod as a whole. Models IsSupportedPodLevelResource.
+/// Returns whether a resource can be set at the pod level. Models IsSupportedPodLevelResource.
 pub fn is_pod_level_resource(name: &str) -> bool {
     matches!(name, "cpu" | "memory") || name.starts_with("hugepages-")
 }

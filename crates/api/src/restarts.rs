@@ -1,15 +1,15 @@
-//! Which containers are started again once they have ended.
+//! Container restart policies and restart rules.
 //!
-//! Models pkg/api/v1/pod/util.go. Invariant: what a container says of itself comes before what its
-//! pod says.
+//! Models pkg/api/v1/pod/util.go. Invariant: a container's rules and policy take precedence over
+//! the pod's policy.
 
 use super::types::{Container, ContainerRestartRule, PodSpec};
 
-/// What a rule says that is about more than its own container.
+/// The rule action that restarts every container of the pod.
 pub const RESTART_ALL: &str = "RestartAllContainers";
 
-/// Whether a container that has ended with this code is started again: its own rules come first,
-/// then its own policy, then that of its pod. Models pkg/api/v1/pod ContainerShouldRestart.
+/// Returns whether a container that exited with `code` is restarted, by its rules first, then its
+/// policy, then the pod's policy. Models pkg/api/v1/pod ContainerShouldRestart.
 pub fn restarts_after(spec: &PodSpec, container: &Container, code: i32) -> bool {
     let own = container.restart_policy.as_deref();
     if own.is_some() && rule_after(container, code).is_some() {
@@ -22,7 +22,7 @@ pub fn restarts_after(spec: &PodSpec, container: &Container, code: i32) -> bool 
     }
 }
 
-/// The first rule of a container about ending with this code. Models
+/// Returns the container's first restart rule that matches the exit code. Models
 /// FindMatchingContainerRestartRule.
 pub fn rule_after(container: &Container, code: i32) -> Option<&ContainerRestartRule> {
     container.restart_policy_rules.iter().find(|rule| {
@@ -34,7 +34,7 @@ pub fn rule_after(container: &Container, code: i32) -> Option<&ContainerRestartR
     })
 }
 
-/// Whether the end of some container may call for all of them to be started anew. Models
+/// Returns whether any container has a `RestartAllContainers` rule. Models
 /// AllContainersCouldRestart.
 pub fn could_restart_all(spec: &PodSpec) -> bool {
     let all = spec.init_containers.iter().chain(spec.containers.iter());
@@ -69,7 +69,7 @@ mod tests {
             restarts_after(&spec, &spec.containers[0], code)
         };
         let (within, others) = (Some(("In", "Restart")), Some(("NotIn", "Restart")));
-        assert!(!ended("", None, 3) && !ended("", within, 3), "rules go with a policy");
+        assert!(!ended("", None, 3) && !ended("", within, 3), "rules need a container policy");
         assert!(ended("Always", None, 0));
         assert!(ended("OnFailure", None, 1) && !ended("OnFailure", None, 0));
         assert!(ended("Never", within, 3) && !ended("Never", within, 5));

@@ -1,46 +1,42 @@
-//! What the rules of roles give, and how roles and bindings are brought to give what somebody
-//! wants.
+//! RBAC rule coverage, and reconciliation of roles and bindings.
 //!
-//! Models component-helpers/auth/rbac/{validation,reconciliation}. Invariant: nobody loses a right
-//! unless that is asked for.
+//! Models component-helpers/auth/rbac/{validation,reconciliation}. Invariant: no permission is
+//! removed unless the caller requests it.
 
 use super::{Fields, Value};
 
-/// Who sets this to `false` on an object wants it left alone.
+/// The path of the annotation that, when `false`, protects an object from reconciliation.
 const AUTOUPDATE: [&str; 3] =
     ["metadata", "annotations", "rbac.authorization.kubernetes.io/autoupdate"];
 
-/// What has to be done to an object.
+/// The operation that reconciles an object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Operation {
-    /// Nothing: it is as it should be.
+    /// The object is already up to date.
     Nothing,
-    /// Create it.
     Create,
-    /// Change it.
     Update,
-    /// Delete it and create it anew.
+    /// The object must be deleted and created again, because `roleRef` differs.
     Recreate,
 }
 
-/// An object as it is to be, and how it differs from what there is.
+/// The result of reconciling a role or binding.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Plan {
-    /// The object.
+    /// The reconciled object.
     pub object: Value,
-    /// What to do.
     pub operation: Operation,
-    /// Rules or subjects that there were not.
+    /// Expected rules or subjects that the existing object lacks.
     pub missing: Vec<Value>,
-    /// Rules or subjects that nobody names.
+    /// Existing rules or subjects that are not expected.
     pub extra: Vec<Value>,
 }
 
-/// So many single rights are looked at together: a few lists multiply to more than anybody could.
+/// The maximum number of single permissions expanded per check, since the lists of a rule multiply.
 const RIGHTS_MAX: usize = 10_000;
 
-/// Each single right of `wanted` that `rules` do not give. Models Covers. Departure: a rule that
-/// comes to too many of them counts as not given, as a whole.
+/// Returns each single permission in `wanted` that `rules` do not grant. Models Covers. Unlike
+/// upstream, a rule that expands to too many permissions is returned whole as not granted.
 pub fn uncovered(rules: &[Value], wanted: &[Value]) -> Vec<Value> {
     let mut left = RIGHTS_MAX;
     let mut missing = Vec::new();
@@ -57,7 +53,7 @@ pub fn uncovered(rules: &[Value], wanted: &[Value]) -> Vec<Value> {
     missing
 }
 
-/// How many single rights a rule comes to.
+/// Returns the number of single permissions that a rule expands to.
 fn count(rule: &Value) -> usize {
     let [groups, resources, names, paths, verbs] =
         ["apiGroups", "resources", "resourceNames", "nonResourceURLs", "verbs"]
@@ -66,7 +62,7 @@ fn count(rule: &Value) -> usize {
     objects.saturating_add(paths).saturating_mul(verbs)
 }
 
-/// Models BreakdownRule.
+/// Expands a rule into single permissions. Models BreakdownRule.
 fn broken_down(rule: &Value) -> Vec<Value> {
     let one = |value: &Value| Value::from(vec![value.clone()]);
     let mut rights = Vec::new();
@@ -96,7 +92,7 @@ fn broken_down(rule: &Value) -> Vec<Value> {
     rights
 }
 
-/// Whether a rule gives a single right. Models ruleCovers.
+/// Returns whether `rule` grants a single permission. Models ruleCovers.
 fn covers(rule: &Value, right: &Value) -> bool {
     let wanted = |field: &str| right.at(field).items().first().map_or("", Value::text);
     let has = |field: &str, text: &str| {
@@ -122,13 +118,14 @@ fn covers(rule: &Value, right: &Value) -> bool {
         && (names.is_empty() || !name.is_empty() && names.iter().any(|item| item.text() == name))
 }
 
-/// Whether an object is to be left as it is.
+/// Returns whether the object opts out of reconciliation.
 pub fn is_protected(object: &Value) -> bool {
     object.at_path(&AUTOUPDATE).text() == "false"
 }
 
-/// What is to become of `existing`, where `expected` is what a file says and `part` is `rules` or
-/// `subjects`. Models computeReconciledRole and computeReconciledRoleBinding.
+/// Reconciles `existing` with the manifest `expected`. `part` is `rules` or `subjects`;
+/// `remove_extra` drops entries that are not expected. Models computeReconciledRole and
+/// computeReconciledRoleBinding.
 pub fn plan(expected: &Value, existing: Option<&Value>, part: &'static str, removes: bool) -> Plan {
     let wanted = expected.at(part).items();
     let anew = |operation, missing: &[Value]| Plan {
@@ -145,7 +142,7 @@ pub fn plan(expected: &Value, existing: Option<&Value>, part: &'static str, remo
     for field in ["annotations", "labels"] {
         let path = ["metadata", field];
         for (key, value) in expected.at_path(&path).as_map().into_iter().flat_map(Fields::iter) {
-            // What is there already stays as it is.
+            // Existing labels and annotations are not overwritten.
             if object.at_path(&path).at(key).is_null() {
                 *object.entry_path(&path).entry(key) = value.clone();
             }

@@ -1,6 +1,6 @@
-//! What clients and apiservers say to each other.
+//! The protocol between clients and apiservers.
 //!
-//! Requests and answers as typed values, not bytes: what a real connection would carry as HTTP.
+//! Requests and responses are typed values that stand in for the HTTP of a real connection.
 
 use std::sync::Arc;
 
@@ -16,60 +16,59 @@ use super::{
     Status, Str, Value,
 };
 
-/// From a client to an apiserver.
+/// A message from a client to an apiserver.
 #[derive(Clone, Debug)]
 pub enum ToServer {
-    /// A request; the answer carries the same number.
+    /// A request and its ID, which the response repeats.
     Request(u32, Arc<Request>),
-    /// The client has lost interest in a watch, or in a request that has not left yet.
+    /// Cancels a watch, or a request that has not been sent yet.
     Cancel(u32),
-    /// More for a program that runs in a container, as a message over a WebSocket has it: the
-    /// channel, then what is said on it.
+    /// Input for a process in a container, framed like a WebSocket message: the channel, then the
+    /// data.
     Input(u32, Str),
 }
 
-/// From an apiserver to a client.
+/// A message from an apiserver to a client.
 #[derive(Clone, Debug)]
 pub enum ToClient {
-    /// The answer to a request.
+    /// The response to the request with this ID.
     Response(u32, Arc<Response>),
-    /// Events of a watch, by the number of the request that opened it.
+    /// Watch events, with the ID of the request that opened the watch.
     Events(u32, List<WatchEvent>),
-    /// The same, for a watch over HTTP: the events, and the text that goes over the wire.
+    /// Events of a watch over HTTP, with their serialized frames.
     Frames(u32, List<WatchEvent>, Str),
-    /// A watch has ended.
+    /// The end of a watch, with its error if any.
     WatchClosed(u32, Option<Arc<Status>>),
 }
 
-/// What comes before a token where the name of a user would be: the server says who shows it.
+/// The prefix that marks [`Request::user`] as a bearer token for the server to authenticate.
 pub const BEARER: &str = "Bearer ";
 
-/// A request with who makes it.
+/// An API request with its credentials and options.
 #[derive(Clone, Debug)]
 pub struct Request {
-    /// The user's name, or [`BEARER`] and a token; empty for credentials that nobody knows.
+    /// The user name, or [`BEARER`] and a token; empty for unrecognized credentials.
     pub user: Str,
-    /// The groups that are claimed along with it.
+    /// The groups claimed for the user.
     pub groups: List<Str>,
-    /// Whom the user acts as, if not as itself. The server puts it in the user's place, once it has
-    /// seen that the user may.
+    /// The subject to impersonate. The server substitutes it for the user after authorizing the
+    /// impersonation.
     pub acts_as: Option<Subject>,
-    /// The program that asks, the first word of its user agent.
+    /// The client program: the first token of the user agent.
     pub agent: Str,
-    /// Who is noted as the manager of the fields that change; empty to note nobody.
+    /// The field manager to record in `managedFields`; empty if the client names none.
     pub manager: Str,
-    /// What is asked.
+    /// The operation.
     pub call: Call,
-    /// Whether nothing is to be stored.
+    /// True if nothing is to be persisted.
     pub dry_run: bool,
-    /// What to do about fields the server does not know.
     pub field_validation: FieldValidation,
-    /// Whether a table for people is wanted instead of objects.
+    /// True to return a Table instead of objects.
     pub as_table: bool,
 }
 
 impl Request {
-    /// A request as components make it: with no claim to any group, and nobody to be noted.
+    /// Creates a request as components send it, with no groups and no field manager.
     pub fn new(user: Str, agent: Str, call: Call) -> Self {
         Self {
             user,
@@ -85,224 +84,207 @@ impl Request {
     }
 }
 
-/// What to do about unknown and duplicate fields.
+/// The handling of unknown and duplicate fields.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum FieldValidation {
-    /// Drop them.
+    /// Drops them.
     Ignore,
-    /// Drop them and warn.
+    /// Drops them with a warning.
     #[default]
     Warn,
-    /// Refuse the request.
+    /// Rejects the request.
     Strict,
 }
 
-/// What a request asks.
+/// The operation of a request.
 #[derive(Clone, Debug)]
 pub enum Call {
-    /// One object.
+    /// Gets one object.
     Get {
-        /// Of which resource.
         resource: Resource,
-        /// Which.
         key: Key,
-        /// As which part.
+        /// The subresource.
         part: Part,
     },
-    /// All objects that are selected.
+    /// Lists the selected objects.
     List(Selection),
-    /// Changes of the objects that are selected, from a revision on.
+    /// Watches the selected objects.
     Watch {
-        /// Which objects.
         selection: Selection,
-        /// The revision after which changes are wanted.
+        /// The revision after which events start.
         from: u64,
-        /// Whether to be told now and then how far the store has come.
+        /// True to receive periodic bookmark events (`allowWatchBookmarks`).
         bookmarks: bool,
     },
-    /// Stores a new object.
+    /// Creates an object.
     Create {
-        /// Of which resource.
         resource: Resource,
-        /// Where; empty outside namespaces.
+        /// The namespace; empty for a cluster-scoped resource.
         namespace: Str,
-        /// What.
         body: Payload,
     },
     /// Binds a pod to a node.
     Bind {
-        /// Which pod.
+        /// The pod.
         key: Key,
-        /// Which pod exactly, should there be another of its name by now.
+        /// The pod's UID, in case another pod has taken its name.
         uid: Uid,
-        /// Which node.
         node: Str,
     },
     /// Replaces an object.
     Update {
-        /// Of which resource.
         resource: Resource,
-        /// Which.
         key: Key,
-        /// Which part of it.
+        /// The subresource.
         part: Part,
-        /// With what.
         body: Payload,
     },
-    /// Changes an object.
+    /// Patches an object.
     Patch {
-        /// Of which resource.
         resource: Resource,
-        /// Which.
         key: Key,
-        /// Which part of it.
+        /// The subresource.
         part: Part,
-        /// How.
         patch: Patch,
     },
     /// Deletes an object.
     Delete {
-        /// Of which resource.
         resource: Resource,
-        /// Which.
         key: Key,
-        /// How.
         options: DeleteOptions,
     },
-    /// Deletes all objects that are selected.
+    /// Deletes the selected objects.
     DeleteCollection {
-        /// Which.
         selection: Selection,
-        /// How.
         options: DeleteOptions,
     },
-    /// Asks what someone may do, or who someone is.
+    /// Runs an authentication or authorization review.
     Review(Review),
-    /// Asks for a token of a service account.
+    /// Requests a service account token.
     Token {
-        /// Of which account.
+        /// The service account.
         key: Key,
         /// The TokenRequest.
         asked: Value,
     },
-    /// Reaches through to a node.
+    /// Forwards a log, exec, attach, proxy or port-forward request to a node.
     Connect {
-        /// Through which resource.
         resource: Resource,
-        /// Through which object; a name may come with a port.
+        /// The target object; its name may include a port.
         key: Key,
-        /// For what.
+        /// The operation and its options.
         how: Arc<Connect>,
     },
-    /// Asks which custom resources are served.
+    /// Lists the custom resources that are served.
     Discover,
-    /// Any of these, and whatever else is at a path of the server, as HTTP has it.
+    /// A raw HTTP request: any of the above, or a non-resource path.
     Http(Arc<HttpRequest>),
 }
 
-/// An object on its way in.
+/// The object in a create or update request.
 #[derive(Clone, Debug)]
 pub enum Payload {
-    /// From a component, which has the types compiled in.
+    /// A typed object from a component.
     Object(Object),
-    /// From a person's text: to be decoded, with fields that may be unknown or of a wrong type.
+    /// An undecoded user manifest, which may have unknown or mistyped fields.
     Text(Value),
 }
 
-/// A change to an object on its way in.
+/// The body of a patch request.
 #[derive(Clone, Debug)]
 pub enum Patch {
-    /// RFC 7386.
+    /// A JSON merge patch (RFC 7386).
     Merge(Value),
-    /// Lists merge by the keys of the field table.
+    /// A strategic merge patch: lists merge by the keys in the field table.
     Strategic(Value),
-    /// RFC 6902.
+    /// A JSON patch (RFC 6902).
     Json(Value),
-    /// Server-side apply; the flag takes over what others manage.
+    /// Server-side apply, and whether to force ownership of conflicting fields.
     Apply(Value, bool),
-    /// From a component: a new status, conditions and all, for the object of this identity.
+    /// A component's replacement of the whole status, including conditions, of the object with this
+    /// UID.
     Status(Object),
-    /// From a component: other metadata than the one it knew.
+    /// A component's metadata change, as the difference between two versions.
     Metadata {
-        /// The metadata it knew.
+        /// The metadata that the component last read.
         from: Arc<ObjectMeta>,
-        /// The metadata it wants.
+        /// The desired metadata.
         to: Arc<ObjectMeta>,
     },
 }
 
-/// How an object is to be deleted.
+/// The options of a delete request.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct DeleteOptions {
-    /// How long its processes may take to end.
+    /// The time allowed for graceful termination.
     pub grace_period_seconds: Option<i64>,
-    /// What becomes of its dependents.
+    /// The `propagationPolicy`.
     pub propagation: Option<Propagation>,
-    /// Delete it only if this is its identity.
+    /// The UID precondition.
     pub uid: Option<Uid>,
-    /// Delete it only at this revision.
+    /// The `resourceVersion` precondition.
     pub revision: Option<u64>,
-    /// Whether it is evicted: only if its disruption budget allows.
+    /// True for an eviction, which a PodDisruptionBudget can block.
     pub evicts: bool,
 }
 
-/// What becomes of the dependents of a deleted object.
+/// The garbage collection policy for the dependents of a deleted object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Propagation {
-    /// They are left alone.
+    /// Dependents are kept.
     Orphan,
-    /// They go after it.
+    /// Dependents are deleted after the owner.
     Background,
-    /// They go before it.
+    /// Dependents are deleted before the owner.
     Foreground,
 }
 
-/// The answer to a request.
+/// An API response.
 #[derive(Clone, Debug)]
 pub struct Response {
-    /// What was asked for, or why not.
     pub result: Result<Answer, Status>,
-    /// Warnings for the person.
+    /// Warnings to show to the user.
     pub warnings: List<Str>,
 }
 
-/// What an apiserver answers when it does not refuse.
+/// The body of a successful response.
 #[derive(Clone, Debug)]
 pub enum Answer {
-    /// An object; after a delete, as it was last.
+    /// An object; for a delete, its last state.
     Object(Object),
-    /// A part of an object that is an object of its own, such as its scale.
+    /// A subresource with a kind of its own, such as a Scale.
     Value(Value),
-    /// Objects, and what is to be said of them together.
+    /// A list of objects and its metadata.
     List(Resource, Collection, ListMeta),
-    /// Objects as a table for people.
+    /// Objects rendered as a Table.
     Table(Arc<Table>),
-    /// The custom and aggregated resources that are served, and the stale group versions: those of
-    /// other servers that do not answer.
+    /// The served custom and aggregated resources, and the stale group versions, whose aggregated
+    /// servers do not respond.
     Served(List<Served>, List<Str>),
     /// The watch is open.
     Watching,
-    /// Done, and nothing to show.
+    /// Success, with no body.
     Done,
-    /// What a request over HTTP is answered with, be it a refusal.
+    /// The response to an HTTP request, which may be an error.
     Http(Arc<HttpResponse>),
 }
 
 /// One event of a watch.
 #[derive(Clone, Debug)]
 pub enum WatchEvent {
-    /// An object came into what is selected.
+    /// An object was created or started to match the selection.
     Added(Arc<Change>),
-    /// An object that is selected changed.
+    /// A selected object changed.
     Modified(Arc<Change>),
-    /// An object left what is selected.
+    /// An object was deleted or stopped matching the selection.
     Deleted(Arc<Change>),
-    /// The store has come this far, and nothing selected changed since the last event.
+    /// The store reached this revision with no matching change since the last event.
     Bookmark(u64),
 }
 
 impl Call {
-    /// The same call on the resource in whose form the objects are stored. Bodies stay as they are.
+    /// Returns the call with its resource replaced by the storage version. Bodies are not
+    /// converted.
     #[must_use]
     pub fn on_stored(mut self) -> Self {
         match &mut self {
@@ -315,7 +297,7 @@ impl Call {
             | Self::DeleteCollection { selection, .. } => {
                 selection.resource = selection.resource.stored();
             }
-            // What is created is read in the form in which it comes.
+            // A created object is decoded in the version in which it was sent.
             Self::Create { .. }
             | Self::Bind { .. }
             | Self::Review(_)
@@ -327,7 +309,7 @@ impl Call {
         self
     }
 
-    /// The resource that is asked about.
+    /// Returns the target resource.
     pub fn resource(&self) -> Resource {
         match self {
             Self::Get { resource, .. }
@@ -341,13 +323,13 @@ impl Call {
             | Self::DeleteCollection { selection, .. } => selection.resource,
             Self::Bind { .. } => Resource::PODS,
             Self::Token { .. } => Resource::SERVICEACCOUNTS,
-            // What is decided by roles is put down to them, and so is what is no resource.
+            // Reviews, which RBAC decides, and raw HTTP requests are attributed to roles.
             Self::Review(_) | Self::Http(_) => Resource::ROLES,
             Self::Discover => Resource::CUSTOMRESOURCEDEFINITIONS,
         }
     }
 
-    /// The verb, as authorization knows it.
+    /// Returns the authorization verb.
     pub fn verb(&self) -> &'static str {
         match self {
             Self::Get { .. } | Self::Discover => "get",
@@ -371,7 +353,7 @@ impl Call {
         }
     }
 
-    /// The name of the object that is asked about; empty when there is none or it is not known yet.
+    /// Returns the target object's name; empty if there is none or it is not known yet.
     pub fn name(&self) -> &str {
         match self {
             Self::Get { key, .. }
@@ -394,7 +376,7 @@ impl Call {
         }
     }
 
-    /// The namespace that is asked about; empty for all or none.
+    /// Returns the target namespace; empty for all namespaces or a cluster-scoped request.
     pub fn namespace(&self) -> &str {
         match self {
             Self::Get { key, .. }
@@ -412,7 +394,7 @@ impl Call {
         }
     }
 
-    /// Whether the store is to be changed.
+    /// Returns whether the call writes to the store.
     pub fn is_write(&self) -> bool {
         !matches!(
             self,
@@ -429,8 +411,8 @@ impl Call {
 }
 
 impl WatchEvent {
-    /// The event as `selection` sees it, which an object may enter or leave by a change of its
-    /// own; `None` when it does not see it at all.
+    /// Returns the event that a watch on `selection` receives for `change`, which may move the
+    /// object into or out of the selection; `None` if it matches neither before nor after.
     pub fn of(change: &Arc<Change>, selection: &Selection) -> Option<Self> {
         let seen = |object: &Option<Object>| object.as_ref().is_some_and(|o| selection.matches(o));
         match (seen(&change.before), seen(&change.after)) {
@@ -441,7 +423,7 @@ impl WatchEvent {
         }
     }
 
-    /// The revision of the store that made it.
+    /// Returns the store revision of the event.
     pub fn revision(&self) -> u64 {
         match self {
             Self::Added(change) | Self::Modified(change) | Self::Deleted(change) => change.revision,
@@ -449,8 +431,8 @@ impl WatchEvent {
         }
     }
 
-    /// The object as the event tells it: as it is now or, once it has left what is selected, as it
-    /// was before that, at the revision at which it left. Models cacher.go convertToWatchEvent.
+    /// Returns the event's object: the new state or, for `Deleted`, the previous state at the
+    /// revision of the change. Models cacher.go convertToWatchEvent.
     pub fn object(&self) -> Option<Object> {
         match self {
             Self::Added(change) | Self::Modified(change) => change.after.clone(),
@@ -461,7 +443,7 @@ impl WatchEvent {
         }
     }
 
-    /// The change behind it.
+    /// Returns the underlying change; `None` for a bookmark.
     pub fn change(&self) -> Option<&Arc<Change>> {
         match self {
             Self::Added(change) | Self::Modified(change) | Self::Deleted(change) => Some(change),
@@ -469,7 +451,7 @@ impl WatchEvent {
         }
     }
 
-    /// Its type, as the API writes it.
+    /// Returns the event's `type` in the API.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Added(_) => "ADDED",
@@ -481,7 +463,7 @@ impl WatchEvent {
 }
 
 impl Response {
-    /// A refusal.
+    /// Creates an error response.
     pub fn refused(status: Status) -> Self {
         Self { result: Err(status), warnings: List::default() }
     }

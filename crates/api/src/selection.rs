@@ -1,32 +1,29 @@
-//! Which objects of a resource a list, a watch or a deletion is about.
+//! List options: the objects that a list, watch or deletecollection request selects.
 //!
-//! Models apimachinery/pkg/apis/meta/v1 ListOptions as far as it selects.
+//! Models the selecting fields of apimachinery/pkg/apis/meta/v1 ListOptions.
 
 use super::labels::{FieldSelector, Selector};
 use super::paging::Version;
 use super::{Object, Resource, Str};
 
-/// Which objects of a resource are meant.
+/// A resource with a namespace, selectors and pagination options.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Selection {
-    /// The resource.
     pub resource: Resource,
-    /// The namespace; empty for all.
+    /// The namespace; empty for all namespaces.
     pub namespace: Str,
-    /// By label.
     pub labels: Selector,
-    /// By field.
     pub fields: FieldSelector,
-    /// As of when.
+    /// The `resourceVersion` to read at.
     pub version: Version,
-    /// How many at most; 0 for all.
+    /// The maximum number of objects; 0 for no limit.
     pub limit: u64,
-    /// Where an earlier answer to the same selection stopped; empty to begin.
+    /// The `continue` token from the previous page; empty for the first page.
     pub continuation: Str,
 }
 
 impl Selection {
-    /// Every object of `resource`.
+    /// Selects every object of `resource`.
     pub fn all(resource: Resource) -> Self {
         Self {
             resource,
@@ -39,14 +36,14 @@ impl Selection {
         }
     }
 
-    /// Whether `object`, of this resource, is meant.
+    /// Returns whether `object`, which must be of this resource, is selected.
     pub fn matches(&self, object: &Object) -> bool {
         (self.namespace.is_empty() || object.namespace() == self.namespace)
             && self.labels.matches(&object.meta().labels)
             && self.fields.matches(object)
     }
 
-    /// Whether every object of the resource is meant.
+    /// Returns whether every object of the resource is selected.
     pub fn is_everything(&self) -> bool {
         self.namespace.is_empty() && self.labels.is_everything() && self.fields.is_everything()
     }

@@ -1,4 +1,4 @@
-//! Label selectors as people write them: `app=web,tier in (a,b),!old`.
+//! The label selector parser: `app=web,tier in (a,b),!old`.
 //!
 //! Models the lexer and parser of apimachinery/pkg/labels/selector.go, with their errors.
 
@@ -26,7 +26,7 @@ impl<'a> Token<'a> {
 }
 
 impl Selector {
-    /// Reads a selector. An error says what the API server says about it.
+    /// Parses a selector, failing with the apiserver's error message.
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut parser = Parser { tokens: tokens(text), at: 0 };
         let mut requirements = Vec::new();
@@ -148,7 +148,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// `(a,b)`, in which values may be empty.
+    /// Parses a value list such as `(a,b)`. Values may be empty.
     fn values(&mut self) -> Result<Vec<&'a str>, String> {
         let token = self.next();
         if token != Token::Symbol("(") {

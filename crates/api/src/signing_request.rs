@@ -1,7 +1,7 @@
-//! Requests for certificates, read: as much of PKCS #10 as anybody asks of them.
+//! Certificate signing requests: a parser for the subset of PKCS #10 that the simulation needs.
 //!
-//! Models ParseCSR of pkg/apis/certificates. Invariant: what cannot be read any further ends there,
-//! whatever the bytes are.
+//! Models ParseCSR of pkg/apis/certificates. Invariant: for any input, parsing stops at the first
+//! malformed element.
 
 use super::base64;
 use orrery_sim::SharedSort;
@@ -9,29 +9,29 @@ use orrery_sim::SharedSort;
 const SET: u8 = 0x31;
 const ALTERNATIVE_NAMES: &[u8] = &[0x55, 0x1d, 0x11];
 
-/// A request for a certificate.
+/// A parsed certificate signing request.
 #[derive(Clone, Debug, Default)]
 pub struct SigningRequest {
-    /// Whom it is for, as it is written.
+    /// The DER-encoded subject.
     pub subject: Vec<u8>,
-    /// The key, as it is written.
+    /// The DER-encoded public key.
     pub key: Vec<u8>,
-    /// The extension with the other names, as it is written; empty where there is none.
+    /// The DER-encoded subjectAltName extension; empty if absent.
     pub alternatives: Vec<u8>,
-    /// The other names by their kinds: 1 for e-mail, 2 for DNS, 6 for URIs, 7 for addresses.
+    /// The subject alternative names with their tags: 1 for email, 2 for DNS, 6 for URI, 7 for IP.
     pub names: Vec<(u8, Vec<u8>)>,
-    /// What the subject consists of, by the numbers that X.520 has for attributes.
+    /// The subject's attributes with their X.520 attribute numbers.
     attributes: Vec<(u8, String)>,
 }
 
-/// One element: its tag, what is in it, and all of it.
+/// A DER element: its tag, its contents and its full encoding.
 pub(super) struct Element<'a> {
     pub tag: u8,
     pub body: &'a [u8],
     pub whole: &'a [u8],
 }
 
-/// The elements that follow one another in `bytes`, as far as they can be read.
+/// Parses consecutive DER elements, stopping at the first malformed one.
 pub(super) fn elements(mut bytes: &[u8]) -> Vec<Element<'_>> {
     let mut all = Vec::new();
     while let [tag, first, rest @ ..] = bytes {
@@ -53,18 +53,18 @@ pub(super) fn elements(mut bytes: &[u8]) -> Vec<Element<'_>> {
 }
 
 impl SigningRequest {
-    /// The number of the common name.
+    /// The X.520 attribute number of the common name.
     pub const COMMON_NAME: u8 = 3;
-    /// The number of organizations, which are groups.
+    /// The X.520 attribute number of an organization, which Kubernetes uses as a group.
     pub const ORGANIZATION: u8 = 10;
 
-    /// Reads the field `spec.request` of an object.
+    /// Parses the base64 `spec.request` of a CertificateSigningRequest.
     pub fn of_field(text: &str) -> Option<Self> {
         let pem = base64::decode(text).ok()?;
         Self::parse(&String::from_utf8_lossy(&pem))
     }
 
-    /// Reads the text of a request.
+    /// Parses a PEM-encoded request.
     pub fn parse(pem: &str) -> Option<Self> {
         let text = pem.split_once("-----BEGIN CERTIFICATE REQUEST-----")?.1;
         let text = text.split_once("-----END CERTIFICATE REQUEST-----")?.0;
@@ -83,8 +83,8 @@ impl SigningRequest {
         Some(request)
     }
 
-    /// What a name consists of, by the numbers that X.520 has for attributes: it is a sequence of
-    /// sets of pairs.
+    /// Returns the attributes of a distinguished name, a sequence of sets of pairs, with their
+    /// X.520 numbers.
     pub(super) fn attributes_in(name: &[u8]) -> Vec<(u8, String)> {
         let pairs = elements(name).into_iter().flat_map(|set| elements(set.body));
         let attribute = |pair: Element<'_>| match &elements(pair.body)[..] {
@@ -99,7 +99,7 @@ impl SigningRequest {
         pairs.filter_map(attribute).collect()
     }
 
-    /// The other names among extensions, by their kinds.
+    /// Returns the subject alternative names in `extensions`, with their tags.
     pub(super) fn alternatives_in(extensions: &[Element<'_>]) -> Vec<(u8, Vec<u8>)> {
         let mut all = Vec::new();
         for extension in extensions {
@@ -114,10 +114,11 @@ impl SigningRequest {
         all
     }
 
-    /// The subject with its parts in the order in which Go writes them. Models pkix.Name
+    /// Returns the encoded subject with its attributes in Go's order. Models pkix.Name
     /// ToRDNSequence.
     pub fn ordered_subject(&self) -> Vec<u8> {
-        /// Country, organization, unit, locality, province, street, postal code, name, number.
+        /// Country, organization, unit, locality, province, street, postal code, common name and
+        /// serial number.
         const ORDER: [u8; 9] = [6, 10, 11, 7, 8, 9, 17, 3, 5];
         let rank = |set: &Element<'_>| {
             let all = Self::attributes_in(set.whole);
@@ -128,25 +129,24 @@ impl SigningRequest {
         let mut sets = elements(body);
         sets.shared_sort_by_key(|set| rank(set).unwrap_or(ORDER.len()));
         let parts: Vec<u8> = sets.iter().flat_map(|set| set.whole.iter().copied()).collect();
-        // Its length is the same, so is what stands before it.
+        // Reordering does not change the length, so the header is reused.
         let head = self.subject.len() - parts.len().min(self.subject.len());
         [&self.subject[..head], &parts].concat()
     }
 
-    /// What the subject has for an attribute.
+    /// Returns the subject's values for the attribute `number`.
     pub fn attribute(&self, number: u8) -> Vec<&str> {
         let own = self.attributes.iter().filter(|(own, _)| *own == number);
         own.map(|(_, text)| text.as_str()).collect()
     }
 
-    /// Whom it is for.
     pub fn common_name(&self) -> &str {
         self.attribute(Self::COMMON_NAME).pop().unwrap_or_default()
     }
 }
 
-/// The extensions that the attributes of a request ask for: each attribute is a pair of its kind
-/// and a set.
+/// Returns the extensions requested in a CSR's attributes. Each attribute is a type and a set of
+/// values.
 fn extensions(attributes: &[u8]) -> Vec<Element<'_>> {
     let sets = elements(attributes).into_iter().flat_map(|pair| elements(pair.body));
     let lists = sets.filter(|element| element.tag == SET).flat_map(|set| elements(set.body));

@@ -1,44 +1,43 @@
-//! Answers that refuse: the `Status` object, with its reasons and texts.
+//! API errors: the `Status` object with its reasons and messages.
 //!
 //! Models apimachinery/pkg/api/errors/errors.go.
 
 use super::{List, Resource, Str, Value, quote};
 
-/// Why a request was refused.
+/// The error of a failed request.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Status {
     /// The HTTP status code.
     pub code: u16,
-    /// The reason, for machines.
+    /// The machine-readable reason.
     pub reason: Reason,
-    /// The message, for people.
+    /// The human-readable message.
     pub message: Str,
-    /// The kind or resource it is about, with its group.
+    /// The kind or group-qualified resource that the error refers to.
     pub kind: Str,
-    /// The name of the object it is about.
+    /// The name of the object that the error refers to.
     pub name: Str,
-    /// Each single complaint.
+    /// The individual causes, such as field errors.
     pub causes: List<Cause>,
-    /// After how many seconds to try again; 0 when not told.
+    /// The seconds to wait before a retry; 0 if unspecified.
     pub retry_after_secs: u32,
-    /// With what the list that expired can be gone on with all the same; empty when it cannot.
+    /// The token that continues an expired list inconsistently; empty if there is none.
     pub continuation: Str,
 }
 
-/// A single complaint of a [`Status`].
+/// One cause of a [`Status`].
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Cause {
-    /// What kind of complaint, such as `FieldValueRequired`.
+    /// The cause type, such as `FieldValueRequired`.
     pub reason: Str,
-    /// What is wrong.
     pub message: Str,
-    /// Where.
+    /// The path of the offending field.
     pub field: Str,
 }
 
-/// The reason of a [`Status`], for machines.
+/// The machine-readable reason of a [`Status`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs)] // They are Kubernetes' own words.
+#[allow(missing_docs)]
 pub enum Reason {
     Unknown,
     Unauthorized,
@@ -62,7 +61,7 @@ pub enum Reason {
 }
 
 impl Reason {
-    /// All of them but the unknown.
+    /// All reasons except `Unknown`.
     const ALL: [Self; 18] = [
         Self::Unauthorized,
         Self::Forbidden,
@@ -84,19 +83,19 @@ impl Reason {
         Self::ServiceUnavailable,
     ];
 
-    /// The reason as the API writes it; empty when it is unknown.
+    /// Returns the name used in the API; empty for `Unknown`.
     pub fn as_str(self) -> String {
         if self == Self::Unknown { String::new() } else { format!("{self:?}") }
     }
 
-    /// The reason that the API writes as `text`.
+    /// Parses a reason; unrecognized text yields `Unknown`.
     pub fn named(text: &str) -> Self {
         Self::ALL.into_iter().find(|reason| reason.as_str() == text).unwrap_or(Self::Unknown)
     }
 }
 
 impl Status {
-    /// A status with a message and nothing else.
+    /// Creates a status without details.
     pub fn new(code: u16, reason: Reason, message: impl Into<Str>) -> Self {
         Self {
             code,
@@ -110,8 +109,8 @@ impl Status {
         }
     }
 
-    /// The refusal that an answer with this code is: the status in its body, or what the code
-    /// stands for. Models client-go/rest/request.go transformResponse and NewGenericServerResponse.
+    /// Returns the error of a failed HTTP response: the Status in its body, or a generic one for
+    /// `code`. Models client-go/rest/request.go transformResponse and NewGenericServerResponse.
     pub fn read(code: u16, value: &Value) -> Self {
         if value.at("kind").text() == "Status" {
             let reason = Reason::named(value.at("reason").text());
@@ -138,33 +137,33 @@ impl Status {
         Self::new(code, reason, text)
     }
 
-    /// There is no such object.
+    /// Returns a 404 for a missing object.
     pub fn not_found(resource: Resource, name: &str) -> Self {
         let message = format!("{} {} not found", resource.qualified(), quote(name));
         Self::new(404, Reason::NotFound, message).about(resource, name)
     }
 
-    /// There is such an object already.
+    /// Returns a 409 for a name that is already taken.
     pub fn already_exists(resource: Resource, name: &str) -> Self {
         let message = format!("{} {} already exists", resource.qualified(), quote(name));
         Self::new(409, Reason::AlreadyExists, message).about(resource, name)
     }
 
-    /// The request rests on an outdated object, or clashes otherwise.
+    /// Returns a 409 for a stale object or another conflict.
     pub fn conflict(resource: Resource, name: &str, why: &str) -> Self {
         let (what, name_quoted) = (resource.qualified(), quote(name));
         let message = format!("Operation cannot be fulfilled on {what} {name_quoted}: {why}");
         Self::new(409, Reason::Conflict, message).about(resource, name)
     }
 
-    /// The object was changed since it was read.
+    /// Returns the 409 for an object that changed since it was read.
     pub fn modified(resource: Resource, name: &str) -> Self {
         const WHY: &str = "the object has been modified; please apply your changes to the latest \
                            version and try again";
         Self::conflict(resource, name, WHY)
     }
 
-    /// The request is not allowed.
+    /// Returns a 403.
     pub fn forbidden(resource: Resource, name: &str, why: &str) -> Self {
         let resource_name = resource.qualified();
         let message = if name.is_empty() {
@@ -175,19 +174,19 @@ impl Status {
         Self::new(403, Reason::Forbidden, message).about(resource, name)
     }
 
-    /// The request makes no sense.
+    /// Returns a 400.
     pub fn bad_request(message: impl Into<Str>) -> Self {
         Self::new(400, Reason::BadRequest, message)
     }
 
-    /// The object is not what its kind must be.
+    /// Returns a 422 for an object that fails validation.
     pub fn invalid(resource: Resource, name: &str, causes: List<Cause>) -> Self {
         let info = resource.info();
         let status = Self::invalid_kind(&info.with_group(info.kind), name, causes);
         Self { kind: info.kind.into(), ..status }
     }
 
-    /// Options of a request, such as `ListOptions`, are not what they must be.
+    /// Returns a 422 for invalid request options, such as `ListOptions`.
     pub fn invalid_options(kind: &str, causes: List<Cause>) -> Self {
         Self::invalid_kind(&format!("{kind}.meta.k8s.io"), "", causes)
     }
@@ -209,50 +208,47 @@ impl Status {
         Self { kind: kind.into(), name: name.into(), causes, ..status }
     }
 
-    /// What a watch asks for has been compacted away.
+    /// Returns a 410 for a revision that has been compacted.
     pub fn expired(message: impl Into<Str>) -> Self {
         Self::new(410, Reason::Expired, message)
     }
 
-    /// The server gave up waiting for something behind it.
+    /// Returns a 504 for a timeout while waiting on a backend.
     pub fn timeout(message: impl Into<Str>) -> Self {
         Self::new(504, Reason::Timeout, message)
     }
 
-    /// The server is at fault.
+    /// Returns a 500.
     pub fn internal_error(message: &str) -> Self {
         let message = format!("Internal error occurred: {message}");
         Self::new(500, Reason::InternalError, message)
     }
 
-    /// The server cannot answer at the moment.
+    /// Returns a 503.
     pub fn unavailable(message: impl Into<Str>) -> Self {
         Self::new(503, Reason::ServiceUnavailable, message)
     }
 
-    /// The status, said to be about an object of `resource`.
+    /// Sets the details to refer to the object `name` of `resource`.
     #[must_use]
     pub fn about(self, resource: Resource, name: &str) -> Self {
         let info = resource.info();
         Self { kind: info.with_group(info.plural).into(), name: name.into(), ..self }
     }
 
-    /// Whether it says that there is no such object.
     pub fn is_not_found(&self) -> bool {
         self.reason == Reason::NotFound
     }
 
-    /// Whether it says that the request rests on an outdated object.
     pub fn is_conflict(&self) -> bool {
         self.reason == Reason::Conflict
     }
 
-    /// Whether it says that there is such an object already.
     pub fn is_already_exists(&self) -> bool {
         self.reason == Reason::AlreadyExists
     }
 
-    /// The `Status` object as a client sees it.
+    /// Returns the `Status` object that a client receives.
     pub fn to_value(&self) -> Value {
         Value::map([
             ("apiVersion", "v1".into()),

@@ -1,8 +1,8 @@
-//! What a key of the store holds.
+//! Values stored in etcd.
 //!
-//! Models staging/src/k8s.io/apiserver/pkg/storage/etcd3: the value an apiserver writes, which is
-//! an encoded object, and whatever others put beside it. Invariant: an object is stored as it is,
-//! so that log, store, watches and caches hold one and the same.
+//! Models staging/src/k8s.io/apiserver/pkg/storage/etcd3: a value is an encoded object written by
+//! an apiserver, or any other data. Invariant: objects are stored unserialized, so the log, store,
+//! watches and caches share one allocation.
 
 use std::sync::Arc;
 
@@ -13,14 +13,13 @@ use super::{Change, Object, Str};
 /// A value in the store.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Stored {
-    /// An object.
     Object(Object),
-    /// Anything else: bookkeeping of the apiservers, and what people put in by hand.
+    /// Any other value: apiserver bookkeeping, or data that users write directly.
     Text(Str),
 }
 
 impl StoredValue for Stored {
-    /// The change as the caches of all apiservers hold it, made by the first that needs it.
+    /// The change that the caches of all apiservers share, built by the first that needs it.
     type Derived = Option<Arc<Change>>;
 
     fn encoded_len(&self) -> usize {

@@ -1,6 +1,6 @@
-//! Text to text: what labels, annotations and data are.
+//! String maps for labels, annotations and data.
 //!
-//! Clones share; keys are sorted, each is there once.
+//! Clones share memory; keys are sorted and unique.
 
 use std::sync::Arc;
 
@@ -8,38 +8,34 @@ use super::codec::{Codec, List, Measure};
 use super::{Fields, Str, Value};
 use orrery_sim::SharedSort;
 
-/// Text to text with sorted keys: labels, annotations, data.
+/// An immutable string-to-string map with sorted keys.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct StrMap(List<(Str, Str)>);
 
 impl StrMap {
-    /// The value at `key`.
     pub fn get(&self, key: &str) -> Option<&Str> {
         let at = self.0.binary_search_by(|(k, _)| k.as_str().cmp(key)).ok()?;
         Some(&self.0[at].1)
     }
 
-    /// Whether there is a value at `key`.
     pub fn contains_key(&self, key: &str) -> bool {
         self.get(key).is_some()
     }
 
-    /// All entries in the order of their keys.
+    /// Iterates over the entries in key order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (&Str, &Str)> {
         self.0.iter().map(|(key, value)| (key, value))
     }
 
-    /// How many entries there are.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// This map with `value` at `key`.
+    /// Returns a copy with `key` set to `value`.
     #[must_use]
     pub fn with(&self, key: impl Into<Str>, value: impl Into<Str>) -> Self {
         let added = (key.into(), value.into());
@@ -47,13 +43,13 @@ impl StrMap {
         others.chain([added.clone()]).collect()
     }
 
-    /// This map without `key`.
+    /// Returns a copy without `key`.
     #[must_use]
     pub fn without(&self, key: &str) -> Self {
         self.0.iter().filter(|(k, _)| k != key).cloned().collect()
     }
 
-    /// Whether both share their memory: equal without looking inside.
+    /// Returns whether both maps share one allocation, which implies that they are equal.
     pub fn same(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }

@@ -1,4 +1,4 @@
-//! Timestamps as the API writes them, and the calendar they need.
+//! `metav1.Time` and `metav1.MicroTime`: formatting, parsing and calendar arithmetic.
 
 use std::fmt;
 
@@ -6,11 +6,11 @@ use super::codec::{Codec, Measure};
 use super::{Str, Value};
 use orrery_sim::Time;
 
-/// A moment in whole seconds since the Unix epoch: `metav1.Time`.
+/// Whole seconds since the Unix epoch: `metav1.Time`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Timestamp(pub i64);
 
-/// A moment in microseconds since the Unix epoch: `metav1.MicroTime`.
+/// Microseconds since the Unix epoch: `metav1.MicroTime`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct MicroTime(pub i64);
 
@@ -18,17 +18,17 @@ const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 impl Timestamp {
-    /// The second in which `time` lies.
+    /// Truncates `time` to seconds.
     pub fn at(time: Time) -> Self {
         Self(time.as_secs() as i64)
     }
 
-    /// The instant at which this second begins.
+    /// Converts to simulated time.
     pub fn time(self) -> Time {
         Time::from_secs(self.0.max(0) as u64)
     }
 
-    /// As `Mon, 02 Jan 2006 15:04:05 +0000`, the form `kubectl describe` prints.
+    /// Formats as `Mon, 02 Jan 2006 15:04:05 +0000`, like `kubectl describe`.
     pub fn rfc1123(self) -> String {
         const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
         let civil = Civil::from_unix(self.0);
@@ -38,7 +38,7 @@ impl Timestamp {
         format!("{day}, {date:02} {month} {year:04} {} +0000", civil.clock())
     }
 
-    /// As `02/Jan/2006:15:04:05 +0000`, the form in the logs of web servers.
+    /// Formats as `02/Jan/2006:15:04:05 +0000`, like web server access logs.
     pub fn common_log(self) -> impl fmt::Display {
         let Civil { year, month, day, second_of_day: s, .. } = Civil::from_unix(self.0);
         let (month, hour, minute) = (MONTHS[month as usize - 1], s / 3600, s / 60 % 60);
@@ -49,12 +49,12 @@ impl Timestamp {
 }
 
 impl MicroTime {
-    /// The instant `time`.
+    /// Converts from simulated time.
     pub fn at(time: Time) -> Self {
         Self(time.as_micros() as i64)
     }
 
-    /// As an instant of simulated time.
+    /// Converts to simulated time.
     pub fn time(self) -> Time {
         Time::from_micros(self.0.max(0) as u64)
     }
@@ -107,7 +107,8 @@ impl Codec for MicroTime {
     }
 }
 
-/// The microseconds since the Unix epoch of an RFC 3339 text such as `2026-01-02T15:04:05.5+09:00`.
+/// Parses an RFC 3339 time such as `2026-01-02T15:04:05.5+09:00` into microseconds since the Unix
+/// epoch.
 pub fn parse_rfc3339(text: &str) -> Option<i64> {
     let digits = |range: std::ops::Range<usize>| -> Option<i64> {
         let part = text.get(range)?;
@@ -173,7 +174,7 @@ pub(super) struct Civil {
 }
 
 impl Civil {
-    /// Counts days in 400-year eras that begin on the first of March, where leap days come last.
+    /// Converts Unix seconds using 400-year eras. Years start on March 1, so leap days come last.
     pub(super) fn from_unix(secs: i64) -> Self {
         let days = secs.div_euclid(86_400) + 719_468;
         let era = days.div_euclid(146_097);
@@ -199,7 +200,7 @@ impl Civil {
         self.second_of_day / 60 % 60
     }
 
-    /// From 0, a Sunday, to 6.
+    /// Returns the day of the week, from 0 (Sunday) to 6.
     pub(super) fn weekday(self) -> i64 {
         (days_from_civil(self.year, self.month, self.day) + 4).rem_euclid(7)
     }

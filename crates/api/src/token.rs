@@ -1,17 +1,17 @@
-//! How tokens of service accounts look: JSON Web Tokens, signed with nothing but a hash.
+//! Service account tokens: JSON Web Tokens whose signature is only a hash.
 //!
-//! They prove who somebody is within the simulation, and nothing anywhere else.
+//! They authenticate within the simulation and provide no security outside it.
 
 use super::{Timestamp, Uid, Value, base64};
 use orrery_sim::{Fingerprint, Time};
 
-/// Who issues them.
+/// The `iss` claim.
 pub const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";
 const HEADER: &str = r#"{"alg":"RS256","kid":"orrery"}"#;
-/// How long the token of a pod is good. Models --service-account-extend-token-expiration.
+/// The lifetime of a pod's token in seconds. Models --service-account-extend-token-expiration.
 const POD_SECS: i64 = 365 * 86_400;
 
-/// A token that says this.
+/// Returns a signed token with these claims.
 pub fn signed(claims: &Value) -> String {
     let part = |text: &str| base64::encode_url(text.as_bytes());
     let text = format!("{}.{}", part(HEADER), part(&claims.to_json()));
@@ -19,14 +19,14 @@ pub fn signed(claims: &Value) -> String {
     format!("{text}.{signature}")
 }
 
-/// What a token says, in JSON; `None` if nobody has signed it.
+/// Returns a token's claims as JSON; `None` if it is malformed or the signature does not match.
 pub fn read(token: &str) -> Option<String> {
     let (text, shown) = token.rsplit_once('.')?;
     let (_, claims) = text.split_once('.').filter(|_| signature(text) == shown)?;
     String::from_utf8(base64::decode_url(claims).ok()?).ok()
 }
 
-/// The token that a pod gets when it starts at `now`, for its service account.
+/// Returns the service account token for a pod that starts at `now`.
 pub fn of_pod((namespace, account): (&str, &str), (pod, uid): (&str, Uid), now: Time) -> String {
     let since = Timestamp::at(now).0;
     let pod = Value::map([("name", Value::from(pod)), ("uid", uid.to_string().into())]);
@@ -46,7 +46,7 @@ pub fn of_pod((namespace, account): (&str, &str), (pod, uid): (&str, Uid), now: 
     ]))
 }
 
-/// What stands for a signature: a hash with a key that everyone can read.
+/// Computes the simulated signature: a hash keyed with the public issuer name.
 fn signature(text: &str) -> String {
     let parts: Vec<String> = (0..4u64)
         .map(|round| {

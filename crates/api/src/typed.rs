@@ -1,4 +1,4 @@
-//! A handle on an object whose kind is known.
+//! Typed object handles.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -7,7 +7,7 @@ use std::ops::Deref;
 use super::types::{ObjectMeta, Uid};
 use super::{Key, Kind, Object};
 
-/// A handle on an object known to be a `K`; reads as the `K` itself.
+/// A handle to an object of kind `K`; dereferences to `K`.
 #[derive(Clone, PartialEq)]
 pub struct Typed<K> {
     object: Object,
@@ -15,42 +15,37 @@ pub struct Typed<K> {
 }
 
 impl<K: Kind> Typed<K> {
-    /// An object of kind `K` that has not been stored yet.
+    /// Creates an object that has not been stored yet.
     pub fn new(meta: ObjectMeta, body: K) -> Self {
         Self { object: Object::new(meta, body), kind: PhantomData }
     }
 
-    /// The handle that does not know.
+    /// Returns the untyped handle.
     pub fn object(&self) -> &Object {
         &self.object
     }
 
-    /// Its metadata.
     pub fn meta(&self) -> &ObjectMeta {
         self.object.meta()
     }
 
-    /// Its name.
     pub fn name(&self) -> &str {
         self.object.name()
     }
 
-    /// Its namespace.
     pub fn namespace(&self) -> &str {
         self.object.namespace()
     }
 
-    /// Its name within its resource.
     pub fn key(&self) -> Key {
         self.object.key()
     }
 
-    /// Its identity.
     pub fn uid(&self) -> Uid {
         self.object.uid()
     }
 
-    /// The object with its body changed.
+    /// Returns a copy with `change` applied to the body.
     #[must_use]
     pub fn with(&self, change: impl FnOnce(&mut K)) -> Self {
         let mut body = (**self).clone();
@@ -58,7 +53,7 @@ impl<K: Kind> Typed<K> {
         Self { object: self.object.with_body(body), kind: PhantomData }
     }
 
-    /// The object with its metadata changed.
+    /// Returns a copy with `change` applied to the metadata.
     #[must_use]
     pub fn with_meta(&self, change: impl FnOnce(&mut ObjectMeta)) -> Self {
         Self { object: self.object.with_meta(change), kind: PhantomData }
@@ -69,7 +64,7 @@ impl<K: Kind> Deref for Typed<K> {
     type Target = K;
 
     fn deref(&self) -> &K {
-        self.object.get().expect("a typed handle is made only of an object of its kind")
+        self.object.get().expect("a typed handle holds an object of its kind")
     }
 }
 
@@ -86,7 +81,7 @@ impl<K: Kind> fmt::Debug for Typed<K> {
 }
 
 impl Object {
-    /// A handle that knows the object to be a `K`, if it is one.
+    /// Returns a typed handle if the object is a `K`.
     pub fn typed<K: Kind>(&self) -> Option<Typed<K>> {
         self.get::<K>().is_some().then(|| Typed { object: self.clone(), kind: PhantomData })
     }

@@ -1,53 +1,48 @@
-//! A value of the JSON model: what every object is before and after it is a Rust struct.
+//! Unstructured JSON values: the form of every object outside its Rust struct.
 //!
-//! Clones share; keys are sorted, which is the order in which kubectl prints them.
+//! Clones share memory. Keys are sorted, which is the order in which kubectl prints them.
 
 use std::sync::Arc;
 
 use smol_str::SmolStr;
 
-/// Text that is cloned in constant time: short ones inline, literals borrowed, long ones shared.
+/// A string that clones in constant time: short ones are inline, literals borrowed, long ones
+/// shared.
 pub type Str = SmolStr;
 
-/// A value of the JSON model.
+/// A JSON value.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub enum Value {
-    /// `null`, and the value of what is absent.
+    /// `null`; also returned for a missing field.
     #[default]
     Null,
-    /// `true` or `false`.
     Bool(bool),
-    /// A whole number.
     Int(i64),
-    /// Any other number; never NaN or infinite.
+    /// A non-integer number; never NaN or infinite.
     Float(f64),
-    /// Text.
     Str(Str),
-    /// A list.
     List(Arc<Vec<Value>>),
     /// A map with sorted keys.
     Map(Arc<Fields>),
 }
 
-/// There is no NaN, so that every value equals itself. By this, two handles of one map or list are
-/// found to be equal without a look into it.
+/// Equality is reflexive because there is no NaN. This lets `Arc` compare a shared map or list by
+/// pointer.
 impl Eq for Value {}
 
-/// Maps of up to as many entries are looked through one by one: most keys differ in their length
-/// already, so that is quicker than the comparisons of a search by halves.
+/// The largest map that is searched linearly. Most keys differ in length, so a scan beats binary
+/// search.
 const LOOKED_THROUGH_MAX: usize = 24;
 
-/// The entries of a map, sorted by key, each key once.
+/// The entries of a map, with sorted, unique keys.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Fields(Vec<(Str, Value)>);
 
 impl Fields {
-    /// No entries.
     pub const fn new() -> Self {
         Self(Vec::new())
     }
 
-    /// The value at `key`.
     pub fn get(&self, key: &str) -> Option<&Value> {
         if self.0.len() > LOOKED_THROUGH_MAX {
             return self.position(key).ok().map(|at| &self.0[at].1);
@@ -55,12 +50,13 @@ impl Fields {
         self.0.iter().find(|(k, _)| k.as_str() == key).map(|(_, value)| value)
     }
 
-    /// The value at `key`; `Null` when there is none.
+    /// Returns the value at `key`, or `Null` if there is none.
     pub fn at(&self, key: &str) -> &Value {
         self.get(key).unwrap_or(&NULL)
     }
 
-    /// What stands at a path such as `spec.type`, as text; `None` when there is nothing.
+    /// Returns the value at a dotted path such as `spec.type` as a string; `None` if it is missing
+    /// or null.
     pub fn text_at(&self, path: &str) -> Option<Str> {
         let (first, rest) = path.split_once('.').map_or((path, None), |(a, b)| (a, Some(b)));
         match (self.get(first)?, rest) {
@@ -71,7 +67,7 @@ impl Fields {
         }
     }
 
-    /// The value at `key`, `Null` being put there when there is none.
+    /// Returns the value at `key` mutably, inserting `Null` if there is none.
     pub fn entry(&mut self, key: &str) -> &mut Value {
         let at = self.position(key).unwrap_or_else(|at| {
             self.0.insert(at, (key.into(), Value::Null));
@@ -80,12 +76,11 @@ impl Fields {
         &mut self.0[at].1
     }
 
-    /// The value at `key`, to be changed in place.
     pub fn get_mut(&mut self, key: &str) -> Option<&mut Value> {
         self.position(key).ok().map(|at| &mut self.0[at].1)
     }
 
-    /// Puts `value` at `key` and returns what was there.
+    /// Sets `key` to `value` and returns the previous value.
     pub fn insert(&mut self, key: impl Into<Str>, value: Value) -> Option<Value> {
         let key = key.into();
         match self.position(&key) {
@@ -97,37 +92,33 @@ impl Fields {
         }
     }
 
-    /// Takes out what is at `key`.
     pub fn remove(&mut self, key: &str) -> Option<Value> {
         self.position(key).ok().map(|at| self.0.remove(at).1)
     }
 
-    /// Whether there is a value at `key`, be it `Null`.
+    /// Returns whether `key` is present, even with a `Null` value.
     pub fn contains_key(&self, key: &str) -> bool {
         self.position(key).is_ok()
     }
 
-    /// Keeps the entries that `keep` approves of.
     pub fn retain(&mut self, mut keep: impl FnMut(&str, &mut Value) -> bool) {
         self.0.retain_mut(|(key, value)| keep(key, value));
     }
 
-    /// All entries in the order of their keys.
+    /// Iterates over the entries in key order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (&Str, &Value)> {
         self.0.iter().map(|(key, value)| (key, value))
     }
 
-    /// All entries in the order of their keys, their values to be changed in place.
+    /// Iterates over the entries in key order, with mutable values.
     pub fn iter_mut(&mut self) -> impl Iterator<Item = (&Str, &mut Value)> {
         self.0.iter_mut().map(|(key, value)| (&*key, value))
     }
 
-    /// How many entries there are.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -140,7 +131,7 @@ impl Fields {
 impl FromIterator<(Str, Value)> for Fields {
     fn from_iter<I: IntoIterator<Item = (Str, Value)>>(entries: I) -> Self {
         let entries = entries.into_iter();
-        // As much room as is needed: there are maps in every object.
+        // Every object holds maps, so this avoids spare capacity.
         let mut fields = Self(Vec::with_capacity(entries.size_hint().0));
         for (key, value) in entries {
             fields.insert(key, value);
@@ -152,37 +143,37 @@ impl FromIterator<(Str, Value)> for Fields {
 static NULL: Value = Value::Null;
 
 impl Value {
-    /// What stands for a value that is not there.
+    /// Returns a static `Null`, to stand in for a missing value.
     pub fn null() -> &'static Self {
         &NULL
     }
 
-    /// A map of `entries`.
+    /// Creates a map from `entries`.
     pub fn map<K: Into<Str>, const N: usize>(entries: [(K, Value); N]) -> Self {
         entries.into_iter().map(|(key, value)| (key.into(), value)).collect::<Fields>().into()
     }
 
-    /// The value at `key` of a map; `Null` when this is no map or has no such key.
+    /// Returns the value at `key`; `Null` if this is not a map or has no such key.
     pub fn at(&self, key: &str) -> &Value {
         self.as_map().map_or(&NULL, |fields| fields.at(key))
     }
 
-    /// The value at a path of keys; `Null` when there is none.
+    /// Returns the value at a path of keys, or `Null` if there is none.
     pub fn at_path(&self, path: &[&str]) -> &Value {
         path.iter().fold(self, |value, key| value.at(key))
     }
 
-    /// The value at `key`, to be changed in place. What is no map becomes one.
+    /// Returns the value at `key` mutably, first replacing a non-map with an empty map.
     pub fn entry(&mut self, key: &str) -> &mut Value {
         self.make_map().entry(key)
     }
 
-    /// The value at a path of keys, maps being made on the way.
+    /// Returns the value at a path of keys mutably, creating maps along the way.
     pub fn entry_path(&mut self, path: &[&str]) -> &mut Value {
         path.iter().fold(self, |value, key| value.entry(key))
     }
 
-    /// This value as a map to be changed in place. What is no map becomes an empty one.
+    /// Returns the map mutably, first replacing a non-map with an empty map.
     pub fn make_map(&mut self) -> &mut Fields {
         if !matches!(self, Self::Map(_)) {
             *self = Self::Map(Arc::default());
@@ -191,7 +182,7 @@ impl Value {
         Arc::make_mut(fields)
     }
 
-    /// This value as a list to be changed in place. What is no list becomes an empty one.
+    /// Returns the list mutably, first replacing a non-list with an empty list.
     pub fn make_list(&mut self) -> &mut Vec<Value> {
         if !matches!(self, Self::List(_)) {
             *self = Self::List(Arc::default());
@@ -200,42 +191,37 @@ impl Value {
         Arc::make_mut(items)
     }
 
-    /// The entries of a map.
     pub fn as_map(&self) -> Option<&Fields> {
         if let Self::Map(fields) = self { Some(fields) } else { None }
     }
 
-    /// The items of a list; none when this is no list.
+    /// Returns the items; empty if this is not a list.
     pub fn items(&self) -> &[Value] {
         if let Self::List(items) = self { items } else { &[] }
     }
 
-    /// The text of a string.
     pub fn as_str(&self) -> Option<&str> {
         if let Self::Str(text) = self { Some(text) } else { None }
     }
 
-    /// The text of a string; empty when this is none.
+    /// Returns the string; empty if this is not a string.
     pub fn text(&self) -> &str {
         self.as_str().unwrap_or_default()
     }
 
-    /// A whole number.
     pub fn as_int(&self) -> Option<i64> {
         if let Self::Int(number) = self { Some(*number) } else { None }
     }
 
-    /// A boolean.
     pub fn as_bool(&self) -> Option<bool> {
         if let Self::Bool(truth) = self { Some(*truth) } else { None }
     }
 
-    /// Whether this is `null`.
     pub fn is_null(&self) -> bool {
         matches!(self, Self::Null)
     }
 
-    /// Whether this is what Go leaves out under `omitempty`: null, false, zero, "", [] or {}.
+    /// Returns whether Go's `omitempty` would omit this value: null, false, zero, "", [] or {}.
     pub fn is_empty(&self) -> bool {
         match self {
             Self::Null => true,
@@ -248,7 +234,7 @@ impl Value {
         }
     }
 
-    /// What Go's encoding/json calls this kind of value in its error messages.
+    /// Returns the name of this value's type in the error messages of Go's encoding/json.
     pub fn go_kind(&self) -> &'static str {
         match self {
             Self::Null => "null",

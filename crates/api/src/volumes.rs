@@ -1,4 +1,4 @@
-//! Which volume a claim gets, as the controller that binds them and the scheduler see it.
+//! PersistentVolume binding helpers, shared by the PV controller and the scheduler.
 //!
 //! Models component-helpers/storage/volume/{helpers,pv_helpers}.go.
 
@@ -9,49 +9,49 @@ use sha2::{Digest, Sha256};
 use super::types::{LabelSelector, NodeSelectorTerm};
 use super::{Codec, Object, Quantity, Str, StrMap, Value, labels::Selector};
 
-/// A storage driver, as it registers with the kubelet of a node.
+/// A CSI driver's registration with a kubelet.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Driver {
-    /// Its name, such as `hostpath.csi.k8s.io`.
+    /// The driver name, such as `hostpath.csi.k8s.io`.
     pub name: Str,
-    /// How it calls the node.
+    /// The driver's ID for the node.
     pub node: Str,
-    /// The label of nodes that says which of them reach a disk.
+    /// The topology key: the node label that determines which nodes can access a volume.
     pub topology: Option<Str>,
-    /// How many disks the node takes.
+    /// The maximum number of volumes attached to the node.
     pub limit: Option<u32>,
 }
 
-/// How the status of a node calls a disk that it uses, by the `csi` of its volume.
+/// Returns the unique volume name used in a node's status, given the volume's `csi` source.
 pub fn unique_name(csi: &Value) -> Str {
     format!("kubernetes.io/csi/{}^{}", csi.at("driver").text(), csi.at("volumeHandle").text())
         .into()
 }
 
-/// The name of the attachment of a disk to a node: the same each time.
-/// Models pkg/volume/csi/csi_attacher.go getAttachmentName.
+/// Returns the deterministic name of the VolumeAttachment for a volume and node. Models
+/// pkg/volume/csi/csi_attacher.go getAttachmentName.
 pub fn attachment_name(csi: &Value, node: &str) -> String {
     let text = [csi.at("volumeHandle").text(), csi.at("driver").text(), node].concat();
     let digits = Sha256::digest(text.as_bytes());
     digits.iter().fold("csi-".to_owned(), |name, byte| format!("{name}{byte:02x}"))
 }
 
-/// The annotation of a claim that has got its volume.
+/// The annotation on a claim whose binding is complete.
 pub const BIND_COMPLETED: &str = "pv.kubernetes.io/bind-completed";
-/// The annotation of what the controller bound, rather than a person.
+/// The annotation on an object bound by the controller rather than by a user.
 pub const BOUND_BY_CONTROLLER: &str = "pv.kubernetes.io/bound-by-controller";
-/// The annotation by which the scheduler tells where a claim is needed.
+/// The annotation in which the scheduler records the node selected for a claim.
 pub const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
 
-/// The annotations by which a StorageClass says that it is the default.
+/// The annotations that mark a StorageClass as the default.
 pub const DEFAULT_CLASS: [&str; 2] = [
     "storageclass.kubernetes.io/is-default-class",
     "storageclass.beta.kubernetes.io/is-default-class",
 ];
-/// Where the class was said once.
+/// The path of the deprecated storage class annotation.
 const OLD_CLASS: [&str; 3] = ["metadata", "annotations", "volume.beta.kubernetes.io/storage-class"];
 
-/// Access modes in short, in this order. Models GetAccessModesAsString.
+/// Abbreviates access modes, in a fixed order. Models GetAccessModesAsString.
 pub fn short_modes(modes: &Value) -> String {
     const ALL: [(&str, &str); 4] = [
         ("ReadWriteOnce", "RWO"),
@@ -64,7 +64,7 @@ pub fn short_modes(modes: &Value) -> String {
     short.collect::<Vec<_>>().join(",")
 }
 
-/// The StorageClass of a claim or volume; empty if it has none.
+/// Returns the StorageClass of a claim or volume; empty if it has none.
 pub fn class_of(value: &Value) -> &str {
     match value.at_path(&OLD_CLASS) {
         Value::Null => value.at_path(&["spec", "storageClassName"]).text(),
@@ -72,14 +72,13 @@ pub fn class_of(value: &Value) -> &str {
     }
 }
 
-/// Whether a claim says anything of its class, be it that it wants none.
-/// Models PersistentVolumeClaimHasClass.
+/// Returns whether a claim specifies a class, even an empty one. Models
+/// PersistentVolumeClaimHasClass.
 pub fn has_class(claim: &Value) -> bool {
     !claim.at_path(&["spec", "storageClassName"]).is_null() || !claim.at_path(&OLD_CLASS).is_null()
 }
 
-/// The default class: the newest that says of itself that it is, by one of `annotations`.
-/// Models GetDefaultClass.
+/// Returns the newest class that one of `annotations` marks as the default. Models GetDefaultClass.
 pub fn default_class<'a>(
     classes: impl Iterator<Item = &'a Object>,
     annotations: &[&str],
@@ -91,8 +90,8 @@ pub fn default_class<'a>(
     first.map(|class| class.meta().name.clone())
 }
 
-/// The claim behind a volume of the pod `pod`: the one it names, or the one that is made for it.
-/// Models component-helpers/storage/ephemeral VolumeClaimName.
+/// Returns the claim name for a volume of `pod`: its `claimName`, or the generated name of an
+/// ephemeral volume. Models component-helpers/storage/ephemeral VolumeClaimName.
 pub fn claim_of(pod: &str, volume: &Value) -> Option<Str> {
     match volume.at_path(&["persistentVolumeClaim", "claimName"]) {
         Value::Str(name) => Some(name.clone()),
@@ -101,8 +100,8 @@ pub fn claim_of(pod: &str, volume: &Value) -> Option<Str> {
     }
 }
 
-/// Why a claim that is there may not be the one made for `pod`; `None` if it is that.
-/// Models component-helpers/storage/ephemeral VolumeIsForPod.
+/// Returns an error message unless `pod` is the controller of the ephemeral `claim`. Models
+/// component-helpers/storage/ephemeral VolumeIsForPod.
 pub fn not_made_for(pod: &Object, claim: &Object) -> Option<String> {
     let is_owner = claim.meta().controller().is_some_and(|owner| owner.uid == pod.uid());
     (!is_owner).then(|| {
@@ -111,12 +110,12 @@ pub fn not_made_for(pod: &Object, claim: &Object) -> Option<String> {
     })
 }
 
-/// Whether a claim is bound only when a pod needs it, by its class.
+/// Returns whether the class has the binding mode `WaitForFirstConsumer`.
 pub fn waits_for_consumer(class: Option<&Value>) -> bool {
     class.is_some_and(|class| class.at("volumeBindingMode").text() == "WaitForFirstConsumer")
 }
 
-/// Whether a volume is set aside for a claim.
+/// Returns whether the volume's `claimRef` refers to `claim`.
 pub fn is_for(volume: &Value, claim: &Object) -> bool {
     let to = volume.at_path(&["spec", "claimRef"]);
     let uid = to.at("uid").text();
@@ -125,10 +124,10 @@ pub fn is_for(volume: &Value, claim: &Object) -> bool {
         && (uid.is_empty() || uid == claim.uid().to_string())
 }
 
-/// The volume as it is set aside for a claim. Models GetBindVolumeToClaim.
+/// Returns the volume with its `claimRef` set to `claim`. Models GetBindVolumeToClaim.
 pub fn set_aside(claim: &Object, volume: &Value) -> Value {
     let mut volume = volume.clone();
-    // Who was named by a person before is not marked as bound by the controller.
+    // A volume that a user pre-bound is not marked as bound by the controller.
     if volume.at_path(&["spec", "claimRef"]).is_null() {
         *volume.entry_path(&["metadata", "annotations", BOUND_BY_CONTROLLER]) = "yes".into();
     }
@@ -146,15 +145,15 @@ pub fn set_aside(claim: &Object, volume: &Value) -> Value {
     volume
 }
 
-/// Whether a volume can be used on a node of this name with these labels.
+/// Returns whether the volume's node affinity matches a node with this name and these labels.
 pub fn is_usable_on(volume: &Value, name: &str, labels: &StrMap) -> bool {
     let terms = volume.at_path(&["spec", "nodeAffinity", "required", "nodeSelectorTerms"]);
     let holds = |term: &Value| NodeSelectorTerm::load(term).is_met(name, labels);
     terms.is_null() || terms.items().iter().any(holds)
 }
 
-/// Whether a class lets volumes be made for nodes with these labels.
-/// Models MatchTopologySelectorTerms.
+/// Returns whether the class's `allowedTopologies` match a node with these labels. Models
+/// MatchTopologySelectorTerms.
 pub fn is_made_for(class: &Value, labels: &StrMap) -> bool {
     let holds = |rule: &Value| {
         let label = labels.get(rule.at("key").text()).map(Str::as_str);
@@ -165,7 +164,8 @@ pub fn is_made_for(class: &Value, labels: &StrMap) -> bool {
     terms.is_empty() || terms.iter().any(is_met)
 }
 
-/// Why a volume does not do for a claim, if it does not. Models checkVolumeSatisfyClaim.
+/// Returns the reason why a volume does not satisfy a claim, or `None` if it does. Models
+/// checkVolumeSatisfyClaim.
 pub fn mismatch(volume: &Value, claim: &Value) -> Option<&'static str> {
     if storage(volume, "capacity") < storage(claim, "requests") {
         return Some("requested PV is too small");
@@ -182,17 +182,20 @@ pub fn mismatch(volume: &Value, claim: &Value) -> Option<&'static str> {
     (!has_modes(volume, claim)).then_some("incompatible accessMode")
 }
 
-/// Whether a volume can be accessed in every way that a claim wants. Models CheckAccessModes.
+/// Returns whether the volume supports every access mode of the claim. Models CheckAccessModes.
 fn has_modes(volume: &Value, claim: &Value) -> bool {
     let modes = |value: &'_ Value| value.at_path(&["spec", "accessModes"]).items().to_vec();
     let there = modes(volume);
     modes(claim).iter().all(|mode| there.contains(mode))
 }
 
-/// The volume that does best for a claim. The controller takes one of those with the fewest access
-/// modes: one that is set aside for the claim, else the smallest; where `is_late`, only the former.
-/// For a `node` the scheduler takes one of the claim's class: one that is set aside for the claim
-/// or none if there is one, else the smallest. Models findByClaim and FindMatchingVolume.
+/// Finds the best volume for a claim. Models findByClaim and FindMatchingVolume.
+///
+/// Without a `node` (the controller), it prefers the fewest access modes, then a volume pre-bound
+/// to the claim, then the smallest. With `delay_binding`, only pre-bound volumes qualify.
+///
+/// With a `node` (the scheduler), only volumes of the claim's class qualify. If one is pre-bound,
+/// the result is that volume, or `None` if the node cannot use it. Otherwise the smallest wins.
 pub fn best_for(
     claim: &Object,
     volumes: impl Iterator<Item = Object>,
@@ -233,17 +236,17 @@ pub fn best_for(
     best.map(|(_, object)| object)
 }
 
-/// The class of attributes that a volume has, or a claim wants.
+/// Returns the VolumeAttributesClass name of a volume or claim.
 fn attributes(value: &Value) -> &str {
     value.at_path(&["spec", "volumeAttributesClassName"]).text()
 }
 
-/// How much a claim wants.
+/// Returns the claim's storage request.
 pub fn request(claim: &Object) -> Quantity {
     storage(&claim.to_value(), "requests")
 }
 
-/// How much a volume has (`capacity`), or a claim wants (`requests`).
+/// Returns the storage of a volume (`capacity`) or a claim (`requests`).
 fn storage(value: &Value, which: &str) -> Quantity {
     let amounts = match which {
         "capacity" => value.at_path(&["spec", "capacity"]),
@@ -252,7 +255,7 @@ fn storage(value: &Value, which: &str) -> Quantity {
     Quantity::parse(amounts.at("storage").text()).unwrap_or_default()
 }
 
-/// Whether a volume is a file system or a device, or which a claim wants.
+/// Returns the `volumeMode` of a volume or claim, defaulting to `Filesystem`.
 pub fn mode(value: &Value) -> &str {
     match value.at_path(&["spec", "volumeMode"]).text() {
         "" => "Filesystem",
@@ -306,7 +309,7 @@ mod tests {
         );
         check("any", r#""accessModes":["ReadWriteOnce"]"#, true, "");
         check("mine", r#""accessModes":["ReadWriteOnce"]"#, true, "kept");
-        // What is set aside does not do if it cannot be accessed as the claim wants.
+        // A pre-bound volume is skipped if it lacks the claim's access modes.
         check("mine", r#""accessModes":["ReadWriteMany"]"#, false, "many");
     }
 
