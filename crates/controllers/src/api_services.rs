@@ -1,7 +1,7 @@
-//! Says of APIs that other servers answer for whether these can be reached.
+//! The APIService availability controller: sets the `Available` condition of aggregated APIs.
 //!
-//! Models kube-aggregator's available_controller.go, which runs in the apiserver; here it is a
-//! controller like others, and believes the endpoints.
+//! Models kube-aggregator's available_controller.go, which runs in the apiserver. Here it is an
+//! ordinary controller, and it trusts the EndpointSlices without probing the server.
 
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
@@ -13,10 +13,10 @@ use orrery_client::Delta;
 use orrery_sim::{Duration, Rng};
 
 const SERVICES: Resource = Resource::APISERVICES;
-/// How often each is looked at while its Service has nobody behind it.
+/// Requeue interval for an unavailable APIService.
 const PERIOD: Duration = Duration::from_secs(5);
 
-/// The controller. It remembers nothing.
+/// The APIService availability controller (stateless).
 #[derive(Clone, Debug)]
 pub struct ApiServices;
 
@@ -87,7 +87,7 @@ impl Controller for ApiServices {
     }
 }
 
-/// Whether somebody answers behind a Service: the status of the condition, its reason and message.
+/// Returns the status, reason and message of the `Available` condition for a backing Service.
 fn judge(caches: &Caches, service: &Value) -> (&'static str, &'static str, String) {
     if service.is_null() {
         return ("True", "Local", "Local APIServices are always available".to_owned());

@@ -1,7 +1,8 @@
-//! Disks are attached to the nodes whose pods need them, and taken off once none does.
+//! The attach/detach controller: attaches volumes to the nodes whose pods need them, and detaches
+//! them once no pod does.
 //!
-//! Models pkg/controller/volume/attachdetach. Departure: a node's status does not list what is
-//! attached to it; VolumeAttachments do.
+//! Models pkg/controller/volume/attachdetach. Unlike upstream, attached volumes are recorded only
+//! in VolumeAttachments, not in the node's status.
 
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::persistentvolume::uses;
@@ -16,29 +17,30 @@ use orrery_sim::{Duration, Map, Rng, Set, Time, VecMap};
 const ATTACHMENTS: Resource = Resource::VOLUMEATTACHMENTS;
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
-/// How long a node that is lost may still write to a disk. Models maxWaitForUnmountDuration.
+/// Time to wait for a node to unmount a volume before force-detaching it. Models
+/// maxWaitForUnmountDuration.
 const LOST: Duration = Duration::from_secs(360);
-/// How long a driver may take to attach a disk before a person is told.
+/// Time a driver may take to attach a volume before `FailedAttachVolume` is emitted.
 const SLOW: Duration = Duration::from_secs(120);
-/// The taint by which a person says that a node is off for good.
+/// The taint with which an administrator marks a node as shut down.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 
-/// The controller.
+/// The attach/detach controller.
 #[derive(Clone, Debug)]
 pub struct AttachDetach {
-    /// Attachments that are under way.
+    /// VolumeAttachments whose attach operation is in progress.
     begun: Set<Key>,
-    /// Since when nobody needs an attachment.
+    /// The time at which each VolumeAttachment was first found to be unneeded.
     idle: Map<Key, Time>,
-    /// Pods that have been told that others have their disk, by volume.
+    /// Per volume, the UID of the pod for which a Multi-Attach error was last reported.
     refused: Map<Key, Str>,
 }
 
-/// A request is under way.
+/// A VolumeAttachment create or delete is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Asked;
 
-/// A disk as a node has it, or is to have it.
+/// The fields of a VolumeAttachment that the controller reads.
 struct Attachment {
     key: Key,
     node: Str,
@@ -60,13 +62,13 @@ impl Attachment {
     }
 }
 
-/// The volume that an attachment is of.
+/// Returns the key of the PersistentVolume that a VolumeAttachment refers to.
 fn volume_of(attachment: &Object) -> Key {
     let value = attachment.to_value();
     Key::new("", value.at_path(&["spec", "source", "persistentVolumeName"]).text())
 }
 
-/// The volume that a claim has got.
+/// Returns the key of the PersistentVolume that a claim is bound to.
 fn bound(claim: &Object) -> Option<Key> {
     let value = claim.to_value();
     let volume = value.at_path(&["spec", "volumeName"]).text();
@@ -158,7 +160,7 @@ impl Controller for AttachDetach {
     }
 }
 
-/// The pods that need a volume, by their nodes.
+/// Returns the scheduled, non-terminal pods that use a volume, grouped by node.
 fn users(caches: &Caches, volume: &Value) -> VecMap<Str, Vec<Object>> {
     let claim = volume.at_path(&["spec", "claimRef"]);
     let (namespace, name) = (claim.at("namespace").text(), claim.at("name").text());
@@ -176,8 +178,9 @@ fn users(caches: &Caches, volume: &Value) -> VecMap<Str, Vec<Object>> {
 }
 
 impl AttachDetach {
-    /// Takes a disk off a node that needs it no longer: an error is the attachment that has to go.
-    /// Otherwise, after how long a node that still holds it is given up.
+    /// Looks for an attachment that is no longer needed and returns its key as `Err`, for the
+    /// caller to delete. `Ok` holds the time until a force detach if a node still has the volume
+    /// mounted.
     fn detach(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -194,7 +197,7 @@ impl AttachDetach {
             let since = *self.idle.entry_or(attachment.key.clone(), || ctx.now);
             let node = ctx.caches.of(Resource::NODES).get(&Key::new("", &attachment.node));
             if node.is_some_and(|node| holds(node, csi)) && ctx.now < since + LOST {
-                // The node says when it has let go; one that is lost never does.
+                // A node reports an unmount in its status, but an unreachable node never does.
                 held = Some((since + LOST).since(ctx.now));
                 continue;
             }
@@ -205,7 +208,7 @@ impl AttachDetach {
         Ok(held)
     }
 
-    /// Tells the pods that have waited for it that a disk is attached.
+    /// Emits `SuccessfulAttachVolume` for the pods whose attach operation has completed.
     fn tell_attached(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -226,7 +229,7 @@ impl AttachDetach {
         }
     }
 
-    /// Attaches a disk to a node that needs it, unless another has it for itself.
+    /// Attaches a volume to a node that needs it, unless it is exclusively attached to another.
     fn attach(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -274,7 +277,8 @@ impl AttachDetach {
         again.map_or(Next::Done, Next::Requeue)
     }
 
-    /// A driver takes long: after how long to look again.
+    /// Handles an attach that may be taking too long: emits `FailedAttachVolume` once it has timed
+    /// out. Returns the requeue delay.
     fn complain(
         &self,
         ctx: &mut Ctx<'_, Key>,
@@ -298,7 +302,7 @@ impl AttachDetach {
         SLOW
     }
 
-    /// Another node has the disk for itself: its pods are told, once.
+    /// Emits a Multi-Attach error, once, for pods whose volume is exclusively attached elsewhere.
     fn refuse(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -328,7 +332,7 @@ impl AttachDetach {
     }
 }
 
-/// Whether a node may still write to a disk.
+/// Returns whether a node reports the volume as in use and is not tainted out of service.
 fn holds(node: &Object, csi: &Value) -> bool {
     let is_off = node
         .get::<Node>()

@@ -1,5 +1,5 @@
-//! Bootstrap tokens: what machines are told that want to join is signed with each, and those whose
-//! time is over go.
+//! The bootstrap signer and token cleaner: sign the `cluster-info` ConfigMap with each bootstrap
+//! token, and delete expired tokens.
 //!
 //! Models pkg/controller/bootstrap/{bootstrapsigner,tokencleaner}.go and
 //! cluster-bootstrap/token/jws.
@@ -17,36 +17,36 @@ use orrery_sim::{Rng, Time};
 
 const MAPS: Resource = Resource::CONFIGMAPS;
 const SECRETS: Resource = Resource::SECRETS;
-/// What machines are told: the config map, and the key of its text.
+/// Namespace, name and data key of the kubeconfig that joining nodes read.
 const INFO: (&str, &str, &str) = ("kube-public", "cluster-info", "kubeconfig");
-/// What comes before the identity of a token where the text is signed with it.
+/// Prefix of a signature's data key; the token ID follows.
 const SIGNATURE: &str = "jws-kubeconfig-";
-/// How long a block of SHA-256 is.
+/// SHA-256 block size, in bytes.
 const BLOCK: usize = 64;
 
-/// Signs what machines are told. It remembers nothing.
+/// The bootstrap signer (stateless).
 #[derive(Clone, Debug)]
 pub struct Signer;
 
-/// Deletes tokens whose time is over. It remembers nothing.
+/// The token cleaner (stateless).
 #[derive(Clone, Debug)]
 pub struct Cleaner;
 
-/// An object is being written or deleted.
+/// A ConfigMap update or Secret deletion is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing;
 
-/// Whether a Secret is that of a token, by its name.
+/// Returns whether a Secret's namespace and name are those of a bootstrap token.
 fn is_token(secret: &Object) -> bool {
     secret.namespace() == "kube-system" && secret.name().starts_with(&bootstrap::name_of(""))
 }
 
-/// When the token of a Secret ends, if it is one and ever does.
+/// Returns the expiration of a bootstrap token; `None` for other Secrets and non-expiring tokens.
 fn ends(secret: &Object) -> Option<Time> {
     is_token(secret).then(|| Terms::kept(&secret.to_value()).expires).flatten()
 }
 
-/// HMAC with SHA-256 (RFC 2104), for keys that are no longer than a block.
+/// Computes HMAC-SHA-256 (RFC 2104). The key must not be longer than one block.
 fn hmac(key: &[u8], text: &[u8]) -> Vec<u8> {
     let padded = |with: u8| {
         let mut block = [with; BLOCK];
@@ -57,7 +57,7 @@ fn hmac(key: &[u8], text: &[u8]) -> Vec<u8> {
     Sha256::new().chain_update(padded(0x5c)).chain_update(inner).finalize().to_vec()
 }
 
-/// The signature of a text without that text, as a JSON Web Signature has it.
+/// Returns a JSON Web Signature of `text` with a detached payload.
 fn signature(text: &str, token: &Token) -> String {
     let head = format!("{{\"alg\":\"HS256\",\"kid\":\"{}\"}}", token.id);
     let head = base64::encode_url(head.as_bytes());
@@ -185,7 +185,7 @@ mod tests {
 
     #[test]
     fn texts_are_signed_as_others_do_it() {
-        // RFC 4231, the second test.
+        // Test case 2 of RFC 4231.
         let digits: String = hmac(b"Jefe", b"what do ya want for nothing?")
             .iter()
             .map(|byte| format!("{byte:02x}"))

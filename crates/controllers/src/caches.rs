@@ -1,5 +1,5 @@
-//! The caches that all controllers of one process share: one informer for each resource that some
-//! controller watches. Models client-go/informers SharedInformerFactory.
+//! Shared informer caches: one informer per watched resource, used by all controllers of a process.
+//! Models client-go/informers SharedInformerFactory.
 
 mod custom;
 
@@ -13,11 +13,11 @@ use orrery_api::{Collection, Key, Kind, Object, Resource, Typed, Uid};
 use orrery_client::{Client, Delta, Identity, Inbound, IndexBy, Informer, Progress};
 use orrery_sim::{Address, Rng};
 
-/// The shared caches. Reading them is all that controllers can do with them.
+/// The shared informer caches. Controllers have read-only access.
 #[derive(Clone, Debug)]
 pub struct Caches {
     client: Client<Resource>,
-    /// By resource, in order.
+    /// The informers, sorted by resource.
     shared: Vec<Shared>,
     rng: Rng,
 }
@@ -29,18 +29,18 @@ struct Shared {
     watchers: Arc<[Name]>,
 }
 
-/// What came of a message.
+/// The result of applying a list response or watch events to a cache.
 pub(super) struct Heard {
-    /// The changes, in order.
+    /// The changes, in the order they were applied.
     pub(super) deltas: Vec<Delta>,
-    /// Who has to be told of them.
+    /// The controllers to notify.
     pub(super) watchers: Arc<[Name]>,
-    /// Whether the cache holds everything now and did not before.
+    /// True if the cache has just synced or a custom resource's cache was removed.
     pub(super) synced: bool,
 }
 
 impl Caches {
-    /// Empty caches, one for each resource that some controller watches.
+    /// Creates an empty cache for each watched resource.
     pub(super) fn new(
         server: Address,
         space: u8,
@@ -57,34 +57,34 @@ impl Caches {
         Self { client, shared: watches.iter().map(share).collect(), rng }
     }
 
-    /// The objects of `resource`, which some controller must watch.
+    /// Returns the informer for `resource`. Panics if no controller watches it.
     pub fn of(&self, resource: Resource) -> &Informer {
-        self.find(resource).expect("controllers read what they watch")
+        self.find(resource).expect("the resource is watched")
     }
 
-    /// The objects of `resource`, if it is watched.
+    /// Returns the informer for `resource`, if it is watched.
     pub fn find(&self, resource: Resource) -> Option<&Informer> {
         let at = self.shared.binary_search_by_key(&resource, |shared| shared.resource).ok()?;
         Some(&self.shared[at].informer)
     }
 
-    /// All caches.
+    /// Returns all informers.
     pub fn all(&self) -> impl Iterator<Item = &Informer> {
         self.shared.iter().map(|shared| &shared.informer)
     }
 
-    /// The objects of kind `K`.
+    /// Returns the cached objects of kind `K`.
     pub fn objects<K: Kind>(&self) -> &Collection {
         self.of(K::RESOURCE).objects()
     }
 
-    /// The object of kind `K` at `key`.
+    /// Returns the cached object of kind `K` at `key`.
     pub fn get<K: Kind>(&self, key: &Key) -> Option<Typed<K>> {
         self.of(K::RESOURCE).get(key)?.typed()
     }
 
-    /// The object of `resource` that `owner` refers to from `namespace`, if it is still that one.
-    /// Models resolveControllerRef of the controllers.
+    /// Resolves an owner reference to an object of `resource` in `namespace`, if its kind and UID
+    /// match. Models resolveControllerRef of the controllers.
     pub fn owner(
         &self,
         resource: Resource,
@@ -98,32 +98,32 @@ impl Caches {
         self.of(resource).get(&key).filter(|object| object.uid() == owner.uid)
     }
 
-    /// The objects of `resource` that the owner `uid` manages, in the order of their keys.
+    /// Returns the objects of `resource` whose controller is `uid`, sorted by key.
     pub fn controlled_by(&self, resource: Resource, uid: Uid) -> impl Iterator<Item = &Object> {
         let managed =
             move |object: &&Object| object.meta().controller().is_some_and(|o| o.uid == uid);
         self.of(resource).owned_by(uid).filter(managed)
     }
 
-    /// Every object of which `uid` is an owner.
+    /// Returns every object with an owner reference to `uid`.
     pub fn owned_by(&self, uid: Uid) -> impl Iterator<Item = &Object> {
         self.all().flat_map(move |informer| informer.owned_by(uid))
     }
 
-    /// Whether the caches of all these resources have held everything once.
+    /// Returns whether the informers for all `resources` have completed their initial list.
     pub fn are_synced(&self, resources: &[Resource]) -> bool {
         resources.iter().all(|resource| self.of(*resource).is_synced())
             && (!resources.contains(&custom::DEFINITIONS) || self.custom().all(Informer::is_synced))
     }
 
-    /// Starts all of them.
+    /// Starts all informers.
     pub(super) fn start(&mut self, out: &mut Out) {
         for shared in &mut self.shared {
             shared.informer.start(&mut self.client, out, shared.resource);
         }
     }
 
-    /// Starts one of them, after a pause.
+    /// Restarts one informer after its backoff.
     pub(super) fn start_one(&mut self, resource: Resource, out: &mut Out) {
         let Ok(at) = self.shared.binary_search_by_key(&resource, |shared| shared.resource) else {
             return;
@@ -131,7 +131,7 @@ impl Caches {
         self.shared[at].informer.start(&mut self.client, out, resource);
     }
 
-    /// A message for one of them came.
+    /// Routes a message from the apiserver to its informer.
     pub(super) fn receive(&mut self, message: ToClient, life: u32, out: &mut Out) -> Option<Heard> {
         let inbound = self.client.receive(message)?;
         let (Inbound::Response(resource, _)
@@ -165,7 +165,7 @@ impl Caches {
         Some(Heard { deltas, watchers, synced: synced || follows })
     }
 
-    /// The connection broke: those that were open try again after a pause.
+    /// Handles a lost connection: informers with an open request retry after a backoff.
     pub(super) fn disconnected(&mut self, life: u32, out: &mut Out) {
         for resource in self.client.disconnected(out.now()) {
             let at = self.shared.binary_search_by_key(&resource, |shared| shared.resource);
@@ -177,21 +177,21 @@ impl Caches {
         }
     }
 
-    /// The process ends: every watch is given up. What is left is the client, which goes on
-    /// numbering where it was, so that late answers find nobody.
+    /// Cancels all watches on process exit. Returns the client, so that the next process continues
+    /// its request IDs and ignores late responses.
     pub(super) fn end(&mut self, out: &mut Out) -> Client<Resource> {
         self.client.abandon(out, |_| true);
         self.client.clone()
     }
 
-    /// Takes over the client of the process before.
+    /// Takes over the previous process's client.
     pub(super) fn adopt(&mut self, client: Client<Resource>) {
         self.client = client;
     }
 }
 
-/// By what the objects of `resource` are found. Everything is found by its owners, for the garbage
-/// collector; pods and ReplicaSets may be adopted; pods are asked for by node.
+/// Returns the indexes for `resource`. Every resource is indexed by owner for the garbage
+/// collector, orphaned pods and ReplicaSets for adoption, and pods by node.
 fn indexes(resource: Resource) -> &'static [IndexBy] {
     match resource {
         Resource::PODS => &[IndexBy::Owner, IndexBy::Orphan, IndexBy::Node],

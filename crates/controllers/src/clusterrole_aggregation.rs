@@ -1,4 +1,5 @@
-//! ClusterRoles that are made of others: they have the rules of all that their selectors name.
+//! The ClusterRole aggregation controller: gives a role with an `aggregationRule` the rules of all
+//! roles that it selects.
 //!
 //! Models pkg/controller/clusterroleaggregation.
 
@@ -14,11 +15,11 @@ use orrery_sim::Rng;
 
 const ROLES: Resource = Resource::CLUSTERROLES;
 
-/// The controller. It remembers nothing.
+/// The ClusterRole aggregation controller (stateless).
 #[derive(Clone, Debug)]
 pub struct RoleAggregation;
 
-/// The rules are being written.
+/// The ClusterRole update is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing;
 
@@ -71,7 +72,7 @@ impl Controller for RoleAggregation {
     }
 }
 
-/// The rules of all roles that `role` selects, each once.
+/// Returns the deduplicated rules of all roles that `role` selects.
 fn rules(caches: &Caches, role: &Object) -> Vec<Value> {
     let mut rules = Vec::new();
     for selector in role.part("aggregationRule").at("clusterRoleSelectors").items() {

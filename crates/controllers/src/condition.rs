@@ -1,16 +1,16 @@
-//! Lists of conditions, one of each type.
+//! Status conditions: helpers for lists that hold at most one condition per type.
 
 use orrery_api::List;
 use orrery_api::types::Condition;
 
-/// The condition of a type.
+/// Returns the condition of type `kind`.
 pub(super) fn find<'a>(conditions: &'a [Condition], kind: &str) -> Option<&'a Condition> {
     conditions.iter().find(|condition| condition.kind == kind)
 }
 
-/// The conditions with `condition` in place of another of its type. Nothing changes when status
-/// and reason are as before; the time of the last transition stays when the status does.
-/// Models SetDeploymentCondition of pkg/controller/deployment/util, and its like.
+/// Returns the list with `condition` replacing any condition of the same type. The list is
+/// unchanged if status and reason are the same; `lastTransitionTime` is kept if the status is.
+/// Models SetDeploymentCondition of pkg/controller/deployment/util and similar functions.
 pub(super) fn set(conditions: &List<Condition>, mut condition: Condition) -> List<Condition> {
     if let Some(before) = find(conditions, &condition.kind) {
         if before.status == condition.status && before.reason == condition.reason {
@@ -25,7 +25,7 @@ pub(super) fn set(conditions: &List<Condition>, mut condition: Condition) -> Lis
     others.into_iter().chain([condition]).collect()
 }
 
-/// The conditions without the one of a type.
+/// Returns the list without the condition of type `kind`.
 pub(super) fn without(conditions: &List<Condition>, kind: &str) -> List<Condition> {
     conditions.iter().filter(|condition| condition.kind != kind).cloned().collect()
 }

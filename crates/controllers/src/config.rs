@@ -1,56 +1,55 @@
-//! What kube-controller-manager is started with, and what its work costs.
+//! kube-controller-manager flags and simulated processing costs.
 
 use orrery_api::Str;
 use orrery_client::Election;
 use orrery_sim::Duration;
 
-/// The flags of kube-controller-manager that matter here, with upstream's defaults.
+/// The simulated kube-controller-manager flags, with upstream's defaults.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Config {
-    /// The certificate that namespaces are given to check the apiserver by (`--root-ca-file`).
+    /// The CA certificate published to namespaces for verifying the apiserver (`--root-ca-file`).
     pub root_ca: Str,
-    /// Whether nodes are given a range of pod addresses (`--allocate-node-cidrs`), and from which
-    /// `/16`, such as `10.244` (`--cluster-cidr`).
+    /// The first two octets of the cluster's `/16`, such as `10.244` (`--cluster-cidr`). `None`
+    /// disables pod CIDR allocation (`--allocate-node-cidrs`).
     pub node_cidrs: Option<Str>,
-    /// How often nodes are looked at (`--node-monitor-period`).
+    /// Interval between node health checks (`--node-monitor-period`).
     pub node_monitor_period: Duration,
-    /// How long a node may be silent (`--node-monitor-grace-period`).
+    /// Time a node may go without a heartbeat (`--node-monitor-grace-period`).
     pub node_monitor_grace_period: Duration,
-    /// How long a new node may be silent (`--node-startup-grace-period`).
+    /// Time a new node may go without a heartbeat (`--node-startup-grace-period`).
     pub node_startup_grace_period: Duration,
-    /// Time from one node tainted NoExecute to the next in a healthy zone: one over
-    /// `--node-eviction-rate` (0.1 a second).
+    /// Interval between tainting nodes NoExecute in a healthy zone: the inverse of
+    /// `--node-eviction-rate` (0.1 per second).
     pub eviction_interval: Duration,
-    /// The same in a large zone of which many nodes are unhealthy: one over
-    /// `--secondary-node-eviction-rate` (0.01 a second).
+    /// The eviction interval in a large, partially disrupted zone: the inverse of
+    /// `--secondary-node-eviction-rate` (0.01 per second).
     pub secondary_eviction_interval: Duration,
-    /// Up to this many nodes a zone is small (`--large-cluster-size-threshold`).
+    /// Node count above which a zone is large (`--large-cluster-size-threshold`).
     pub large_zone: usize,
-    /// From this many hundredths of unhealthy nodes on a zone is disrupted
-    /// (`--unhealthy-zone-threshold`).
+    /// Percentage of unhealthy nodes at which a zone is disrupted (`--unhealthy-zone-threshold`).
     pub unhealthy_zone_percent: usize,
-    /// How many finished pods are kept (`--terminated-pod-gc-threshold`).
+    /// Maximum number of terminated pods to keep (`--terminated-pod-gc-threshold`).
     pub finished_pods_max: usize,
-    /// The controllers that do not run (`--controllers`).
+    /// Disabled controllers (`--controllers`).
     pub disabled: Vec<super::Name>,
-    /// How leadership is claimed.
+    /// Leader election settings.
     pub election: Election,
-    /// What work costs.
+    /// Simulated processing costs.
     pub costs: Costs,
 }
 
-/// What work costs in simulated time.
+/// Processing costs, in simulated time.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Costs {
-    /// From the moment a worker takes a key, or hears the answers it waited for, to the moment
-    /// its requests leave: lookups, copies and encoding. Half a millisecond is about what the
-    /// histogram `workqueue_work_duration_seconds` shows for syncs that send nothing.
+    /// Delay between a worker taking a key (or receiving its responses) and sending its requests;
+    /// covers lookups, copies and encoding. The default of 0.5 ms is about what the histogram
+    /// `workqueue_work_duration_seconds` shows for syncs that send nothing.
     pub reconcile: Duration,
-    /// From the end of the process to its next start: the kubelet looks at its containers once a
-    /// second, and restarts one that ended for the first time without delay.
+    /// Delay between process exit and restart. The kubelet checks its containers once a second and
+    /// restarts one without backoff after its first exit.
     pub restart: Duration,
-    /// By how much every limit of requests is multiplied. Upstream's `--kube-api-qps` and
-    /// `--kube-api-burst` are 20 and 30; controllers that need more ask for multiples of them.
+    /// Multiplier for the controllers' client rate limits. Upstream's `--kube-api-qps` and
+    /// `--kube-api-burst` are 20 and 30; controllers that need more use multiples of those.
     pub rate_factor: u32,
 }
 

@@ -1,9 +1,9 @@
-//! What a controller is: the contract that every file of this crate is written against.
+//! The [`Controller`] trait, which every controller in this crate implements.
 //!
-//! A controller keeps a memory (itself), maps changes of the shared caches to keys, and
-//! reconciles one key at a time. Reconciling is pure: it reads caches and memory, and says which
-//! requests to send next and where to go on when their answers have come. It never waits, never
-//! reads a clock and never sends anything itself.
+//! A controller holds its own state, maps informer changes to work queue keys, and reconciles one
+//! key at a time. Reconciling does no I/O: it reads the caches and that state, and returns the
+//! requests to send plus the point at which to resume with their responses. It never blocks, reads
+//! a clock or sends anything itself.
 
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -17,31 +17,31 @@ use orrery_api::{Object, Resource, Status, Str};
 use orrery_client::{DELAYS, Delta, Told, WorkQueue};
 use orrery_sim::{Duration, RecordId, Rng, Time};
 
-/// One of the control loops of kube-controller-manager. The value is the loop's memory; anything
-/// in it that grows with the cluster is a [`orrery_sim::Map`].
+/// A control loop of kube-controller-manager. The value holds the controller's state; any state
+/// that grows with the cluster must be an [`orrery_sim::Map`].
 pub trait Controller: Clone + Debug {
-    /// What is worked on: each key by one worker at a time.
+    /// The work queue key. At most one worker processes a given key at a time.
     type Key: Ord + Clone + Debug;
-    /// Where to go on when the answers to requests have come: a plain enum or struct.
+    /// The point at which `reconcile` resumes once its responses arrive: a plain enum or struct.
     type Progress: Clone + Debug;
 
-    /// What never changes about it.
+    /// The controller's static settings.
     const PROFILE: Profile;
 
-    /// Empty-handed, as a process starts.
+    /// Creates the controller in its initial state, at process start.
     fn new(config: &Config, rng: Rng) -> Self;
 
-    /// The resources whose caches it reads.
+    /// Returns the resources whose caches the controller reads.
     fn watches() -> Vec<Resource>;
 
-    /// A cache that it watches has changed: puts the keys that have to be looked at in `queue`.
+    /// Handles a change in a watched cache by enqueuing the affected keys.
     fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Self::Key>);
 
-    /// The caches that it watches hold everything for the first time; work begins after this.
+    /// Runs once when all watched caches have synced, before any key is reconciled.
     fn on_synced(&mut self, _caches: &Caches, _queue: &mut Keys<'_, Self::Key>) {}
 
-    /// Works on `key`: for the first time when `resume` is `None`, else from where it left off
-    /// to wait for answers.
+    /// Reconciles `key`: from the start if `resume` is `None`, otherwise from the saved progress
+    /// with the responses to the last [`Next::Call`].
     fn reconcile(
         &mut self,
         ctx: &mut Ctx<'_, Self::Key>,
@@ -49,75 +49,73 @@ pub trait Controller: Clone + Debug {
         resume: Option<(Self::Progress, Replies)>,
     ) -> Next<Self::Progress>;
 
-    /// The object that a key is about.
+    /// Returns the object that a key refers to.
     fn subject(&self, key: &Self::Key) -> Subject;
 }
 
-/// What never changes about a controller.
+/// A controller's static settings.
 #[derive(Clone, Copy, Debug)]
 pub struct Profile {
-    /// Its name.
-    /// Models cmd/kube-controller-manager/names/controller_names.go.
+    /// The controller's name. Models cmd/kube-controller-manager/names/controller_names.go.
     pub name: &'static str,
-    /// Who its events are from.
+    /// The source component of the controller's events.
     pub source: &'static str,
-    /// How many keys are worked on at a time.
+    /// Number of keys processed concurrently.
     pub workers: usize,
-    /// Requests a second, and how many at once.
+    /// Client rate limit: QPS and burst.
     pub rate: (u32, u32),
-    /// How often in a row a key may fail before it is given up until it changes.
+    /// Maximum consecutive retries before a key is dropped until its next change.
     pub retries_max: u32,
-    /// How long a key waits after its first failure, which doubles with each, and at most.
+    /// Base and maximum delay of the per-key exponential backoff.
     pub delays: (Duration, Duration),
-    /// The resources of which the caches must show what was written for a key before the key is
-    /// worked on again.
+    /// Resources whose caches must reflect the writes made for a key before that key is reconciled
+    /// again.
     pub awaits: &'static [Resource],
 }
 
 impl Profile {
-    /// A controller with five workers, the usual rate and no end of retries.
+    /// Returns the default profile: five workers, the default rate limit and unlimited retries.
     pub const fn named(name: &'static str) -> Self {
         let (rate, retries_max, delays) = ((20, 30), u32::MAX, DELAYS);
         Self { name, source: name, workers: 5, rate, retries_max, delays, awaits: &[] }
     }
 }
 
-/// What a controller wants next.
+/// The result of one reconcile step.
 #[derive(Clone, Debug)]
 pub enum Next<P> {
-    /// Send these requests, at least one, and go on when all are answered.
+    /// Sends these requests (at least one) and resumes once all responses have arrived.
     Call(Vec<Call>, P),
-    /// Nothing: the key is done until something changes.
+    /// The key is done until the next change.
     Done,
-    /// The key is done and comes again after this long.
+    /// The key is done and is requeued after this delay.
     Requeue(Duration),
-    /// Something went wrong; the key comes again after the delay its failures have earned.
+    /// The reconcile failed; the key is requeued with backoff.
     Failed(Str),
 }
 
 impl<P> Next<P> {
-    /// The end of work that was refused.
+    /// Returns a failure with the message of an API error.
     pub fn refused(status: &Status) -> Self {
         Self::Failed(status.message.clone())
     }
 }
 
-/// The answers to the requests of one [`Next::Call`], in the order of the requests.
+/// The responses to one [`Next::Call`], in request order.
 #[derive(Clone, Debug, Default)]
 pub struct Replies(Vec<Arc<Response>>);
 
 impl Replies {
-    /// These answers.
     pub fn new(responses: Vec<Arc<Response>>) -> Self {
         Self(responses)
     }
 
-    /// What each request was answered.
+    /// Returns the result of each request.
     pub fn iter(&self) -> impl Iterator<Item = Result<&Answer, &Status>> {
         self.0.iter().map(|response| response.result.as_ref())
     }
 
-    /// The object that each request was answered with; `None` where there is none to show.
+    /// Returns the object in each response; `None` for a response without one.
     pub fn objects(&self) -> impl Iterator<Item = Result<Option<&Object>, &Status>> {
         self.iter().map(|result| {
             result
@@ -125,87 +123,87 @@ impl Replies {
         })
     }
 
-    /// What the only request was answered with.
+    /// Returns the object in the response to a single request.
     pub fn object(&self) -> Result<Option<&Object>, &Status> {
         self.objects().next().unwrap_or(Ok(None))
     }
 
-    /// The first refusal that `matters`.
+    /// Returns the first error for which `is_failure` holds.
     pub fn refusal(&self, matters: impl Fn(&Status) -> bool) -> Option<&Status> {
         self.iter().filter_map(Result::err).find(|status| matters(status))
     }
 }
 
-/// The queue of a controller, while changes are mapped to keys.
+/// A handle to a controller's work queue, passed to its informer event handlers.
 pub struct Keys<'a, K> {
-    /// The present.
+    /// The current simulated time.
     pub now: Time,
     queue: &'a mut WorkQueue<K>,
     reason: RecordId,
 }
 
 impl<'a, K: Ord + Clone> Keys<'a, K> {
-    /// The queue, into which keys are put because of `reason`.
+    /// Wraps `queue`. Keys are enqueued with `reason` as their cause.
     pub fn new(now: Time, queue: &'a mut WorkQueue<K>, reason: RecordId) -> Self {
         Self { now, queue, reason }
     }
 
-    /// Has `key` worked on.
+    /// Enqueues `key`.
     pub fn add(&mut self, key: K) {
         self.queue.add(key, self.reason);
     }
 
-    /// Has `key` worked on after a while.
+    /// Enqueues `key` after a delay.
     pub fn add_after(&mut self, key: K, after: Duration) {
         self.add_at(key, self.now + after);
     }
 
-    /// Has `key` worked on at `at`.
+    /// Enqueues `key` at time `at`.
     pub fn add_at(&mut self, key: K, at: Time) {
         self.queue.add_at(key, at, self.reason);
     }
 }
 
-/// What a controller sees while it reconciles, and what it has to say beside its requests.
+/// The context of one reconcile step: its inputs, and the logs, events and keys that it emits.
 pub struct Ctx<'a, K> {
-    /// The present.
+    /// The current simulated time.
     pub now: Time,
-    /// The shared caches.
+    /// The shared informer caches.
     pub caches: &'a Caches,
-    /// What the process was started with.
+    /// The process's flags.
     pub config: &'a Config,
-    /// What it said, in order.
+    /// Log lines and events, in the order emitted.
     pub(super) said: Vec<Said>,
-    /// Other keys to be worked on, and when.
+    /// Other keys to enqueue, each with its due time.
     pub(super) keys: Vec<(K, Time)>,
 }
 
-/// Something a controller said while it reconciled.
+/// A log line or event emitted during a reconcile step.
 #[derive(Clone, Debug)]
 pub(super) enum Said {
-    /// A line of its log: a decision.
+    /// A log line that records a decision.
     Line(Line),
-    /// An event, to be sent to the apiserver.
+    /// An event to send to the apiserver.
     Event(Told),
 }
 
 impl<'a, K> Ctx<'a, K> {
-    /// Nothing said yet.
+    /// Creates a context with no output.
     pub fn new(now: Time, caches: &'a Caches, config: &'a Config) -> Self {
         Self { now, caches, config, said: Vec::new(), keys: Vec::new() }
     }
 
-    /// Tells that something of interest happened to `object`.
+    /// Emits a Normal event for `object`.
     pub fn normal(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
         self.tell(object.reference(), (false, reason), message.into());
     }
 
-    /// Tells that something went wrong with `object`.
+    /// Emits a Warning event for `object`.
     pub fn warning(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
         self.tell(object.reference(), (true, reason), message.into());
     }
 
-    /// Tells an event about an object known by reference alone; `is_warning` and the reason.
+    /// Emits an event for an object reference.
     pub fn tell(
         &mut self,
         object: ObjectReference,
@@ -215,7 +213,7 @@ impl<'a, K> Ctx<'a, K> {
         self.said.push(Said::Event(Told { object, is_warning, reason, message }));
     }
 
-    /// Writes a line to the log: `message`, and numbers with their names.
+    /// Logs `message` with named numeric values.
     pub fn log(
         &mut self,
         about: impl Into<Subject>,
@@ -226,12 +224,12 @@ impl<'a, K> Ctx<'a, K> {
         self.said.push(Said::Line(line));
     }
 
-    /// Has another key worked on.
+    /// Enqueues another key.
     pub fn add(&mut self, key: K) {
         self.keys.push((key, self.now));
     }
 
-    /// Has another key worked on at `at`.
+    /// Enqueues another key at time `at`.
     pub fn add_at(&mut self, key: K, at: Time) {
         self.keys.push((key, at));
     }

@@ -1,7 +1,7 @@
-//! PodDisruptionBudgets: how many of their pods may be taken away just now.
+//! The disruption controller: computes how many evictions each PodDisruptionBudget allows.
 //!
-//! Models pkg/controller/disruption/disruption.go. Invariant: what is allowed never exceeds the
-//! healthy pods beyond those that have to be there.
+//! Models pkg/controller/disruption/disruption.go. Invariant: `disruptionsAllowed` never exceeds
+//! the number of healthy pods above `desiredHealthy`.
 
 use crate::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use crate::record::Subject;
@@ -13,29 +13,29 @@ use orrery_api::{Codec, Fields, IntOrString, Key, Object, Resource, Timestamp, V
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, Time};
 
-/// The controller; it remembers nothing.
+/// The disruption controller (stateless).
 #[derive(Clone, Debug)]
 pub struct Disruption;
 
-/// What is worked on.
+/// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Item {
-    /// A budget.
+    /// A PodDisruptionBudget.
     Budget(Key),
-    /// A pod that several budgets are about.
+    /// A pod that matches several budgets.
     Contested(Key),
-    /// A pod that was said to be disrupted and may have been spared.
+    /// A pod whose `DisruptionTarget` condition may be stale.
     Spared(Key),
 }
 
 const BUDGETS: Resource = Resource::PODDISRUPTIONBUDGETS;
-/// A pod that is still there this long after its eviction was allowed, or after it was said to be
-/// disrupted, stays. Models DeletionTimeout and stalePodDisruptionTimeout.
+/// Time after an approved eviction, or after `DisruptionTarget` was set, at which a pod that still
+/// exists is assumed to stay. Models DeletionTimeout and stalePodDisruptionTimeout.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 impl Controller for Disruption {
     type Key = Item;
-    /// A status is being written; then the budget comes again after this while.
+    /// A status write is in flight; holds the requeue delay to apply afterwards.
     type Progress = Option<Duration>;
 
     const PROFILE: Profile = Profile {
@@ -73,7 +73,7 @@ impl Controller for Disruption {
                     queue.add_at(Item::Spared(object.key()), at);
                 }
             }
-            // The sizes of workloads are read when it is about their pods.
+            // Workloads are watched only so that their scale can be read during a sync.
             _ => {}
         }
     }
@@ -122,16 +122,17 @@ impl Controller for Disruption {
     }
 }
 
-/// The budgets that are about a pod. Models getPdbForPod, which takes one of them at random, so
-/// that each has its turn.
+/// Returns the budgets that select a pod. Models getPdbForPod, which picks one at random, so that
+/// each is eventually synced.
 fn budgets_of(caches: &Caches, pod: &Object) -> Vec<Key> {
     let budgets = caches.of(BUDGETS).objects().in_namespace(pod.namespace());
     let about = |other: &&Object| budget::selector(&other.to_value()).matches(&pod.meta().labels);
     budgets.filter(about).map(Object::key).collect()
 }
 
-/// When it is certain that a pod will not be deleted though it was said to be disrupted. What a
-/// kubelet ends may take longer. Models nonTerminatingPodHasStaleDisruptionCondition.
+/// Returns when a pod's `DisruptionTarget` condition becomes stale. A condition set by the kubelet
+/// never does, as that termination may take longer. Models
+/// nonTerminatingPodHasStaleDisruptionCondition.
 fn spared_at(object: &Object) -> Option<Time> {
     let pod =
         object.get::<Pod>().filter(|pod| !object.meta().is_deleting() && !pod.is_terminal())?;
@@ -140,7 +141,7 @@ fn spared_at(object: &Object) -> Option<Time> {
     is_stale.then(|| target.last_transition_time.unwrap_or_default().time() + PATIENCE)
 }
 
-/// Says of a pod that it is not disrupted after all. Models syncStalePodDisruption.
+/// Sets a stale `DisruptionTarget` condition to False. Models syncStalePodDisruption.
 fn spare(pod: &Object, now: Time) -> Next<Option<Duration>> {
     match spared_at(pod) {
         Some(at) if at > now => Next::Requeue(at.since(now)),
@@ -164,8 +165,8 @@ fn sync(ctx: &mut Ctx<'_, Item>, budget: &Object) -> Next<Option<Duration>> {
     Next::Call(vec![call], again)
 }
 
-/// The pods that are about to go because their eviction was allowed: they count no more. And when
-/// the first of them should have gone. Models buildDisruptedPodMap.
+/// Returns the pods with an approved eviction that are not yet being deleted (they do not count as
+/// healthy), and the earliest deletion deadline among them. Models buildDisruptedPodMap.
 fn evicted(
     ctx: &mut Ctx<'_, Item>,
     budget: (&Object, &Value),
@@ -191,8 +192,7 @@ fn evicted(
     (evicted, first)
 }
 
-/// The status as it should be, and after which while to look again.
-/// Models trySync, updatePdbStatus and failSafe.
+/// Computes a budget's status and requeue delay. Models trySync, updatePdbStatus and failSafe.
 fn status(ctx: &mut Ctx<'_, Item>, budget: &Object, value: &Value) -> (Value, Option<Duration>) {
     let (selector, caches) = (budget::selector(value), ctx.caches);
     let pods = caches.of(Resource::PODS).objects().in_namespace(budget.namespace());
@@ -237,11 +237,11 @@ fn status(ctx: &mut Ctx<'_, Item>, budget: &Object, value: &Value) -> (Value, Op
         false => *status.entry("disruptedPods") = evicted.into(),
     }
     budget::note_allowed(&mut status, ctx.now);
-    // Just after the moment it has passed.
+    // The extra 5 ms puts the recheck just after the deadline.
     (status, first.map(|at| at.since(ctx.now) + Duration::from_millis(5)))
 }
 
-/// What is said of pods without a controller, whose full number nobody knows.
+/// Returns the warning for pods without a controller, whose expected count is unknown.
 fn unmanaged(selector: &Value) -> String {
     let selector = go_selector(selector);
     format!(
@@ -252,7 +252,7 @@ fn unmanaged(selector: &Value) -> String {
     )
 }
 
-/// A selector as Go writes a pointer to one. Models LabelSelector.String.
+/// Formats a selector as Go prints a `*LabelSelector`. Models LabelSelector.String.
 pub(super) fn go_selector(selector: &Value) -> String {
     if selector.is_null() {
         return "nil".into();
@@ -272,17 +272,17 @@ pub(super) fn go_selector(selector: &Value) -> String {
     )
 }
 
-/// How many pods there should be.
+/// The pod counts that a budget expects.
 #[derive(Default)]
 struct Wanted {
     expected: i64,
-    /// How many of them have to be healthy.
+    /// Minimum number of healthy pods.
     healthy: i64,
-    /// Whether some have no controller.
+    /// True if some pods have no controller.
     unmanaged: bool,
 }
 
-/// Models getExpectedPodCount.
+/// Computes the expected and desired healthy pod counts. Models getExpectedPodCount.
 fn wanted(caches: &Caches, spec: &Value, pods: &[&Object]) -> Result<Wanted, String> {
     let scaled = |value: &Value, of: i64| {
         let amount = IntOrString::load(value).scaled(of as i32, true);
@@ -303,8 +303,8 @@ fn wanted(caches: &Caches, spec: &Value, pods: &[&Object]) -> Result<Wanted, Str
     Ok(Wanted { expected, healthy, unmanaged })
 }
 
-/// The sizes of the workloads that the pods are of, added up, and whether some are of none.
-/// Models getExpectedScale.
+/// Returns the summed scale of the pods' workloads, and whether any pod is unmanaged. Models
+/// getExpectedScale.
 fn expected_scale(caches: &Caches, pods: &[&Object]) -> Result<(i64, bool), String> {
     const SCALED: [Resource; 3] =
         [Resource::REPLICASETS, Resource::REPLICATIONCONTROLLERS, Resource::STATEFULSETS];
@@ -341,7 +341,7 @@ fn expected_scale(caches: &Caches, pods: &[&Object]) -> Result<(i64, bool), Stri
     Ok((owners.iter().map(|(_, size)| size).sum(), unmanaged))
 }
 
-/// How many pods a workload wants.
+/// Returns a workload's `spec.replicas` (default 1).
 pub(super) fn size(workload: &Object) -> i64 {
     let typed = workload
         .get::<Deployment>()
@@ -366,7 +366,7 @@ mod tests {
         Object::load(resource, &document(text))
     }
 
-    /// A world with a ready pod `a`, and a budget of each of these names about it.
+    /// Returns a world with a ready pod `a` and, for each name, a budget that selects it.
     fn world(budgets: &[&str]) -> World {
         let mut world = World::new();
         world.pods_run = false;

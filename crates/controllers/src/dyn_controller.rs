@@ -43,7 +43,7 @@ impl<K> Clone for Box<dyn DynController<K>> {
     }
 }
 
-/// A controller, and where each of its workers resumes.
+/// A controller with the saved progress of each worker.
 #[derive(Clone, Debug)]
 struct WithProgress<C: Controller> {
     controller: C,

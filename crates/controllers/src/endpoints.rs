@@ -1,8 +1,7 @@
-//! Endpoints: the pods behind each Service with a selector, in one object, as they were before
-//! there were slices.
+//! The Endpoints controller: maintains the legacy Endpoints object of each Service with a selector.
 //!
-//! Invariant: whoever gives a Service no selector looks after its Endpoints himself; those are left
-//! alone, until the Service goes.
+//! Invariant: the Endpoints of a Service without a selector are user-managed and are not touched
+//! until the Service is deleted.
 //!
 //! Models pkg/controller/endpoint/endpoints_controller.go.
 
@@ -18,27 +17,25 @@ use orrery_api::{Body, Fields, Key, Object, Resource, Status, Str, StrMap, Typed
 use orrery_client::Delta;
 use orrery_sim::{Rng, SharedSort, VecMap};
 
-/// How many addresses an object may hold. Models maxCapacity.
+/// Maximum number of addresses in one Endpoints object. Models maxCapacity.
 const ADDRESSES_MAX: usize = 1000;
 const OVER_CAPACITY: &str = "endpoints.kubernetes.io/over-capacity";
-/// Labels the controller adds to those of the Service.
+/// Labels that the controller adds to the Service's labels.
 const HEADLESS: &str = "service.kubernetes.io/headless";
 const MANAGED_BY: &str = "endpoints.kubernetes.io/managed-by";
 
-/// The Endpoints controller, and its memory.
+/// The Endpoints controller.
 #[derive(Clone, Debug)]
 pub struct EndpointsController {
     told: TriggerTimes,
 }
 
-/// What a worker waits for.
+/// The Endpoints request in flight.
 #[derive(Clone, Copy, Debug)]
 pub enum Writing {
-    /// The Endpoints of this Service are being created.
     Creating,
-    /// They are being replaced.
     Updating,
-    /// They go, since the Service is gone.
+    /// The Service no longer exists.
     Deleting,
 }
 
@@ -159,14 +156,14 @@ fn on_written(
         |status: &Status| status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
     let Err(status) = replies.object() else { return Next::Done };
     let (reason, verb) = match writing {
-        // A namespace on its way out needs no Endpoints.
+        // A terminating namespace needs no Endpoints.
         Writing::Creating if is_going(status) => return Next::Done,
         Writing::Deleting if status.is_not_found() => return Next::Done,
         Writing::Deleting => return Next::refused(status),
         Writing::Creating => ("FailedToCreateEndpoint", "create"),
         Writing::Updating => ("FailedToUpdateEndpoint", "update"),
     };
-    // The event is about the Endpoints, which have no identity while they are not there.
+    // The event refers to the Endpoints object, which has no UID if it does not exist.
     let known = ctx.caches.of(Resource::ENDPOINTS).get(key).map(Object::reference);
     let about = known.unwrap_or_else(|| ObjectReference {
         api_version: "v1".into(),
@@ -180,7 +177,7 @@ fn on_written(
     Next::refused(status)
 }
 
-/// The labels of the Service, and whether it is headless.
+/// Returns the Service's labels plus the managed-by label and, if it applies, the headless label.
 fn labels(service: &Typed<Service>) -> StrMap {
     let labels = service.meta().labels.with(MANAGED_BY, "endpoint-controller");
     match is_headless(service) {
@@ -189,8 +186,8 @@ fn labels(service: &Typed<Service>) -> StrMap {
     }
 }
 
-/// The addresses behind a Service, those with the same ports together, and whether there are too
-/// many. Models syncService, RepackSubsets and truncateEndpoints.
+/// Returns a Service's addresses grouped by port set, and whether they were truncated. Models
+/// syncService, RepackSubsets and truncateEndpoints.
 fn subsets(service: &Typed<Service>, pods: &[&Object]) -> (Value, bool) {
     let all = service.spec.publish_not_ready_addresses;
     let mut groups: VecMap<String, Group> = VecMap::new();
@@ -226,7 +223,7 @@ fn subsets(service: &Typed<Service>, pods: &[&Object]) -> (Value, bool) {
     (groups.into_values().map(Group::subset).collect(), is_over)
 }
 
-/// Addresses that are reached at the same ports.
+/// Addresses that share the same ports.
 #[derive(Default)]
 struct Group {
     ports: Vec<Value>,
@@ -251,7 +248,7 @@ impl Group {
     }
 }
 
-/// Models podToEndpointAddressForService.
+/// Builds a pod's EndpointAddress. Models podToEndpointAddressForService.
 fn address(object: &Object, pod: &Pod, service: &Typed<Service>) -> Value {
     let meta = object.meta();
     let target = Value::map([

@@ -1,7 +1,8 @@
-//! Endpoints that people write, as slices: who reads slices alone finds them as well.
+//! The EndpointSlice mirroring controller: mirrors user-managed Endpoints to EndpointSlices, for
+//! consumers that read only slices.
 //!
-//! Invariant: only Endpoints of a Service without a selector are mirrored; all others have slices
-//! of their own.
+//! Invariant: only the Endpoints of Services without a selector are mirrored; other Services get
+//! their slices from the EndpointSlice controller.
 //!
 //! Models pkg/controller/endpointslicemirroring.
 
@@ -20,21 +21,21 @@ use orrery_api::{Body, Codec, Key, List, Object, Resource, Str, Typed, Value};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng};
 
-/// Who looks after the mirrors.
+/// The managed-by label value of mirrored slices.
 const MANAGER: &str = "endpointslicemirroring-controller.k8s.io";
-/// Endpoints that are not to be mirrored say so.
+/// The label that opts an Endpoints object out of mirroring.
 const SKIP: &str = "endpointslice.kubernetes.io/skip-mirror";
-/// How many addresses of one subset are mirrored. Models mirroringMaxEndpointsPerSubset.
+/// Maximum number of addresses mirrored per subset. Models mirroringMaxEndpointsPerSubset.
 const ADDRESSES_MAX: usize = 1000;
 
-/// The mirroring controller, and its memory: by Endpoints, the revision of the last slice written.
-/// Until the cache shows it, no further one is written.
+/// The mirroring controller. It tracks the revision of the last slice written for each Endpoints
+/// object, and writes no more until the cache has reached that revision.
 #[derive(Clone, Debug)]
 pub struct EndpointSliceMirroring {
     written: Map<Key, u64>,
 }
 
-/// The slices are being written.
+/// EndpointSlice writes are in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing;
 
@@ -110,14 +111,14 @@ impl Controller for EndpointSliceMirroring {
     }
 }
 
-/// Models shouldMirror.
+/// Returns whether the Endpoints are eligible for mirroring. Models shouldMirror.
 fn may_mirror(endpoints: &Object) -> bool {
     endpoints.meta().label(SKIP) != Some("true")
         && !endpoints.meta().annotations.contains_key("control-plane.alpha.kubernetes.io/leader")
 }
 
-/// What leads from the slices that are there to those that are wanted: a slice with the same ports
-/// is changed, what is missing is made, and the rest goes.
+/// Returns the requests that turn the existing slices into the desired ones: updates slices with
+/// the same address type and ports, creates missing ones and deletes the rest.
 fn calls(
     key: &Key,
     endpoints: Option<&Object>,
@@ -181,7 +182,7 @@ fn mirror_meta(key: &Key, endpoints: &Object) -> ObjectMeta {
     }
 }
 
-/// The slices that mirror Endpoints: one for every subset and family of addresses.
+/// Returns the desired slices for an Endpoints object: one per subset and address family.
 fn mirrors(endpoints: &Object) -> Vec<EndpointSliceBody> {
     let Body::Other(_, fields) = endpoints.body() else { return Vec::new() };
     let mut mirrors = Vec::new();
@@ -212,7 +213,7 @@ fn mirrors(endpoints: &Object) -> Vec<EndpointSliceBody> {
     mirrors
 }
 
-/// Models addressToEndpoint.
+/// Converts an EndpointAddress to an Endpoint. Models addressToEndpoint.
 fn endpoint(address: &Value, ready: bool) -> Endpoint {
     let text = |key: &str| address.at(key).as_str().map(Str::from);
     let target = address.at("targetRef");

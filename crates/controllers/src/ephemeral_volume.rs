@@ -1,4 +1,5 @@
-//! Volumes that live as long as their pod: each gets a claim of its own, which the pod owns.
+//! The ephemeral volume controller: creates a pod-owned PersistentVolumeClaim for each generic
+//! ephemeral volume.
 //!
 //! Models pkg/controller/volume/ephemeral/controller.go.
 
@@ -14,11 +15,11 @@ use orrery_sim::Rng;
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 
-/// The controller. It remembers nothing.
+/// The ephemeral volume controller (stateless).
 #[derive(Clone, Debug)]
 pub struct EphemeralVolumes;
 
-/// Claims are being made for these volumes.
+/// Claim creations are in flight for the volumes with these names.
 #[derive(Clone, Debug)]
 pub struct Creating(Vec<Str>);
 
@@ -45,7 +46,7 @@ impl Controller for EphemeralVolumes {
             }
             return;
         }
-        // Whose claim somebody deleted gets another.
+        // A deleted claim is recreated as long as its pod exists.
         if let (None, Some(owner)) = (&delta.after, object.meta().controller()) {
             let pod = Key::new(object.namespace(), &owner.name);
             if caches.of(Resource::PODS).get(&pod).is_some_and(|pod| pod.uid() == owner.uid) {
@@ -93,7 +94,7 @@ impl Controller for EphemeralVolumes {
     }
 }
 
-/// The volumes of a pod that are made for it.
+/// Returns a pod's generic ephemeral volumes.
 fn made(pod: &Object) -> Vec<&Value> {
     let volumes = pod.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
     volumes.filter(|volume| !volume.at("ephemeral").is_null()).collect()

@@ -1,11 +1,12 @@
-//! kube-controller-manager v1.36: one process, many control loops.
+//! kube-controller-manager v1.36: one process that runs many controllers.
 //!
-//! [`Manager`] is the process: leader election, the [`Caches`] that all loops share, and for each
-//! loop a queue, workers, a rate-limited client and a teller of events (`runner`). [`Controller`]
-//! is the contract of a loop. One loop is one file or folder, and one line of the list below.
+//! [`Manager`] is the process. It holds the leader elector, the shared informer [`Caches`] and, for
+//! each controller, a work queue, workers, a rate-limited client and an event broadcaster (see
+//! `runner`). Each controller implements [`Controller`], lives in one file or directory, and has
+//! one line in the list below.
 //!
-//! Invariants: loops meet only through the API and know nothing of one another; a loop's
-//! `reconcile` is a function of caches, memory and answers; only the reflectors write the caches.
+//! Invariants: controllers interact only through the API; `reconcile` depends only on the caches,
+//! the controller's own state and API responses; only the reflectors write to the caches.
 //!
 //! Models cmd/kube-controller-manager and pkg/controller.
 
@@ -70,20 +71,20 @@ use orrery_api::Resource;
 use orrery_sim::{Address, Rng};
 use runner::{Run, Runner, gather};
 
-/// Lists the controllers: the process has one of each.
+/// Declares the controllers that the manager runs, one instance of each.
 macro_rules! controllers {
     ($($field:ident: $controller:ty,)*) => {
-        /// All controllers of the process.
+        /// One runner per controller.
         #[derive(Clone, Debug)]
         struct Controllers {
             $($field: Runner<<$controller as Controller>::Key>,)*
         }
 
-        /// The names of the controllers, in the order of the list.
+        /// Controller names, in declaration order.
         const NAMES: &[&str] = &[$(<$controller as Controller>::PROFILE.name,)*];
 
         impl Controllers {
-            /// All of them at the start of the process.
+            /// Creates every controller in its initial state.
             fn new(server: Address, first_space: u8, config: &Config, rng: &Rng) -> Self {
                 let mut names = Name::all();
                 $(let $field = {
@@ -95,12 +96,13 @@ macro_rules! controllers {
                 Self { $($field,)* }
             }
 
-            /// All of them, to be looked at.
+            /// Returns every runner, in declaration order.
             fn all(&self) -> [&dyn Run; NAMES.len()] {
                 [$(&self.$field,)*]
             }
 
-            /// Which resources are watched, and by whom, in order.
+            /// Returns each watched resource with the controllers that watch it, sorted by
+            /// resource.
             fn watches() -> Vec<(Resource, Vec<Name>)> {
                 let (mut names, mut watches) = (Name::all(), Vec::new());
                 $(
@@ -110,11 +112,11 @@ macro_rules! controllers {
                 watches
             }
 
-            /// One of them.
+            /// Returns the runner of the controller `name`.
             fn at(&mut self, name: Name) -> &mut dyn Run {
                 let all: [&mut dyn Run; NAMES.len()] = [$(&mut self.$field,)*];
                 let found = all.into_iter().nth(usize::from(name.0));
-                found.expect("a name is one of the list")
+                found.expect("a Name is a valid controller index")
             }
         }
     };
@@ -159,22 +161,22 @@ controllers! {
     token_cleaner: bootstrap_tokens::Cleaner,
 }
 
-/// One of the controllers.
+/// A controller's identifier: its index in the list of controllers.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Name(u8);
 
 impl Name {
-    /// All controllers, in the order of the list.
+    /// Returns all controllers, in declaration order.
     pub fn all() -> impl Iterator<Item = Self> {
         (0..NAMES.len() as u8).map(Self)
     }
 
-    /// Its name, such as `deployment-controller`.
+    /// Returns the controller's name, such as `deployment-controller`.
     pub fn as_str(self) -> &'static str {
         NAMES[usize::from(self.0)]
     }
 
-    /// The controller at a place of the list, if there is one.
+    /// Returns the controller at `index`, or `None` if out of range.
     fn at(place: u8) -> Option<Self> {
         (usize::from(place) < NAMES.len()).then_some(Self(place))
     }

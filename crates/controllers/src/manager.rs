@@ -1,4 +1,5 @@
-//! The process kube-controller-manager: one of several leads, and runs all controllers.
+//! The kube-controller-manager process: takes part in leader election and, as the leader, runs all
+//! controllers.
 //!
 //! Models cmd/kube-controller-manager/app/controllermanager.go.
 
@@ -15,51 +16,51 @@ use orrery_api::{Resource, Str};
 use orrery_client::{Client, Elector, ElectorStep, Identity, Inbound};
 use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 
-/// Where the process puts what it wants done.
+/// The outbox for the process's requests, timers and records.
 pub type Out = Outbox<ToServer, Timer, Record>;
 
-/// What can happen to the process.
+/// An input to the process.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// It starts.
+    /// The process starts.
     Start,
-    /// A message from the apiserver came.
+    /// A message from the apiserver.
     Message(ToClient),
-    /// Its connection to the apiserver broke.
+    /// The connection to the apiserver was lost.
     Disconnected,
-    /// A timer went off.
+    /// A timer fired.
     Timer(Timer),
 }
 
-/// A timer of the process.
+/// A timer set by the process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Timer {
-    /// Which life of the process it belongs to; those of earlier lives are void.
+    /// The process incarnation that set the timer. Timers of earlier incarnations are ignored.
     pub(super) life: u32,
-    /// What to do.
+    /// The action to take when the timer fires.
     pub wake: Wake,
 }
 
-/// What a timer is for.
+/// The action of a timer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Wake {
-    /// Claim or renew leadership.
+    /// Acquires or renews the leader lease.
     Elect,
-    /// List or watch a resource again.
+    /// Retries an informer's list or watch.
     Informer(Resource),
-    /// Keys of a controller are due.
+    /// Processes a controller's delayed keys that are now due.
     Queue(Name),
-    /// Start after an end.
+    /// Restarts the process after it exited.
     Restart,
 }
 
-/// The process kube-controller-manager. Its clone is a checkpoint of it.
+/// The kube-controller-manager process. A clone is a checkpoint.
 #[derive(Clone, Debug)]
 pub struct Manager {
     config: Arc<Config>,
     server: Address,
     host: Str,
-    /// How often it has been started.
+    /// The current incarnation: the number of restarts so far.
     life: u32,
     rng: Rng,
     lease: Client<()>,
@@ -68,13 +69,13 @@ pub struct Manager {
     controllers: Controllers,
 }
 
-/// Request numbers: the lease's, the caches', then one space for each controller.
+/// Request ID spaces: one for the lease, one for the caches, then one per controller.
 const LEASE_SPACE: u8 = 0;
 const CACHES_SPACE: u8 = 1;
 const CONTROLLERS_SPACE: u8 = 2;
 
 impl Manager {
-    /// The process on `host`, a client of the apiserver at `server`. Nothing happens before
+    /// Creates the process on `host` as a client of the apiserver at `server`. It is idle until
     /// [`Input::Start`].
     pub fn new(config: Arc<Config>, host: &str, server: Address, rng: Rng) -> Self {
         let identity = Identity::component("kube-controller-manager");
@@ -87,27 +88,27 @@ impl Manager {
         Self { config, server, host, life: 0, rng, lease, elector, caches, controllers }
     }
 
-    /// Whether this process leads.
+    /// Returns whether this process is the leader.
     pub fn is_leading(&self) -> bool {
         self.elector.is_leading()
     }
 
-    /// Who leads as far as this process knows.
+    /// Returns the last observed leader.
     pub fn leader(&self) -> Option<&Str> {
         self.elector.leader()
     }
 
-    /// How often it has ended because it had lost its lease.
+    /// Returns how many times the process has exited after losing its lease.
     pub fn life(&self) -> u32 {
         self.life
     }
 
-    /// What its controllers see of the cluster.
+    /// Returns the shared informer caches.
     pub fn caches(&self) -> &Caches {
         &self.caches
     }
 
-    /// Each controller with how many keys wait, and how many it works on.
+    /// Returns each controller with its queue depth and the number of keys being processed.
     pub fn queues(&self) -> impl Iterator<Item = (Name, usize, usize)> {
         self.controllers.all().into_iter().map(|controller| controller.load())
     }
@@ -165,7 +166,7 @@ impl Manager {
             ElectorStep::Won => {
                 let before =
                     out.record_now(orrery_sim::Causes::one(out.current()), Record::Leading);
-                // Only the leader looks at the cluster: standbys have nothing to be informed of.
+                // Only the leader starts informers; standbys do not need them.
                 self.caches.start(out);
                 out.resume(before);
             }
@@ -201,8 +202,8 @@ impl Manager {
         }
     }
 
-    /// Leadership is lost: the process ends, and is started again with nothing in its memory.
-    /// Upstream exits too, for a leader that lives on without knowing it is none would do harm.
+    /// Exits after losing leadership and schedules a restart with empty state. Upstream exits too,
+    /// because a deposed leader that kept running could do harm.
     fn end(&mut self, out: &mut Out) {
         let before = out.record_now(orrery_sim::Causes::one(out.current()), Record::LeadershipLost);
         self.life += 1;
@@ -222,21 +223,20 @@ impl Manager {
         out.resume(before);
     }
 
-    /// The controllers, and what they need of everything else.
+    /// Splits the process into its controllers and the environment they run in.
     fn running<'a>(&'a mut self, out: &'a mut Out) -> (&'a mut Controllers, Env<'a>) {
         let Self { config, life, caches, controllers, .. } = self;
         (controllers, Env { caches, config, life: *life, out })
     }
 }
 
-/// A candidate that no other process can be mistaken for.
+/// Creates a leader elector with a unique holder identity.
 fn elector(config: &Config, host: &str, rng: &mut Rng) -> Elector {
     let holder = format!("{host}_{}", Uid::random(rng.next_u64(), rng.next_u64()));
     Elector::new(config.election.clone(), "kube-controller-manager", holder.into())
 }
 
-/// The first instant at or after `at` that is a whole number of `period`s after `start`: when a
-/// loop that began at `start` looks next.
+/// Returns the first tick at or after `at` of a loop that began at `start` and runs every `period`.
 pub(super) fn next_tick(start: Time, period: Duration, at: Time) -> Time {
     let since_start = Time::from_micros(at.since(start).as_micros() as u64);
     start + since_start.round_up(period).since(Time::default())

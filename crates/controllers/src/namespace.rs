@@ -1,6 +1,6 @@
-//! Namespaces on their way out: first their pods go, then everything else, then they themselves.
+//! The namespace controller: empties a terminating namespace, pods first, and then finalizes it.
 //!
-//! Invariant: the finalizer goes only after a look at every resource has found nothing left.
+//! Invariant: the finalizer is removed only after listing every resource has found no objects.
 //!
 //! Models pkg/controller/namespace and its deletion/namespaced_resources_deleter.go.
 
@@ -13,15 +13,15 @@ use orrery_api::{Collection, Key, Kind, Object, Resource, Str, Timestamp, Typed}
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, SharedSort, Time, VecMap};
 
-/// How long after its deletion a namespace is looked at, so that caches everywhere know of it by
-/// then. Models namespaceDeletionGracePeriod.
+/// Delay before a deleted namespace is processed, so that all caches have observed the deletion.
+/// Models namespaceDeletionGracePeriod.
 const GRACE: Duration = Duration::from_secs(5);
-/// How long what has finalizers is expected to take. Models finalizerEstimateSeconds.
+/// Estimated time to delete objects that have finalizers. Models finalizerEstimateSeconds.
 const FINALIZERS_SECS: u64 = 15;
-/// What keeps a namespace until this controller is done with it.
+/// The finalizer that keeps a namespace until this controller has emptied it.
 const FINALIZER: &str = "kubernetes";
 
-/// The conditions, in their order, with what they say when all is well.
+/// The deletion conditions, in order: type, and the reason and message on success.
 const CONDITIONS: [(&str, &str, &str); 5] = [
     (
         "NamespaceDeletionDiscoveryFailure",
@@ -46,48 +46,47 @@ const CONDITIONS: [(&str, &str, &str); 5] = [
     ),
 ];
 
-/// The namespace controller. It remembers nothing.
+/// The namespace controller (stateless).
 #[derive(Clone, Debug)]
 pub struct Namespaces;
 
-/// Where a worker goes on.
+/// The requests in flight for a namespace.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// The live namespace has been asked for.
+    /// Getting the live namespace.
     Looking,
-    /// Its phase is being written.
+    /// Setting the phase to Terminating.
     Terminating(Sweep),
-    /// It has been asked what is served beside what every server serves.
+    /// Discovering the resources served in addition to the built-in ones.
     Discovering(Sweep),
-    /// The pods that are to be deleted have been asked for.
+    /// Listing the pods to estimate their graceful termination.
     Estimating(Sweep),
-    /// All objects of these resources are being deleted.
+    /// Deleting all objects of these resources.
     Deleting(Sweep, Vec<Resource>),
-    /// What is left of these resources has been asked for.
+    /// Listing the remaining objects of these resources.
     Counting(Sweep, Vec<Resource>),
-    /// Its conditions are being written.
+    /// Updating the status conditions.
     Telling(Sweep),
-    /// Its finalizer is being removed.
+    /// Removing the finalizer.
     Finalizing,
 }
 
-/// What has come of an attempt to empty a namespace.
+/// The state of one attempt to empty a namespace.
 #[derive(Clone, Debug)]
 pub struct Sweep {
     namespace: Typed<Namespace>,
-    /// What else than pods can be in it, as long as that has not been deleted.
+    /// The resources other than pods whose deletion has not been requested yet.
     content: Vec<Resource>,
-    /// How many seconds its pods may take to end, as of before their deletion.
+    /// The longest termination grace period of the pods, read before deleting them.
     grace_secs: u64,
-    /// How many objects are left of each resource.
+    /// Number of remaining objects per resource.
     left: VecMap<Resource, usize>,
-    /// How many objects have which finalizer.
+    /// Number of remaining objects per finalizer.
     finalizers: VecMap<Str, usize>,
-    /// How long what is left will take.
+    /// Estimated time until the remaining objects are gone.
     estimate_secs: u64,
-    /// Why discovery failed.
     undiscovered: Option<Str>,
-    /// Why content could not be deleted.
+    /// Errors from deleting content.
     errors: Vec<Str>,
 }
 
@@ -95,8 +94,8 @@ impl Controller for Namespaces {
     type Key = Key;
     type Progress = Progress;
 
-    // Emptying takes so many requests that upstream gives it twenty times the usual rate. It never
-    // waits longer than a minute. Models nsControllerRateLimiter.
+    // Emptying a namespace takes many requests, so upstream allows twenty times the default QPS.
+    // Backoff is capped at one minute. Models nsControllerRateLimiter.
     const PROFILE: Profile = Profile {
         workers: 10,
         rate: (400, 3000),
@@ -146,7 +145,7 @@ impl Controller for Namespaces {
             Progress::Estimating(sweep) => on_estimated(ctx, sweep, &replies),
             Progress::Deleting(sweep, resources) => on_deleted(ctx, sweep, resources, &replies),
             Progress::Counting(sweep, resources) => on_counted(ctx, sweep, &resources, &replies),
-            // Whether it could be told or not, its content is what counts.
+            // A failed status update is ignored; only the remaining content matters.
             Progress::Telling(sweep) => end(sweep.on_live(replies.object().ok().flatten())),
             Progress::Finalizing => match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
@@ -174,7 +173,7 @@ impl Sweep {
         }
     }
 
-    /// The same with the namespace as it has been written.
+    /// Replaces the namespace with the one from a response, if any.
     fn on_live(self, live: Option<&Object>) -> Self {
         let namespace = live.and_then(Object::typed).unwrap_or_else(|| self.namespace.clone());
         Self { namespace, ..self }
@@ -184,8 +183,8 @@ impl Sweep {
         Next::Call(vec![Call::Discover], Progress::Discovering(self))
     }
 
-    /// Takes in what is left of one resource.
-    /// Models deleteAllContentForGroupVersionResource.
+    /// Records the remaining objects of one resource. Models
+    /// deleteAllContentForGroupVersionResource.
     fn count(&mut self, resource: Resource, left: &Collection) {
         if left.is_empty() {
             return;
@@ -212,7 +211,7 @@ impl Sweep {
         self.estimate_secs = self.estimate_secs.max(estimate);
     }
 
-    /// What is wrong, in the order of [`CONDITIONS`]: reasons and messages.
+    /// Returns the reason and message of each failing condition, in the order of [`CONDITIONS`].
     fn troubles(&self) -> [Option<(&'static str, String)>; 5] {
         let joined = |mut texts: Vec<String>| {
             texts.shared_sort();
@@ -247,7 +246,7 @@ impl Sweep {
         ]
     }
 
-    /// The conditions of the namespace with what there is to tell. Models updateConditions.
+    /// Returns the namespace's conditions, updated for this attempt. Models updateConditions.
     fn conditions(&self, now: Time) -> Vec<Condition> {
         let mut conditions = self.namespace.status.conditions.to_vec();
         for ((kind, fine, text), trouble) in CONDITIONS.into_iter().zip(self.troubles()) {
@@ -292,14 +291,14 @@ fn begin(namespace: Typed<Namespace>) -> Next<Progress> {
     Sweep::new(namespace).discover()
 }
 
-/// Pods go first, so that nothing they need is taken away while they run.
-/// Models OrderedNamespaceDeletion.
+/// Records the discovered resources and starts with the pods, which are deleted first so that their
+/// dependencies outlive them. Models OrderedNamespaceDeletion.
 fn on_discovered(mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
     sweep.content = content().collect();
     match replies.iter().next() {
         Some(Ok(Answer::Served(served, stale))) => {
             sweep.undiscovered = (!stale.is_empty()).then(|| partly_discovered(stale));
-            // All versions of a custom resource are the same objects.
+            // All versions of a custom resource serve the same objects, so one version is enough.
             for resource in served.iter().map(|served| served.resource) {
                 let is_it = |known: &Resource| known.qualified() == resource.qualified();
                 let info = resource.info();
@@ -316,8 +315,8 @@ fn on_discovered(mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
     Next::Call(vec![pods], Progress::Estimating(sweep))
 }
 
-/// What is said when other servers do not answer: they may hold objects in the namespace. Models
-/// ProcessDiscoverResourcesErr and client-go's ErrGroupDiscoveryFailed.
+/// Returns the error for unavailable aggregated APIs, which may hold objects in the namespace.
+/// Models ProcessDiscoverResourcesErr and client-go's ErrGroupDiscoveryFailed.
 fn partly_discovered(stale: &[Str]) -> Str {
     let why = |api: &Str| format!("{api}: stale GroupVersion discovery: {api}");
     let mut all: Vec<String> = stale.iter().map(why).collect();
@@ -330,7 +329,7 @@ fn partly_discovered(stale: &[Str]) -> Str {
     .into()
 }
 
-/// How long the pods may take. Models estimateGracefulTermination.
+/// Estimates the pods' termination time, then deletes them. Models estimateGracefulTermination.
 fn on_estimated(ctx: &Ctx<'_, Key>, mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
     let since = sweep.namespace.meta().deletion_timestamp.unwrap_or_default().time();
     if let Some(Ok(Answer::List(_, pods, _))) = replies.iter().next() {
@@ -351,7 +350,7 @@ fn delete_all(sweep: Sweep, resources: Vec<Resource>) -> Next<Progress> {
     Next::Call(resources.iter().map(delete).collect(), Progress::Deleting(sweep, resources))
 }
 
-/// Looks at what is left of those resources that could be deleted.
+/// Records deletion errors and lists the remaining objects of the resources that had none.
 fn on_deleted(
     ctx: &Ctx<'_, Key>,
     mut sweep: Sweep,
@@ -391,14 +390,14 @@ fn on_counted(
     conclude(ctx, sweep)
 }
 
-/// After the pods everything else is deleted, unless some are left. Then it is told how it stands.
+/// Deletes the other content once no pods remain; otherwise, or after that, updates the conditions.
 fn conclude(ctx: &Ctx<'_, Key>, mut sweep: Sweep) -> Next<Progress> {
     let content = std::mem::take(&mut sweep.content);
     if !content.is_empty() {
         if sweep.left.is_empty() {
             return delete_all(sweep, content);
         }
-        // What is left is only told when everything has been looked at.
+        // Remaining content is reported only after every resource has been checked.
         (sweep.left, sweep.finalizers) = (VecMap::new(), VecMap::new());
     }
     let conditions = sweep.conditions(ctx.now);
@@ -409,7 +408,7 @@ fn conclude(ctx: &Ctx<'_, Key>, mut sweep: Sweep) -> Next<Progress> {
     Next::Call(vec![write(told, Part::Status)], Progress::Telling(sweep))
 }
 
-/// The namespace goes if it is empty, and is looked at again when what is left has had its time.
+/// Finalizes the namespace if it is empty; otherwise fails, or requeues after half the estimate.
 fn end(sweep: Sweep) -> Next<Progress> {
     if let Some(error) = sweep.undiscovered.into_iter().chain(sweep.errors).next() {
         return Next::Failed(error);
@@ -426,7 +425,7 @@ fn end(sweep: Sweep) -> Next<Progress> {
     Next::Call(vec![write(namespace, Part::Finalize)], Progress::Finalizing)
 }
 
-/// Everything but pods that can be in a namespace and be deleted.
+/// Returns the built-in namespaced resources, except pods, that support list and delete.
 fn content() -> impl Iterator<Item = Resource> {
     let deletable = |resource: &Resource| {
         let info = resource.info();
@@ -440,7 +439,8 @@ fn all_in(namespace: &Typed<Namespace>, resource: Resource) -> Selection {
     Selection { namespace: namespace.name().into(), ..Selection::all(resource) }
 }
 
-/// How long a pod that runs may take to end. Models estimateGracefulTerminationForPods.
+/// Returns a non-terminal pod's termination grace period. Models
+/// estimateGracefulTerminationForPods.
 fn grace_secs(object: &Object) -> Option<u64> {
     let pod = object.get::<Pod>().filter(|pod| !pod.is_terminal())?;
     pod.spec.termination_grace_period_seconds.map(|grace| grace.max(0) as u64)
@@ -536,14 +536,14 @@ mod tests {
         world.silent.insert("node-1".into());
         world.delete::<Namespace>("default", &DeleteOptions::default());
         world.run(7000);
-        // Nothing else goes before the pod does, and of that nothing is told.
+        // Nothing else is deleted before the pod is, and no condition reports the wait.
         assert!(world.get::<Pod>("a").unwrap().meta().is_deleting());
         assert!(world.get::<ConfigMap>("plain").is_some());
         let conditions = world.get::<Namespace>("default").unwrap().status.conditions.clone();
         assert!(conditions.iter().all(|condition| condition.status == "False"));
         let now = DeleteOptions { grace_period_seconds: Some(0), ..DeleteOptions::default() };
         world.delete::<Pod>("a", &now);
-        // What was told of the namespace has it looked at again.
+        // The earlier status update requeued the namespace.
         world.run(5000);
         assert!(world.get::<ConfigMap>("plain").is_none());
         assert!(world.get::<Namespace>("default").is_none());

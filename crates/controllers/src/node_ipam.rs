@@ -1,4 +1,4 @@
-//! A range of pod addresses for each node, where the process is told to hand them out.
+//! The node IPAM controller: assigns a pod CIDR to each node if CIDR allocation is enabled.
 //!
 //! Models pkg/controller/nodeipam/ipam/range_allocator.go.
 
@@ -11,24 +11,24 @@ use orrery_api::{Key, Object, Resource, Str, Value};
 use orrery_client::Delta;
 use orrery_sim::{Map, Rng};
 
-/// How many `/24` ranges a `/16` has.
+/// Number of `/24` ranges in a `/16`.
 const RANGES: u16 = 256;
 
 const NONE_LEFT: &str = "CIDR allocation failed; there are no remaining CIDRs left to allocate in \
                          the accepted range";
 
-/// The range allocator, and its memory.
+/// The range allocator.
 #[derive(Clone, Debug)]
 pub struct NodeIpam {
-    /// The first two numbers of all addresses; `None` when nothing is handed out.
+    /// The first two octets of the cluster CIDR; `None` if allocation is disabled.
     prefix: Option<Str>,
-    /// Which range is whose.
+    /// The node that holds each allocated range.
     taken: Map<u16, Str>,
-    /// Where to look for the next free range: what has been given back comes last.
+    /// The next range to try. Allocation is round-robin, so released ranges are not reused first.
     next: u16,
 }
 
-/// A node's range is being written.
+/// The patch that assigns `range` to a node is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing {
     range: u16,
@@ -105,14 +105,14 @@ impl Controller for NodeIpam {
 }
 
 impl NodeIpam {
-    /// The range a node has.
+    /// Returns the third octet of a node's pod CIDR, if that is a `/24` in the cluster CIDR.
     fn range_of(&self, node: &Object) -> Option<u16> {
         let cidr = &node.get::<Node>()?.spec.pod_cidr;
         let rest = cidr.strip_prefix(self.prefix.as_deref()?)?.strip_prefix('.')?;
         rest.strip_suffix(".0/24")?.parse().ok()
     }
 
-    /// The next free range, taken for `node`; the one it has already if it asked before.
+    /// Allocates the next free range to `node`, or returns the one it already holds.
     fn take(&mut self, node: &Str) -> Option<u16> {
         if let Some((range, _)) = self.taken.iter().find(|(_, holder)| *holder == node) {
             return Some(*range);

@@ -1,5 +1,5 @@
-//! For how long kubelets may keep what they read of Secrets and ConfigMaps: an annotation on each
-//! node, the longer the more nodes there are.
+//! The TTL controller: annotates each node with how long its kubelet may cache Secrets and
+//! ConfigMaps. The TTL grows with the cluster size.
 //!
 //! Models pkg/controller/ttl/ttl_controller.go.
 
@@ -14,8 +14,8 @@ use orrery_sim::Rng;
 
 const ANNOTATION: &str = "node.alpha.kubernetes.io/ttl";
 
-/// Sizes of the cluster: below the first number the step before holds again, above the second the
-/// step after; and how many seconds it means. Models ttlBoundaries.
+/// Minimum node count, maximum node count and TTL in seconds for each step. Below the minimum the
+/// previous step applies, above the maximum the next. Models ttlBoundaries.
 const STEPS: [(usize, usize, u32); 6] = [
     (0, 100, 0),
     (90, 500, 15),
@@ -25,13 +25,13 @@ const STEPS: [(usize, usize, u32); 6] = [
     (9000, usize::MAX, 600),
 ];
 
-/// The TTL controller: it remembers which step of the table holds.
+/// The TTL controller. `step` is the current index into `TTL_BOUNDARIES`.
 #[derive(Clone, Debug)]
 pub struct NodeTtl {
     step: usize,
 }
 
-/// A node's annotation is being written.
+/// The patch of a node's annotation is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing;
 
@@ -97,7 +97,7 @@ impl NodeTtl {
     }
 }
 
-/// The step that holds with so many nodes, when `step` held before.
+/// Returns the step for a cluster of `nodes` nodes, given the current `step`.
 fn step_after(mut step: usize, nodes: usize) -> usize {
     while nodes > STEPS[step].1 {
         step += 1;

@@ -1,7 +1,7 @@
-//! What controllers have written and their caches may not show yet.
+//! Read-your-writes consistency: tracks controller writes that the caches may not reflect yet.
 //!
-//! A controller that looks at an object again before its cache has seen its own last writes decides
-//! from the past. Those that say so in their profile wait instead.
+//! A controller that reconciles a key before its cache has observed its own writes acts on stale
+//! data. Controllers that set `Profile::awaits` wait for the cache instead.
 //!
 //! Models pkg/controller/util/consistency.
 
@@ -10,12 +10,12 @@ use orrery_api::Resource;
 use orrery_api::rpc::{Answer, Call, Response};
 use orrery_sim::VecMap;
 
-/// The latest revision of each resource that was written while working on a key. A key is here
-/// until it is worked on again.
+/// Per key, the latest revision written to each resource. An entry is kept until the key is next
+/// reconciled.
 #[derive(Clone, Debug)]
 pub(super) struct OwnWrites<K>(VecMap<K, Vec<(Resource, u64)>>);
 
-/// Whether the answer to `call` tells what it wrote.
+/// Returns whether `call` is a write whose response contains the written object.
 pub(super) const fn writes(call: &Call) -> bool {
     matches!(call, Call::Create { .. } | Call::Update { .. } | Call::Patch { .. })
 }
@@ -25,7 +25,7 @@ impl<K: Ord + Clone> OwnWrites<K> {
         Self(VecMap::new())
     }
 
-    /// Remembers what was written for `key`, if it is of a resource that is `awaited`.
+    /// Records a write made for `key`, if its resource is in `awaited`.
     pub(super) fn note(&mut self, key: &K, response: &Response, awaited: &[Resource]) {
         let Ok(Answer::Object(object)) = &response.result else { return };
         let resource = object.resource();
@@ -39,7 +39,7 @@ impl<K: Ord + Clone> OwnWrites<K> {
         }
     }
 
-    /// Whether the caches show what was written for `key`, which is forgotten then.
+    /// Returns whether the caches reflect all writes made for `key`, and if so clears its entry.
     pub(super) fn are_seen(&mut self, key: &K, caches: &Caches) -> bool {
         let written = self.0.get(key).map(Vec::as_slice).unwrap_or_default();
         let seen = written.iter().all(|(of, revision)| caches.of(*of).revision() >= *revision);

@@ -1,4 +1,4 @@
-//! Who manages what: adopting what nobody manages, releasing what does not match any longer.
+//! Controller references: adopts matching orphans and releases objects that no longer match.
 //!
 //! Models pkg/controller/controller_ref_manager.go.
 
@@ -9,20 +9,20 @@ use orrery_api::{Object, Status, Str};
 
 use super::controller::Replies;
 
-/// How the objects that an owner could manage stand to it.
+/// An owner's candidate objects, classified by controller reference and selector.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Claims {
-    /// It manages them, and they match.
+    /// Objects that the owner controls and selects.
     pub(super) owned: Vec<Object>,
-    /// Nobody manages them, and they match.
+    /// Orphans that the owner selects.
     pub(super) adoptable: Vec<Object>,
-    /// It manages them although they do not match.
+    /// Objects that the owner controls but no longer selects.
     pub(super) strays: Vec<Object>,
 }
 
 impl Claims {
-    /// Sorts the objects that `owner` manages and those that nobody manages.
-    /// Models BaseControllerRefManager.ClaimObject.
+    /// Classifies the objects that `owner` controls and the orphans. Models
+    /// BaseControllerRefManager.ClaimObject.
     pub(super) fn of<'a>(
         owner: &Object,
         selector: &Selector,
@@ -46,15 +46,15 @@ impl Claims {
         claims
     }
 
-    /// The requests that adopt and release.
+    /// Returns the adopt and release patches.
     pub(super) fn calls(&self, owner: &Object) -> Vec<Call> {
         let adopt = self.adoptable.iter().map(|object| adoption(owner, object));
         adopt.chain(self.strays.iter().map(|object| release(owner, object))).collect()
     }
 }
 
-/// The reference that marks `owner` as the manager of an object.
-/// Models apimachinery/pkg/apis/meta/v1 NewControllerRef.
+/// Returns a controller reference to `owner`. Models apimachinery/pkg/apis/meta/v1
+/// NewControllerRef.
 pub(super) fn controller_ref(owner: &Object) -> OwnerReference {
     OwnerReference {
         api_version: owner.resource().api_version().into(),
@@ -67,7 +67,7 @@ pub(super) fn controller_ref(owner: &Object) -> OwnerReference {
     }
 }
 
-/// A request for other metadata of `object`.
+/// Returns a patch that applies `change` to the metadata of `object`.
 pub(super) fn metadata_patch(object: &Object, change: impl FnOnce(&mut ObjectMeta)) -> Call {
     let from = object.meta().clone();
     let mut to = from.clone();
@@ -80,7 +80,8 @@ pub(super) fn metadata_patch(object: &Object, change: impl FnOnce(&mut ObjectMet
     }
 }
 
-/// The same as an update, for what the role of a controller does not let it patch.
+/// Returns an update that applies `change` to the metadata, for controllers that lack the RBAC
+/// permission to patch.
 pub(super) fn metadata_update(object: &Object, change: impl FnOnce(&mut ObjectMeta)) -> Call {
     Call::Update {
         resource: object.resource(),
@@ -90,14 +91,14 @@ pub(super) fn metadata_update(object: &Object, change: impl FnOnce(&mut ObjectMe
     }
 }
 
-/// The look at the owner itself, past all caches, that comes before any adoption: a cache might
-/// not know yet that the owner is being deleted.
+/// Returns the uncached read of the owner that precedes any adoption. The cache may not show yet
+/// that the owner is being deleted.
 pub(super) fn recheck(owner: &Object) -> Call {
     Call::Get { resource: owner.resource(), key: owner.key(), part: Part::Main }
 }
 
-/// Whether the live owner, as [`recheck`] found it, may adopt; else why not.
-/// Models pkg/controller/controller_ref_manager.go RecheckDeletionTimestamp.
+/// Checks that the live owner from [`recheck`] has the same UID and is not being deleted. Models
+/// pkg/controller/controller_ref_manager.go RecheckDeletionTimestamp.
 pub(super) fn may_adopt(owner: &Object, replies: &Replies) -> Result<(), Str> {
     let live = match replies.object() {
         Ok(Some(live)) => live,
@@ -116,8 +117,8 @@ pub(super) fn may_adopt(owner: &Object, replies: &Replies) -> Result<(), Str> {
     }
 }
 
-/// The objects that have been adopted according to the answers; else the first refusal that is
-/// not about an object which is gone by now.
+/// Returns the adopted objects from the patch responses, or the first error other than NotFound or
+/// Invalid (422), both of which mean that the object is gone.
 pub(super) fn adopted(owner: &Object, replies: &Replies) -> Result<Vec<Object>, Str> {
     let matters = |status: &Status| !status.is_not_found() && status.code != 422;
     if let Some(status) = replies.refusal(matters) {
@@ -133,14 +134,14 @@ pub(super) fn adopted(owner: &Object, replies: &Replies) -> Result<Vec<Object>, 
     Ok(objects.filter(is_ours).cloned().collect())
 }
 
-/// What is managed, after `adopted` has been adopted, which the cache may not show yet.
+/// Merges newly adopted objects, which the cache may not show yet, into `owned`.
 pub(super) fn with_adopted(mut owned: Vec<Object>, adopted: Vec<Object>) -> Vec<Object> {
     owned.retain(|object| adopted.iter().all(|other| other.uid() != object.uid()));
     owned.extend(adopted);
     owned
 }
 
-/// The request that makes `owner` the manager of an object.
+/// Returns the patch that makes `owner` the controller of `object`.
 pub(super) fn adoption(owner: &Object, object: &Object) -> Call {
     metadata_patch(object, |meta| {
         let owners = meta.owner_references.iter().cloned();

@@ -1,7 +1,7 @@
-//! Pods that nobody else cleans up: too many finished ones, those of nodes that are gone or out of
-//! service, and those that were to go before they had a node.
+//! The pod garbage collector: deletes excess terminated pods, pods on deleted nodes, and
+//! terminating pods that are unscheduled or on out-of-service nodes.
 //!
-//! Upstream looks every twenty seconds; here the look is skipped when there is nothing to find.
+//! Upstream runs a pass every 20 seconds; here a pass is skipped when it would find nothing.
 //!
 //! Models pkg/controller/podgc/gc_controller.go.
 
@@ -16,44 +16,45 @@ use orrery_api::{Key, Object, Resource, Status, Str};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng, Set, SharedSort, Time};
 
-/// How often upstream looks. Models gcCheckPeriod.
+/// Interval between GC passes. Models gcCheckPeriod.
 const PERIOD: Duration = Duration::from_secs(20);
-/// How long a node must have been missing. Models quarantineTime.
+/// Time a node must be missing before its pods are collected. Models quarantineTime.
 const QUARANTINE: Duration = Duration::from_secs(40);
 
-/// The pod garbage collector, and its memory.
+/// The pod garbage collector.
 #[derive(Clone, Debug)]
 pub struct PodGc {
     start: Time,
     is_synced: bool,
-    /// Pods that have finished.
+    /// Pods in a terminal phase.
     finished: Set<Key>,
     finished_max: usize,
-    /// Pods that were to go before they had a node.
+    /// Terminating pods that were never scheduled.
     unscheduled: Set<Key>,
-    /// Nodes that pods are bound to and that are missing, and since when that is known.
+    /// Missing nodes that still have pods bound to them, with the time each was first found
+    /// missing.
     missing: Map<Str, Time>,
 }
 
-/// What is worked on.
+/// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Item {
-    /// A look at everything.
+    /// A full GC pass.
     Look,
-    /// A node that may be gone.
+    /// A node that may have been deleted.
     Node(Str),
-    /// A pod to be deleted; because its node is gone, or for another reason.
+    /// A pod to delete. The flag is true if its node no longer exists.
     Pod(Key, bool),
 }
 
-/// Where a worker goes on.
+/// The request in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
-    /// The live node has been asked for.
+    /// Getting the live node.
     Looking,
-    /// The reason is being written to the pod's status.
+    /// Patching the pod's status.
     Marking,
-    /// The pod is being deleted.
+    /// Deleting the pod.
     Deleting,
 }
 
@@ -177,12 +178,12 @@ impl PodGc {
         }
     }
 
-    /// Sees to it that everything is looked at on the first tick from `at` on.
+    /// Schedules a GC pass for the first tick at or after `at`.
     fn look_at(&self, queue: &mut Keys<'_, Item>, at: Time) {
         queue.add_at(Item::Look, next_tick(self.start, PERIOD, at));
     }
 
-    /// One tick. Models gc.
+    /// Runs one GC pass. Models gc.
     fn look(&mut self, ctx: &mut Ctx<'_, Item>) -> Next<Progress> {
         self.collect_finished(ctx);
         for key in self.unscheduled.keys() {
@@ -216,14 +217,14 @@ impl PodGc {
         next.map_or(Next::Done, |next| Next::Requeue(next.since(ctx.now)))
     }
 
-    /// The oldest of too many finished pods go. Models gcTerminated.
+    /// Enqueues the oldest terminated pods above the threshold for deletion. Models gcTerminated.
     fn collect_finished(&self, ctx: &mut Ctx<'_, Item>) {
         let surplus = self.finished.len().saturating_sub(self.finished_max);
         if surplus == 0 {
             return;
         }
         let pods = ctx.caches.of(Resource::PODS);
-        // Those that a kubelet evicted go before all others.
+        // Pods evicted by a kubelet are deleted first.
         let order = |key: &Key| {
             let object = pods.get(key)?;
             let status = &object.get::<Pod>()?.status;
@@ -242,15 +243,16 @@ fn pod(object: Option<&Object>) -> Option<&Pod> {
     object.and_then(Object::get::<Pod>)
 }
 
-/// Whether somebody said of a node that is not ready that it will not come back as it was.
+/// Returns whether a node is not ready and has the out-of-service taint.
 fn is_out_of_service(node: &Object) -> bool {
     const TAINT: &str = "node.kubernetes.io/out-of-service";
     let node = node.get::<Node>();
     node.is_some_and(|node| !node.is_ready() && node.spec.taints.iter().any(|t| t.key == TAINT))
 }
 
-/// Deletes a pod at once. It is said to have failed before that, for no kubelet will tell its end,
-/// and to have been disrupted if its node is gone. Models markFailedAndDeletePodWithCondition.
+/// Force-deletes a pod. A non-terminal pod is first marked Failed, since no kubelet will report its
+/// termination, and gets `DisruptionTarget` if its node is gone. Models
+/// markFailedAndDeletePodWithCondition.
 fn collect(ctx: &mut Ctx<'_, Item>, key: &Key, orphaned: bool) -> Next<Progress> {
     let Some(object) = ctx.caches.of(Resource::PODS).get(key) else { return Next::Done };
     ctx.log(object, "PodGC is force deleting Pod", &[]);

@@ -1,4 +1,4 @@
-//! What kube-controller-manager tells: its log, its events and its fortunes.
+//! kube-controller-manager records: syncs, log lines, events and leadership changes.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,65 +9,63 @@ use orrery_api::{Key, Object, Resource, Str};
 use orrery_client::Told;
 use orrery_sim::Fingerprint;
 
-/// One thing worth telling.
+/// A record emitted by kube-controller-manager.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Record {
-    /// A worker of a controller took a key off the queue, or went on with it, and acted.
+    /// A worker ran a reconcile step that had an effect.
     Synced {
-        /// Which controller.
+        /// The controller that ran the step.
         controller: Name,
-        /// The resource of the key's object.
+        /// The resource of the reconciled object.
         resource: Resource,
-        /// The key's object.
+        /// The key of the reconciled object.
         key: Key,
     },
-    /// A controller decided something.
+    /// A controller logged a decision.
     Line(Arc<Line>),
-    /// A controller told an event.
+    /// A controller emitted an event.
     Event(Arc<Told>),
-    /// A key could not be brought to its end and will come again.
+    /// A reconcile failed; the key is retried or dropped.
     Failed(Arc<Failure>),
-    /// This process leads from now on.
+    /// This process became the leader.
     Leading,
-    /// This process led, could not renew its claim, and ends.
+    /// This process failed to renew its leader lease and exits.
     LeadershipLost,
-    /// A controller has seen everything once and starts to work.
+    /// A controller's caches synced and its workers started.
     Started(Name),
 }
 
-// Records are kept by the million.
+// Millions of records are retained, so they must stay small.
 const _: () = assert!(size_of::<Record>() <= 40);
 
-/// Which object something is about.
+/// The resource and key of the object that a record refers to.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Subject(pub Resource, pub Key);
 
-/// A line of the log.
+/// A log line.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Line {
-    /// What it is about.
+    /// The object that the line refers to.
     pub about: Subject,
-    /// The message.
     pub message: &'static str,
-    /// Numbers that belong to it, with their names.
+    /// Named numeric values.
     pub numbers: Arc<[(&'static str, i64)]>,
 }
 
-/// A failed attempt.
+/// A failed reconcile.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Failure {
-    /// Whose.
+    /// The controller that failed.
     pub controller: Name,
-    /// At what.
+    /// The object being reconciled.
     pub about: Subject,
-    /// Why.
     pub error: Str,
-    /// Whether it is given up until something changes.
+    /// True if the key ran out of retries and is dropped until its next change.
     pub dropped: bool,
 }
 
 impl Record {
-    /// Adds it to the record hash.
+    /// Adds this record to the record hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         match self {
             Self::Synced { controller, resource, key } => {
@@ -95,17 +93,17 @@ impl Record {
         }
     }
 
-    /// Whether it counts as a step by controller action.
+    /// Returns whether this record is a stop when stepping by controller action.
     pub fn is_action(&self) -> bool {
         match self {
-            // What is about no object is a look around, every few seconds.
+            // A sync without an object is a periodic pass that runs every few seconds.
             Self::Synced { key, .. } => !key.name().is_empty(),
             Self::Leading | Self::LeadershipLost => true,
             _ => false,
         }
     }
 
-    /// What it is about.
+    /// Returns the object that this record refers to, if any.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         match self {
             Self::Synced { key, .. } if key.name().is_empty() => None,
@@ -122,7 +120,7 @@ impl Record {
     }
 }
 
-/// One line in the words of kube-controller-manager's log.
+/// Formats the record as a kube-controller-manager log line.
 impl fmt::Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,8 +1,8 @@
-//! What each namespace uses of what it may use.
+//! The ResourceQuota controller: keeps each quota's `status.used` up to date.
 //!
-//! Admission charges what is made, and refuses what is too much. Here it is given back when
-//! something goes, and all is counted anew now and then. To count whenever something comes would
-//! undo what was charged for objects that the caches do not show yet.
+//! Admission charges new objects and rejects those over quota. This controller replenishes quota
+//! when usage drops and recalculates it periodically. It does not recalculate on creation, which
+//! would undo the charges for objects that the caches do not show yet.
 //!
 //! Models pkg/controller/resourcequota.
 
@@ -15,14 +15,14 @@ use orrery_api::{Key, Object, Quantity, Resource, Str, Typed, quota};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, Time};
 
-/// How often all is counted. Models --resource-quota-sync-period.
+/// Interval between full recalculations. Models --resource-quota-sync-period.
 const PERIOD: Duration = Duration::from_secs(300);
 
-/// The resource quota controller. It remembers nothing.
+/// The ResourceQuota controller (stateless).
 #[derive(Clone, Debug)]
 pub struct ResourceQuotas;
 
-/// A status is being written.
+/// The status update is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing;
 
@@ -36,7 +36,7 @@ impl Controller for ResourceQuotas {
         Self
     }
 
-    /// Everything that can be counted, and what tells which custom resources can.
+    /// Returns all quotable resources, plus CustomResourceDefinitions to discover custom ones.
     fn watches() -> Vec<Resource> {
         let definitions = Resource::CUSTOMRESOURCEDEFINITIONS;
         Resource::all().filter(|own| is_countable(*own) || *own == definitions).collect()
@@ -74,7 +74,7 @@ impl Controller for ResourceQuotas {
             };
         }
         let Some(quota) = ctx.caches.get::<ResourceQuota>(key) else { return Next::Done };
-        // Nothing is added up while the cache of a new resource is being filled.
+        // Usage is not calculated while a new custom resource's cache is syncing.
         if !ctx.caches.are_synced(&[Resource::CUSTOMRESOURCEDEFINITIONS]) {
             return Next::Requeue(Duration::from_millis(100));
         }
@@ -98,7 +98,8 @@ impl Controller for ResourceQuotas {
     }
 }
 
-/// Whether quotas count objects of `resource`. Models GetQuotableResources and ignoredResources.
+/// Returns whether quotas can count objects of `resource`. Models GetQuotableResources and
+/// ignoredResources.
 fn is_countable(resource: Resource) -> bool {
     let info = resource.info();
     let can = |verb: &&str| info.verbs.contains(verb);
@@ -107,8 +108,8 @@ fn is_countable(resource: Resource) -> bool {
         && ["create", "list", "watch", "delete"].iter().all(can)
 }
 
-/// Whether less may be used after a change: something went, a pod has ended, or an object uses
-/// something else. Models DefaultUpdateFilter.
+/// Returns whether a change may lower usage: a deletion, a pod that finished, or an update that
+/// changes what an object uses. Models DefaultUpdateFilter.
 fn gives_back(delta: &Delta, now: Time) -> bool {
     let Some(after) = &delta.after else { return true };
     let Some(before) = &delta.before else { return false };
@@ -126,14 +127,14 @@ fn gives_back(delta: &Delta, now: Time) -> bool {
             });
             before != after
         }
-        // Upstream compares where the amounts lie in memory, which is never the same.
+        // Upstream compares the quantities by pointer, so they always differ.
         Resource::PERSISTENTVOLUMECLAIMS => true,
         _ => false,
     }
 }
 
-/// How much is used of each thing that is limited. What nobody counts stays as it was.
-/// Models CalculateUsage.
+/// Computes the usage of each limited resource. Resources without an evaluator keep their previous
+/// value. Models CalculateUsage.
 fn used(caches: &Caches, quota: &Typed<ResourceQuota>, now: Time) -> ResourceList {
     let mut used: Vec<(Str, Quantity)> = Vec::new();
     let hard = || quota.spec.hard.iter().map(|(name, _)| name);
@@ -200,7 +201,7 @@ mod tests {
         world.create(pod("a"));
         world.create(pod("b"));
         world.run(1000);
-        assert_eq!(used(&world), ["0", "0", "0", "0"], "admission charges it, which is not here");
+        assert_eq!(used(&world), ["0", "0", "0", "0"], "only admission charges new pods");
         world.delete::<Pod>("a", &Default::default());
         world.run(1000);
         assert_eq!(used(&world), ["1", "250m", "0", "0"]);

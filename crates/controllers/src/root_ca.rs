@@ -1,4 +1,4 @@
-//! Every namespace has a ConfigMap with the certificate by which to check the apiserver.
+//! The root CA publisher: keeps a ConfigMap with the apiserver's CA bundle in every namespace.
 //!
 //! Models pkg/controller/certificates/rootcacertpublisher/publisher.go.
 
@@ -13,20 +13,19 @@ use orrery_api::{Key, Resource, Str, Typed};
 use orrery_client::Delta;
 use orrery_sim::Rng;
 
-/// The name of the ConfigMap.
 const NAME: &str = "kube-root-ca.crt";
 const DESCRIPTION: &str = "kubernetes.io/description";
 const TEXT: &str = "Contains a CA bundle that can be used to verify the kube-apiserver when using \
                     internal endpoints such as the internal service IP or kubernetes.default.svc. \
                     No other usage is guaranteed across distributions of Kubernetes clusters.";
 
-/// The publisher. It remembers the certificate alone.
+/// The root CA publisher. `data` is the desired ConfigMap data.
 #[derive(Clone, Debug)]
 pub struct RootCa {
     data: StrMap,
 }
 
-/// The ConfigMap is being written.
+/// The ConfigMap create or update is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing;
 

@@ -1,7 +1,8 @@
-//! What drives a controller: its queue and workers, its client, and its events.
+//! The controller runner: drives one controller's work queue, workers, client and event
+//! broadcaster.
 //!
-//! Invariant: a key is in the hands of at most one worker, from the moment it is taken until
-//! [`Next`] says that it is done; a worker that waits for answers holds on to its key.
+//! Invariant: at most one worker holds a key, from when it is dequeued until [`Next`] reports it
+//! done. A worker keeps its key while it waits for responses.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -19,10 +20,11 @@ use orrery_api::{Resource, Status, Str};
 use orrery_client::{Client, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
 use orrery_sim::{Address, Causes, RecordId, Rng};
 
-/// Events that wait to be sent; more are dropped. Models client-go/tools/record maxQueuedEvents.
+/// Maximum number of queued events; further ones are dropped. Models client-go/tools/record
+/// maxQueuedEvents.
 const EVENTS_MAX: usize = 1000;
 
-/// What a running controller needs of the process around it.
+/// The parts of the manager process that a runner needs.
 pub(super) struct Env<'a> {
     pub(super) caches: &'a Caches,
     pub(super) config: &'a Config,
@@ -30,35 +32,35 @@ pub(super) struct Env<'a> {
     pub(super) out: &'a mut Out,
 }
 
-/// A controller as the process sees it.
+/// The manager's interface to a [`Runner`], independent of its key type.
 pub(super) trait Run {
-    /// A cache has changed.
+    /// Handles a change in a watched cache.
     fn on_change(&mut self, env: &mut Env<'_>, delta: &Delta);
 
-    /// Starts to work if its caches have synced and it has not started yet.
+    /// Starts the controller once its caches have synced, unless it is disabled or already started.
     fn start_if_synced(&mut self, env: &mut Env<'_>);
 
-    /// A message for its client came.
+    /// Handles a message for the controller's client.
     fn receive(&mut self, env: &mut Env<'_>, message: ToClient);
 
-    /// The connection broke, and with it all its requests.
+    /// Fails all in-flight requests after the connection was lost.
     fn disconnected(&mut self, env: &mut Env<'_>);
 
-    /// Keys are due.
+    /// Moves delayed keys that are due into the queue.
     fn wake(&mut self, env: &mut Env<'_>);
 
-    /// Lets workers who are free take keys.
+    /// Assigns queued keys to idle workers.
     fn work(&mut self, env: &mut Env<'_>);
 
-    /// Its name, how many keys wait, and how many are worked on.
+    /// Returns the controller's name, queue depth and number of keys being processed.
     fn load(&self) -> (Name, usize, usize);
 
-    /// The process ended and begins anew.
+    /// Resets the controller for a process restart.
     fn restart(&mut self, config: &Config, rng: Rng, out: &mut Out);
 }
 
-/// A controller with everything it needs to run. It is generic over the key alone, so all
-/// controllers with one key type share its code.
+/// A controller with its queue, workers and client. It is generic only over the key, so all
+/// controllers with the same key type share its code.
 #[derive(Clone, Debug)]
 pub(super) struct Runner<K> {
     name: Name,
@@ -67,23 +69,23 @@ pub(super) struct Runner<K> {
     started: bool,
     queue: WorkQueue<K>,
     client: Client<Token>,
-    /// What each worker has in hand.
+    /// The key each worker holds while it waits for responses; `None` for an idle worker.
     hands: Vec<Option<Work<K>>>,
     own_writes: OwnWrites<K>,
     teller: Teller,
 }
 
-/// What a request was for.
+/// The purpose of a request, used to route its response.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Token {
-    /// The request with this number among those a worker waits for, and whether its answer says
-    /// what the caches must show before the key is worked on again.
+    /// Request `number` of a worker's batch. If `is_awaited`, the caches must reflect the write
+    /// before the key is reconciled again.
     Work { worker: u8, number: u32, is_awaited: bool },
-    /// An event.
+    /// An event write.
     Event,
 }
 
-/// A key whose worker waits for answers.
+/// A key whose worker is waiting for responses.
 #[derive(Clone, Debug)]
 struct Work<K> {
     key: K,
@@ -93,10 +95,10 @@ struct Work<K> {
     record: RecordId,
 }
 
-/// Sends events one after another, as the one goroutine of a broadcaster does: however much there
-/// is to tell, it never takes more than one request at a time from the controller's rate limit.
-/// Models client-go/tools/record/event.go StartRecordingToSink; an event whose request is lost is
-/// not sent again, where upstream tries twelve times.
+/// Sends events one at a time, like a broadcaster's single goroutine, so events never take more
+/// than one request at a time from the controller's rate limit. Models
+/// client-go/tools/record/event.go StartRecordingToSink. An event whose request is lost is not
+/// resent; upstream tries twelve times.
 #[derive(Clone, Debug)]
 struct Teller {
     recorder: Recorder,
@@ -104,8 +106,8 @@ struct Teller {
     busy: bool,
 }
 
-/// The service account of a controller, to which its role is bound: mostly one of its name.
-/// Models the names that cmd/kube-controller-manager/app gives to its builders of clients.
+/// Returns the service account that a controller's role is bound to, usually the controller's name.
+/// Models the names that cmd/kube-controller-manager/app passes to its client builders.
 fn account(name: &'static str) -> &'static str {
     match name {
         "bootstrap-signer-controller" => "bootstrap-signer",
@@ -134,7 +136,8 @@ fn account(name: &'static str) -> &'static str {
 }
 
 impl<K: Ord + Clone> Runner<K> {
-    /// A controller at the start of its process. `space` keeps its requests apart from others'.
+    /// Creates a runner at process start. `space` keeps its request IDs distinct from other
+    /// clients'.
     pub(super) fn new(
         name: Name,
         controller: Box<dyn DynController<K>>,
@@ -144,9 +147,9 @@ impl<K: Ord + Clone> Runner<K> {
     ) -> Self {
         let profile = controller.profile();
         let user = match profile.name {
-            // Without it there may be no service accounts to be: it is the manager itself.
+            // Service account credentials may depend on this controller, so it runs as the manager.
             "service-account-token-controller" => "system:kube-controller-manager".to_owned(),
-            // Upstream it is a part of the apiserver.
+            // Upstream, this controller is part of the apiserver.
             "apiservice-availability-controller" => "system:apiserver".to_owned(),
             name => format!("system:serviceaccount:kube-system:{}", account(name)),
         };
@@ -177,7 +180,7 @@ impl<K: Ord + Clone> Runner<K> {
         }
     }
 
-    /// One step of one key: from the beginning, or on from `resume`.
+    /// Runs one reconcile step for a key: from the start, or with the responses in `resume`.
     fn step(
         &mut self,
         env: &mut Env<'_>,
@@ -190,7 +193,7 @@ impl<K: Ord + Clone> Runner<K> {
         let Ctx { said, keys, .. } = ctx;
         let idle = said.is_empty() && keys.is_empty();
         if idle && matches!(next, Next::Done | Next::Requeue(_)) {
-            // Nothing came of it: nothing to tell.
+            // A step with no effect is not recorded.
             let reason = causes.trigger;
             return self.finish(env, key, next, reason);
         }
@@ -230,7 +233,7 @@ impl<K: Ord + Clone> Runner<K> {
     }
 
     fn call(&mut self, env: &mut Env<'_>, (worker, key): (usize, K), calls: Vec<Call>) {
-        assert!(!calls.is_empty(), "a controller that waits for answers has asked something");
+        assert!(!calls.is_empty(), "Next::Call needs at least one request");
         let missing = calls.len();
         let replies = vec![None; missing];
         let record = env.out.current();
@@ -338,13 +341,13 @@ impl<K: Ord + Clone> Run for Runner<K> {
             && let Some((key, causes)) = self.queue.take()
         {
             if !self.own_writes.are_seen(&key, env.caches) {
-                // To upstream this is a failure like others, but there is nothing to tell.
+                // Upstream treats a stale cache as a sync error; here the key is retried silently.
                 self.queue.retry(key.clone(), env.out.now(), causes.trigger);
                 self.queue.done(&key);
                 continue;
             }
             let worker = self.hands.iter().position(Option::is_none);
-            let worker = worker.expect("the queue hands out as many keys as there are workers");
+            let worker = worker.expect("the queue yields at most one key per worker");
             self.step(env, (worker, key), causes, None);
         }
         self.queue.arm(env.out, Timer { life: env.life, wake: Wake::Queue(self.name) });
@@ -364,7 +367,7 @@ impl Teller {
         Self { recorder, waiting: VecDeque::new(), busy: false }
     }
 
-    /// Sends the next event if the one before has been answered.
+    /// Sends the next queued event unless one is in flight.
     fn tell(&mut self, client: &mut Client<Token>, out: &mut Out) {
         while !self.busy
             && let Some((record, told)) = self.waiting.pop_front()
@@ -372,7 +375,7 @@ impl Teller {
             let before = out.resume(record);
             let open = client.open_len();
             self.recorder.record(client, out, &told, Token::Event);
-            // The recorder keeps to itself what has been told too often.
+            // The recorder's spam filter may drop the event without sending a request.
             self.busy = client.open_len() > open;
             out.resume(before);
         }

@@ -1,4 +1,5 @@
-//! Networks of Services are ready once they are looked after, and go when no address needs them.
+//! The ServiceCIDR controller: marks ServiceCIDRs ready and blocks their deletion while an
+//! IPAddress depends on them.
 //!
 //! Models pkg/controller/servicecidrs.
 
@@ -17,15 +18,15 @@ const NETWORKS: Resource = Resource::SERVICECIDRS;
 const ADDRESSES: Resource = Resource::IPADDRESSES;
 const FINALIZER: &str = "networking.k8s.io/service-cidr-finalizer";
 
-/// How long apiservers have to hear that a network is going before it does.
-/// Models deletionGracePeriod.
+/// Time for apiservers to observe a ServiceCIDR's deletion before its finalizer is removed. Models
+/// deletionGracePeriod.
 const GRACE: Duration = Duration::from_secs(10);
 
-/// The controller. It remembers nothing.
+/// The ServiceCIDR controller (stateless).
 #[derive(Clone, Debug)]
 pub struct ServiceCidrs;
 
-/// The network is being written.
+/// A ServiceCIDR write is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing;
 
@@ -48,7 +49,7 @@ impl Controller for ServiceCidrs {
         if object.resource() == NETWORKS {
             queue.add(object.key());
         }
-        // Another network, or an address less, may let one go.
+        // A new ServiceCIDR or a deleted IPAddress may unblock a terminating ServiceCIDR.
         let all = caches.of(NETWORKS).objects().iter();
         all.filter(|network| network.meta().is_deleting()).for_each(|n| queue.add(n.key()));
     }
@@ -99,7 +100,7 @@ impl Controller for ServiceCidrs {
     }
 }
 
-/// What writes the condition `Ready` of a network, if it is another now.
+/// Returns the request that sets the `Ready` condition; `None` if its status is unchanged.
 fn with_ready(
     network: &Object,
     (status, reason, message): (&str, &str, &str),
@@ -124,7 +125,7 @@ fn with_ready(
     Some(Call::Update { resource, key, part, body })
 }
 
-/// Whether an address would be in no network without this one. Models canDeleteCIDR.
+/// Returns whether some IPAddress is covered only by this ServiceCIDR. Models canDeleteCIDR.
 fn is_needed(caches: &Caches, network: &Object) -> bool {
     let others = caches.of(NETWORKS).objects().iter().filter(|other| other.key() != network.key());
     let others: Vec<(IpAddr, u8)> = others.flat_map(ranges).collect();
@@ -135,7 +136,7 @@ fn is_needed(caches: &Caches, network: &Object) -> bool {
     addresses.any(|address| is_within(&own, address) && !is_within(&others, address))
 }
 
-/// The ranges of a network: an address and how many of its bits are common.
+/// Returns a ServiceCIDR's ranges as address and prefix length.
 fn ranges(network: &Object) -> Vec<(IpAddr, u8)> {
     let ranges = network.part("spec").at("cidrs").items().iter();
     let ranges = ranges.filter_map(|range| range.text().split_once('/'));

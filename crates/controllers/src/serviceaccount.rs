@@ -1,4 +1,4 @@
-//! Every namespace has a ServiceAccount called `default`.
+//! The ServiceAccount controller: creates the `default` ServiceAccount in every namespace.
 //!
 //! Models pkg/controller/serviceaccount/serviceaccounts_controller.go.
 
@@ -11,14 +11,13 @@ use orrery_api::{Body, Key, Object, Resource, Status, Str};
 use orrery_client::Delta;
 use orrery_sim::Rng;
 
-/// The name of the account.
 const DEFAULT: &str = "default";
 
-/// The ServiceAccounts controller. It remembers nothing.
+/// The ServiceAccount controller (stateless).
 #[derive(Clone, Debug)]
 pub struct ServiceAccounts;
 
-/// The account is being made.
+/// The ServiceAccount creation is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Creating;
 
@@ -74,13 +73,14 @@ impl Controller for ServiceAccounts {
     }
 }
 
-/// Whether a namespace is there and is not on its way out.
+/// Returns whether a namespace exists and is not terminating.
 pub(super) fn is_active(caches: &Caches, key: &Key) -> bool {
     let namespace = caches.get::<Namespace>(key);
     namespace.is_some_and(|namespace| namespace.status.phase != "Terminating")
 }
 
-/// Whether a refused creation is of no importance: it is there already, or the namespace goes.
+/// Returns whether a create error can be ignored: the object already exists, or the namespace is
+/// terminating or gone.
 pub(super) fn is_no_loss(status: &Status) -> bool {
     let is_going = status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
     status.is_already_exists() || is_going || status.is_not_found()

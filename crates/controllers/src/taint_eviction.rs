@@ -1,5 +1,5 @@
-//! Taints of effect NoExecute: pods that do not put up with them have to go, those that put up
-//! with them for a while after that while.
+//! The taint eviction controller: evicts pods from nodes with NoExecute taints, at once if they do
+//! not tolerate them, or else after `tolerationSeconds`.
 //!
 //! Models pkg/controller/tainteviction/taint_eviction.go.
 
@@ -12,48 +12,48 @@ use orrery_api::{Key, Object, Resource, Str, Timestamp, Typed};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng, Set, Time};
 
-/// How often a deletion is tried.
+/// Maximum number of attempts to delete a pod.
 const TRIES: u8 = 5;
 
-/// The taint eviction controller, and its memory.
+/// The taint eviction controller.
 #[derive(Clone, Debug)]
 pub struct TaintEviction {
-    /// Pods that are to go, or are being told to.
+    /// Scheduled and in-progress evictions, by pod.
     evictions: Map<Key, Eviction>,
-    /// When the next ones are to go.
+    /// Scheduled evictions, ordered by due time.
     due: Set<(Time, Key)>,
 }
 
-/// The fate of a pod.
+/// The state of a pod's eviction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Eviction {
-    /// It is to go at this time.
+    /// Scheduled for this time.
     Waiting(Time),
-    /// It is being told to go.
+    /// In progress.
     Fired,
 }
 
-/// What is worked on.
+/// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Item {
-    /// A node whose taints have changed. Nodes come before pods, as upstream.
+    /// A node whose taints changed. Nodes are processed before pods, as upstream.
     Node(Str),
-    /// A pod that has come to a tainted node, or has gone.
+    /// A pod that was deleted, or was bound or changed its tolerations on a tainted node.
     Pod(Key),
-    /// The pods whose time is up.
+    /// The evictions that are due.
     Due,
-    /// A pod to be deleted.
+    /// A pod to delete.
     Evict(Key),
 }
 
-/// Where a worker goes on.
+/// The request in flight, with the attempt number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
-    /// The live pod has been asked for, for the n-th time.
+    /// Getting the live pod.
     Looking(u8),
-    /// The reason is being written to its status.
+    /// Adding the `DisruptionTarget` condition.
     Marking(u8),
-    /// It is being deleted.
+    /// Deleting the pod.
     Deleting(u8),
 }
 
@@ -105,7 +105,7 @@ impl Controller for TaintEviction {
             (Item::Evict(key), Some((progress, replies))) => {
                 let next = evict_further(ctx, key, progress, &replies);
                 if !matches!(next, Next::Call(..)) {
-                    // A pod that is still there goes through it all again when taints change.
+                    // If the pod still exists, the next taint change evaluates it again.
                     self.evictions.remove(key);
                 }
                 next
@@ -145,7 +145,7 @@ impl Controller for TaintEviction {
 }
 
 impl TaintEviction {
-    /// Decides the fate of one pod on a node with these taints. Models processPodOnNode.
+    /// Schedules or cancels the eviction of a pod on a node with `taints`. Models processPodOnNode.
     fn consider(&mut self, ctx: &mut Ctx<'_, Item>, object: &Object, taints: &[Taint]) {
         let (key, Some(pod)) = (object.key(), object.get::<Pod>()) else { return };
         if taints.is_empty() {
@@ -160,7 +160,7 @@ impl TaintEviction {
             Patience::For(wait) => wait,
         };
         match self.evictions.get(&key) {
-            // What was decided first stands, however the taints have changed since.
+            // An existing eviction keeps its time, even if the taints have changed since.
             Some(_) => {}
             None => self.schedule(key, ctx.now + wait),
         }
@@ -171,7 +171,7 @@ impl TaintEviction {
         self.due.add((at, key));
     }
 
-    /// Models cancelWorkWithEvent.
+    /// Cancels a scheduled eviction and emits an event. Models cancelWorkWithEvent.
     fn cancel(&mut self, ctx: &mut Ctx<'_, Item>, key: &Key) {
         if let Some(Eviction::Waiting(at)) = self.evictions.remove(key) {
             self.due.remove(&(at, key.clone()));
@@ -200,14 +200,14 @@ impl TaintEviction {
     }
 }
 
-/// Models deletePodHandler.
+/// Starts a pod's eviction. Models deletePodHandler.
 fn evict(ctx: &mut Ctx<'_, Item>, key: &Key) -> Next<Progress> {
     let message = format!("Marking for deletion Pod {key}");
     ctx.tell(reference(key), (false, "TaintManagerEviction"), message.into());
     Next::Call(vec![look(key)], Progress::Looking(1))
 }
 
-/// Models addConditionAndDeletePod.
+/// Continues an eviction after a response. Models addConditionAndDeletePod.
 fn evict_further(
     ctx: &Ctx<'_, Item>,
     key: &Key,
@@ -223,19 +223,18 @@ fn evict_further(
             None => Next::Call(vec![delete(key)], Progress::Deleting(n)),
         },
         (Progress::Marking(n), Ok(_)) => Next::Call(vec![delete(key)], Progress::Deleting(n)),
-        // It has been told, or it was tried often enough.
+        // The deletion succeeded, or the attempts are used up.
         _ => Next::Done,
     }
 }
 
-/// Why the pod goes, written to its status; `None` if it is there already.
+/// Returns the status patch that adds `DisruptionTarget`; `None` if it is already set.
 fn mark(live: &Object, now: Time) -> Option<Call> {
     let why = ("True", "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint");
     disruption_target(live, why, now).map(|pod| status_patch(&pod))
 }
 
-/// The pod with the condition whether it is about to be disrupted, the reason and a message;
-/// `None` if it has it.
+/// Returns the pod with the given `DisruptionTarget` condition; `None` if that changes nothing.
 pub(super) fn disruption_target(
     live: &Object,
     (status, reason, message): (&'static str, &'static str, &'static str),
@@ -255,7 +254,7 @@ pub(super) fn disruption_target(
     (status != *pod.status).then(|| pod.with(|pod| pod.status = status.into()))
 }
 
-/// The request that writes a pod's status.
+/// Returns the request that patches a pod's status.
 pub(super) fn status_patch(pod: &Typed<Pod>) -> Call {
     Call::Patch {
         resource: Resource::PODS,
@@ -274,7 +273,7 @@ fn delete(key: &Key) -> Call {
     Call::Delete { resource: Resource::PODS, key: key.clone(), options }
 }
 
-/// How long a pod puts up with taints.
+/// The time for which a pod tolerates a set of taints.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Patience {
     None,
@@ -282,8 +281,8 @@ enum Patience {
     Forever,
 }
 
-/// For each taint the first toleration that matches it counts, and of these the shortest.
-/// Models GetMatchingTolerations and getMinTolerationTime.
+/// Returns the shortest toleration time, using the first matching toleration of each taint. Models
+/// GetMatchingTolerations and getMinTolerationTime.
 fn patience(tolerations: &[Toleration], taints: &[Taint]) -> Patience {
     let mut shortest: Option<i64> = None;
     for taint in taints {
@@ -307,7 +306,7 @@ fn no_execute(node: &Object) -> Vec<Taint> {
     node.spec.taints.iter().filter(|taint| taint.effect == "NoExecute").cloned().collect()
 }
 
-/// A pod as the events of this controller refer to it: without its identity.
+/// Returns a pod reference without a UID, as this controller's events use.
 fn reference(key: &Key) -> ObjectReference {
     ObjectReference {
         api_version: Str::new_static("v1"),

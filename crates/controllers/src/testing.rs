@@ -1,7 +1,7 @@
-//! A small apiserver, scheduler and kubelet in one, and a manager that talks to them.
+//! Test harness: a controller manager connected to a minimal fake apiserver, scheduler and kubelet.
 //!
-//! Only as much of each as the tests of this crate need; everything happens in simulated time,
-//! with a latency for requests and another for what watches tell.
+//! The fakes implement only what this crate's tests need. Everything runs in simulated time, with
+//! separate latencies for requests and watch events.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use orrery_api::types::*;
 use orrery_api::{Body, Change, Key, Kind, Object, Resource, Status, Str, Timestamp, Typed, Value};
 use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, SharedSort, Time};
 
-/// Where the simulation starts.
+/// The simulation's start time.
 pub(super) const START: Time = Time::from_secs(1_767_225_600);
 
 enum Happening {
@@ -21,21 +21,21 @@ enum Happening {
     PodRuns(Key),
 }
 
-/// The whole world of the tests.
+/// The simulated cluster of a test.
 pub(super) struct World {
     pub(super) now: Time,
     pub(super) manager: Manager,
-    /// What the manager told, as text.
+    /// The manager's records, formatted as log lines.
     pub(super) log: Vec<String>,
-    /// How many requests of each verb and resource have come: `create pods`.
+    /// Request counts by verb and resource, such as `create pods`.
     pub(super) requests: BTreeMap<String, usize>,
-    /// Requests that are refused: verb, resource, and with what.
+    /// Requests to fail: verb, resource and the error to return.
     pub(super) refuse: Vec<(&'static str, Resource, Status)>,
-    /// How far watches lag behind.
+    /// Delivery delay of watch events.
     pub(super) watch_lag: Duration,
-    /// Nodes whose kubelets do nothing.
+    /// Nodes whose kubelets are unresponsive.
     pub(super) silent: BTreeSet<Str>,
-    /// Whether pods run half a second after their creation.
+    /// If true, pods are scheduled and running 500 ms after creation.
     pub(super) pods_run: bool,
     queue: Queue<Happening>,
     out: super::Out,
@@ -48,7 +48,7 @@ pub(super) struct World {
 }
 
 impl World {
-    /// A manager that has just started, and an empty store.
+    /// Creates a world with a newly started manager and an empty store.
     pub(super) fn new() -> Self {
         Self::with_config(Config::default())
     }
@@ -77,7 +77,7 @@ impl World {
         world
     }
 
-    /// Lets so many milliseconds pass.
+    /// Advances simulated time by `millis` milliseconds.
     pub(super) fn run(&mut self, millis: u64) {
         let end = self.now + Duration::from_millis(millis);
         while self.queue.next_time().is_some_and(|time| time <= end)
@@ -93,24 +93,24 @@ impl World {
         self.now = end;
     }
 
-    /// The object of kind `K` called `name` in `default`, or without a namespace.
+    /// Returns the object of kind `K` named `name`, in `default` or cluster-scoped.
     pub(super) fn get<K: Kind>(&self, name: &str) -> Option<Typed<K>> {
         let keys = [Key::new("default", name), Key::new("", name)];
         let mut found = keys.into_iter().filter_map(|key| self.store.get(&(K::RESOURCE, key)));
         found.next()?.typed()
     }
 
-    /// The object of `resource` at `key`.
+    /// Returns the stored object of `resource` at `key`.
     pub(super) fn stored(&self, resource: Resource, key: &Key) -> Option<&Object> {
         self.store.get(&(resource, key.clone()))
     }
 
-    /// All objects of kind `K`.
+    /// Returns all stored objects of kind `K`.
     pub(super) fn all<K: Kind>(&self) -> Vec<Typed<K>> {
         self.store.values().filter_map(Object::typed).collect()
     }
 
-    /// The messages of all events with this reason, sorted.
+    /// Returns the sorted messages of all events with this reason.
     pub(super) fn events(&self, reason: &str) -> Vec<Str> {
         let events = self.all::<Event>();
         let told = events.iter().filter(|event| event.body.reason == reason);
@@ -119,18 +119,18 @@ impl World {
         messages
     }
 
-    /// How many requests of this verb and resource have come.
+    /// Returns the number of requests received for a verb and resource, such as `create pods`.
     pub(super) fn asked(&self, what: &str) -> usize {
         self.requests.get(what).copied().unwrap_or_default()
     }
 
-    /// A person creates an object.
+    /// Creates an object, as a user would.
     pub(super) fn create(&mut self, object: Object) {
         let made = self.make(&object);
         self.put(made);
     }
 
-    /// A person changes an object.
+    /// Updates an object's spec and status, as a user would.
     pub(super) fn change<K: Kind>(&mut self, name: &str, change: impl FnOnce(&mut K)) {
         let old = self.get::<K>(name).expect("the object to change");
         let new = old.with(change);
@@ -139,24 +139,24 @@ impl World {
         self.put(merged);
     }
 
-    /// A person puts an object in place of the one of its name.
+    /// Overwrites the stored object of the same name.
     pub(super) fn replace(&mut self, object: Object) {
         self.put(object);
     }
 
-    /// The connection between manager and apiserver breaks.
+    /// Breaks the connection between the manager and the apiserver.
     pub(super) fn disconnect(&mut self) {
         self.watches.clear();
         self.queue.push(self.now, Happening::ToManager(Input::Disconnected));
     }
 
-    /// A person deletes an object.
+    /// Deletes an object, as a user would.
     pub(super) fn delete<K: Kind>(&mut self, name: &str, options: &DeleteOptions) {
         let key = self.get::<K>(name).expect("the object to delete").key();
         self.remove(K::RESOURCE, &key, options).expect("it can be deleted");
     }
 
-    /// A node that is Ready, with a lease renewed now.
+    /// Adds a Ready node with a freshly renewed lease.
     pub(super) fn add_node(&mut self, name: &str) {
         let condition = |kind: &str, status: &str| NodeCondition {
             kind: kind.into(),
@@ -174,7 +174,7 @@ impl World {
         self.renew(name);
     }
 
-    /// The node's kubelet renews its lease.
+    /// Renews a node's lease, as its kubelet would.
     pub(super) fn renew(&mut self, name: &str) {
         let renew_time = Some(orrery_api::MicroTime::at(self.now));
         let spec = LeaseSpec { renew_time, ..LeaseSpec::default() };
@@ -296,7 +296,7 @@ impl World {
         })
     }
 
-    /// Stores an object, or removes one whose last finalizer is gone, and tells the watches.
+    /// Stores an object, or removes it if its last finalizer is gone, and notifies the watches.
     fn put(&mut self, object: Object) -> Object {
         self.revision += 1;
         let object = object.at_revision(self.revision);
@@ -327,7 +327,7 @@ impl World {
         self.history.push(change);
     }
 
-    /// Shows a change to a watch, if it is one of what that selects.
+    /// Sends a change to a watch if it matches the watch's selection.
     fn show(&mut self, id: u32, selection: &Selection, change: &Arc<Change>) {
         if change.object().resource() == selection.resource
             && let Some(event) = WatchEvent::of(change, selection)
@@ -338,7 +338,7 @@ impl World {
         }
     }
 
-    /// Deletes an object as `options` say.
+    /// Deletes an object according to `options`.
     pub(super) fn remove(
         &mut self,
         resource: Resource,
@@ -374,7 +374,7 @@ impl World {
         Ok(Answer::Object(marked))
     }
 
-    /// The scheduler takes the node with the fewest pods, and its kubelet runs the pod.
+    /// Binds a pod to the ready, untainted node with the fewest pods and marks it running.
     fn run_pod(&mut self, key: &Key) {
         let Ok(object) = self.find(Resource::PODS, key) else { return };
         let Some(pod) = object.typed::<Pod>() else { return };
@@ -408,7 +408,7 @@ impl World {
     }
 }
 
-/// `old` with one part of `new`.
+/// Returns `old` updated with the given part (main resource or subresource) of `new`.
 fn merge(old: &Object, new: &Object, part: Part) -> Object {
     macro_rules! split {
         ($($kind:ident),*) => {

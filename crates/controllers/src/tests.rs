@@ -1,4 +1,5 @@
-//! The process itself: who leads, what a restart forgets, and what it survives.
+//! Tests of the manager process: leader election, restarts, disconnects, determinism and rate
+//! limits.
 
 use super::testing::World;
 use super::{Config, NAMES};
@@ -42,7 +43,7 @@ fn a_standby_looks_at_nothing_but_the_lease() {
     world.run(14_000);
     assert!(world.log.is_empty() && !world.manager.is_leading());
     assert!(world.requests.keys().all(|what| what == "get leases"), "{:?}", world.requests);
-    // The other has not been seen to renew for as long as its lease lasts.
+    // The other holder's lease expires without an observed renewal.
     world.run(10_000);
     assert!(world.manager.is_leading());
     let started = world.log.iter().filter(|line| line.starts_with("Started controller")).count();
@@ -79,7 +80,7 @@ fn a_broken_connection_is_taken_up_again() {
     world.run(5000);
     world.add_node("node-1");
     world.create(set(5));
-    // In the middle of making pods: some answers never come.
+    // The connection breaks while pods are being created, so some responses are lost.
     world.run(6);
     world.disconnect();
     world.run(30_000);
@@ -125,7 +126,7 @@ fn requests_wait_for_the_rate_limit_and_for_work() {
     assert_eq!(world.asked("create pods"), 0);
     world.run(200);
     assert_eq!(world.asked("create pods"), 1);
-    // Thirty at once, then twenty a second: batches of 1, 2, 4 … up to 100 take a while.
+    // With a burst of 30 and 20 QPS, the slow-start batches (1, 2, 4, …) take a while to reach 100.
     let mut world = World::new();
     world.run(5000);
     world.create(set(100));

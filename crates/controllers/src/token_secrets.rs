@@ -1,7 +1,8 @@
-//! Secrets that ask for a token of a service account get one, and go with it.
+//! The service account tokens controller: populates token Secrets, and deletes them when their
+//! ServiceAccount is gone.
 //!
-//! Models pkg/controller/serviceaccount/tokens_controller.go. The token comes from the apiserver as
-//! any other, for as long as one may be asked for.
+//! Models pkg/controller/serviceaccount/tokens_controller.go. Here the token comes from an ordinary
+//! TokenRequest with the maximum expiration.
 
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
@@ -15,25 +16,25 @@ const SECRETS: Resource = Resource::SECRETS;
 const ACCOUNTS: Resource = Resource::SERVICEACCOUNTS;
 const NAME: &str = "kubernetes.io/service-account.name";
 const UID: &str = "kubernetes.io/service-account.uid";
-/// The longest life that may be asked for.
+/// The maximum `expirationSeconds` of a TokenRequest.
 const LIFE_SECS: i64 = (1 << 32) - 1;
-/// How long the cache may lag behind.
+/// Requeue delay while the ServiceAccount cache is stale.
 const LAG: Duration = Duration::from_millis(100);
 
-/// The controller. It remembers nothing but the certificate.
+/// The tokens controller.
 #[derive(Clone, Debug)]
 pub struct TokenSecrets {
     root_ca: Str,
 }
 
-/// Where a worker goes on.
+/// The request in flight.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// The live account has been asked for, because the cache does not have it.
+    /// Getting the live ServiceAccount after a cache miss.
     Looking,
-    /// The token has been asked for.
+    /// Requesting a token for this Secret and ServiceAccount.
     Asking(Object, Object),
-    /// The Secret is being written or deleted.
+    /// Updating or deleting the Secret.
     Writing,
 }
 
@@ -98,7 +99,7 @@ impl Controller for TokenSecrets {
 }
 
 impl TokenSecrets {
-    /// Writes what belongs into the Secret. Models generateTokenIfNeeded.
+    /// Writes the token, CA certificate and namespace to the Secret. Models generateTokenIfNeeded.
     fn fill(&self, secret: &Object, account: &Object, answer: &Value) -> Next<Progress> {
         let mut value = secret.to_value();
         *value.entry_path(&["metadata", "annotations", UID]) = account.uid().to_string().into();
@@ -114,7 +115,7 @@ impl TokenSecrets {
     }
 }
 
-/// The service account whose token a Secret is for, if it is for one.
+/// Returns the key of a token Secret's ServiceAccount; `None` for other Secrets.
 fn account_of(secret: &Object) -> Option<Key> {
     let name = secret.meta().annotation(NAME)?;
     let is_token = secret.to_value().at("type").text() == "kubernetes.io/service-account-token";

@@ -1,7 +1,7 @@
-//! Since when what endpoints tell is so.
+//! The trigger time tracker: computes the `last-change-trigger-time` annotation of endpoints.
 //!
-//! Models staging/src/k8s.io/endpointslice/trigger_time_tracker.go, which both controllers of
-//! endpoints use, each with a memory of its own.
+//! Models staging/src/k8s.io/endpointslice/trigger_time_tracker.go. The Endpoints and EndpointSlice
+//! controllers each have their own tracker.
 
 use std::sync::Arc;
 
@@ -9,10 +9,10 @@ use orrery_api::types::{Pod, Service};
 use orrery_api::{Key, Object, Str, Timestamp, Typed};
 use orrery_sim::{Map, VecMap};
 
-/// The annotation that tells it.
+/// The annotation that holds the trigger time.
 pub(super) const TRIGGER_TIME: &str = "endpoints.kubernetes.io/last-change-trigger-time";
 
-/// By Service, the changes that have been told of.
+/// The trigger times seen at each Service's last sync.
 #[derive(Clone, Debug, Default)]
 pub(super) struct TriggerTimes(Map<Key, Arc<Told>>);
 
@@ -23,8 +23,8 @@ struct Told {
 }
 
 impl TriggerTimes {
-    /// When the earliest change began that has not been told of yet.
-    /// Models ComputeEndpointLastChangeTriggerTime.
+    /// Returns the earliest Service or pod change since the last call, and records the current
+    /// state. Models ComputeEndpointLastChangeTriggerTime.
     pub(super) fn next(&mut self, service: &Typed<Service>, pods: &[&Object]) -> Option<Timestamp> {
         let ready_since = |pod: &&Object| {
             let since = pod.get::<Pod>()?.condition("Ready")?.last_transition_time?;
@@ -44,7 +44,7 @@ impl TriggerTimes {
         first
     }
 
-    /// Forgets a Service that is gone.
+    /// Forgets a deleted Service.
     pub(super) fn forget(&mut self, service: &Key) {
         self.0.remove(service);
     }

@@ -1,4 +1,4 @@
-//! Jobs that have ended go after a while, if they say so.
+//! The TTL-after-finished controller: deletes finished Jobs after `ttlSecondsAfterFinished`.
 //!
 //! Models pkg/controller/ttlafterfinished/ttlafterfinished_controller.go.
 
@@ -12,16 +12,16 @@ use orrery_sim::{Duration, Rng, Time};
 
 const JOBS: Resource = Resource::JOBS;
 
-/// The controller. It remembers nothing.
+/// The TTL-after-finished controller (stateless).
 #[derive(Clone, Debug)]
 pub struct TtlAfterFinished;
 
-/// What it waits for.
+/// The request in flight.
 #[derive(Clone, Copy, Debug)]
 pub enum Progress {
-    /// The job as it really is: what the cache has may be outdated.
+    /// Getting the live Job, since the cache may be stale.
     Looking,
-    /// The job being deleted.
+    /// Deleting the Job.
     Deleting,
 }
 
@@ -83,7 +83,7 @@ impl Controller for TtlAfterFinished {
     }
 }
 
-/// When a job is to go; `None` if it is not, or not known yet.
+/// Returns when a Job expires; `None` if it has no TTL, has not finished or is being deleted.
 fn end_of(job: &Object) -> Option<Time> {
     let ttl = job.part("spec").at("ttlSecondsAfterFinished").as_int()?;
     let mut conditions = job.part("status").at("conditions").items().iter();

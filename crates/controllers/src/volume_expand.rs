@@ -1,6 +1,6 @@
-//! Says of claims that ask for more than they have who will see to that.
+//! The volume expand controller: emits `ExternalExpanding` for claims that request more storage.
 //!
-//! Models pkg/controller/volume/expand: the drivers that were built in are gone, so it only tells.
+//! Models pkg/controller/volume/expand. The in-tree drivers are gone, so it only emits the event.
 
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
@@ -11,11 +11,11 @@ use orrery_sim::Rng;
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 
-/// The controller. It remembers nothing.
+/// The volume expand controller (stateless).
 #[derive(Clone, Debug)]
 pub struct VolumeExpand;
 
-/// Whether a claim that has its volume asks for more.
+/// Returns whether a bound claim requests more than its current capacity.
 fn wants_more(claim: &Object, value: &Value) -> bool {
     let given = Quantity::parse(value.at_path(&["status", "capacity", "storage"]).text());
     value.at_path(&["status", "phase"]).text() == "Bound"

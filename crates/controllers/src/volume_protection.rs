@@ -1,4 +1,4 @@
-//! Claims that are being deleted stay while a pod uses them, and volumes while a claim has them.
+//! PVC and PV protection: blocks the deletion of claims used by a pod and of bound volumes.
 //!
 //! Models pkg/controller/volume/pvcprotection and pkg/controller/volume/pvprotection.
 
@@ -15,15 +15,15 @@ use orrery_sim::Rng;
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
 
-/// Lets claims go; it remembers nothing.
+/// The PVC protection controller (stateless).
 #[derive(Clone, Debug)]
 pub struct ClaimProtection;
 
-/// Lets volumes go; it remembers nothing.
+/// The PV protection controller (stateless).
 #[derive(Clone, Debug)]
 pub struct VolumeProtection;
 
-/// The finalizer is being taken off.
+/// The update that removes the finalizer is in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Releasing;
 
@@ -45,7 +45,7 @@ impl Controller for ClaimProtection {
     fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
         let object = delta.object();
         let Some(pod) = object.get::<Pod>() else { return queue.add(object.key()) };
-        // Only a pod that goes lets a claim go.
+        // Only a pod's deletion can free a claim.
         if delta.after.is_some() {
             return;
         }
@@ -114,7 +114,7 @@ impl Controller for VolumeProtection {
     }
 }
 
-/// Takes the finalizer off an object that is being deleted and not in use.
+/// Removes `finalizer` from an object that is being deleted and is not in use.
 fn release(
     object: Option<Object>,
     finalizer: &str,

@@ -1,42 +1,41 @@
-//! How many pods a workload needs by what they use.
+//! The HPA replica calculator: computes a replica count from pod resource metrics.
 //!
-//! Models pkg/controller/podautoscaler/replica_calculator.go. What is missing is taken to speak
-//! against a change, so that nothing is scaled by half of the truth.
+//! Models pkg/controller/podautoscaler/replica_calculator.go. Missing metrics are filled in
+//! conservatively, so that partial data dampens scaling.
 
 use orrery_api::types::Pod;
 use orrery_api::{Codec, Object, Quantity, Str, Timestamp, Value};
 use orrery_sim::{Duration, Time, VecMap};
 
-/// Up to this far from its target a workload is left alone, unless its autoscaler says so.
+/// Default tolerance: no scaling happens while the usage ratio is within this distance of 1.
 pub const TOLERANCE: f64 = 0.1;
-/// How long the processor time of a young pod says little.
+/// Time after pod start during which CPU samples may reflect startup.
 const YOUNG: Duration = Duration::from_secs(300);
-/// How soon after its start a pod that is not ready has never been so.
+/// A pod that became unready within this time after its start is treated as never ready.
 const FIRST: Duration = Duration::from_secs(30);
 
-/// What is wanted of a resource.
+/// The target value of a resource metric.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Target {
-    /// So many percent of what pods ask for.
+    /// A percentage of the pods' requests.
     Utilization(i64),
-    /// So much for each pod, in thousandths.
+    /// An average value per pod, in milli-units.
     Average(i64),
 }
 
-/// What is to be reached.
+/// A resource metric with its target and tolerances.
 #[derive(Clone, Copy, Debug)]
 pub struct Aim<'a> {
-    /// The resource.
+    /// The resource name, such as `cpu`.
     pub resource: &'a str,
-    /// The container that is meant; empty for all of a pod.
+    /// The container to measure; empty for the whole pod.
     pub container: &'a str,
-    /// How much of it pods are to use.
     pub target: Target,
-    /// How far below and above that a workload is left alone.
+    /// The scale-down and scale-up tolerances.
     pub tolerance: (f64, f64),
 }
 
-/// What a pod uses of a resource, in thousandths; when that was measured, and over how long.
+/// A pod's usage of a resource in milli-units, with the sample's timestamp and window.
 #[derive(Clone, Copy, Debug)]
 pub struct Measured {
     value: i64,
@@ -44,19 +43,17 @@ pub struct Measured {
     window: Duration,
 }
 
-/// What comes of it.
+/// The result of a replica calculation.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Wanted {
-    /// How many pods.
     pub replicas: i64,
-    /// How many percent of what they ask for the pods use, if that counts.
+    /// Usage as a percentage of requests; `None` unless the target is a utilization.
     pub utilization: Option<i64>,
-    /// How much each uses, in thousandths.
+    /// Average usage per pod, in milli-units.
     pub average: i64,
 }
 
-/// What the pods of an answer of metrics.k8s.io use of a resource, by name. Models
-/// resourceMetricsClient.
+/// Extracts each pod's usage from a metrics.k8s.io list, by pod name. Models resourceMetricsClient.
 pub fn measured(list: &Value, aim: &Aim<'_>) -> VecMap<Str, Measured> {
     let Aim { resource, container, .. } = *aim;
     let mut all = VecMap::new();
@@ -77,7 +74,7 @@ pub fn measured(list: &Value, aim: &Aim<'_>) -> VecMap<Str, Measured> {
     all
 }
 
-/// Whether what a pod uses of the processor counts yet. Models groupPods.
+/// Returns whether a pod has been ready long enough for its CPU sample to count. Models groupPods.
 fn counts(pod: &Pod, measured: &Measured, now: Time) -> bool {
     let (Some(ready), Some(started)) = (pod.condition("Ready"), pod.status.start_time) else {
         return false;
@@ -90,23 +87,23 @@ fn counts(pod: &Pod, measured: &Measured, now: Time) -> bool {
     }
 }
 
-/// The pods of a workload, by what is known of them.
+/// A workload's pods, grouped by readiness and metric availability.
 #[derive(Default)]
 struct Groups {
-    /// How many count.
+    /// Number of ready pods with metrics.
     ready: i64,
-    /// What those use.
+    /// Usage of each ready pod, in milli-units.
     used: VecMap<Str, i64>,
-    /// Those that are too young to count.
+    /// Pods that are pending, or not yet ready for CPU sampling.
     unready: Vec<Str>,
-    /// Those that tell nothing.
+    /// Pods without metrics.
     missing: Vec<Str>,
-    /// What each asks for.
+    /// Request of each pod, in milli-units.
     asked: VecMap<Str, i64>,
 }
 
 impl Groups {
-    /// Models groupPods.
+    /// Groups the pods, ignoring failed and terminating ones. Models groupPods.
     fn of(
         pods: &[Object],
         aim: &Aim<'_>,
@@ -139,8 +136,8 @@ impl Groups {
         Ok(groups)
     }
 
-    /// How far pods that use so much are from the target, and how many percent that is of what they
-    /// ask for.
+    /// Returns the ratio of usage to target and, for a utilization target, usage as a percentage of
+    /// requests.
     fn ratio(&self, target: Target, used: &VecMap<Str, i64>) -> (f64, Option<i64>) {
         let total = used.values().sum::<i64>();
         match target {
@@ -155,7 +152,8 @@ impl Groups {
         }
     }
 
-    /// What the pods use if those of which nothing is known speak against a change.
+    /// Returns the usage with conservative values for missing pods and, on a scale-up, unready
+    /// pods.
     fn completed(&self, target: Target, is_above: bool) -> VecMap<Str, i64> {
         let value = |name: &Str| match target {
             _ if is_above => 0,
@@ -170,7 +168,7 @@ impl Groups {
     }
 }
 
-/// How many pods there have to be. An error says what is missing.
+/// Computes the desired replica count. Fails if metrics, pods or requests are missing.
 pub fn replicas(
     pods: &[Object],
     aim: &Aim<'_>,
@@ -210,7 +208,7 @@ pub fn replicas(
     wanted(if second < 1.0 { replicas.min(current) } else { replicas.max(current) })
 }
 
-/// How much a pod asks for, in thousandths. Models calculatePodRequests.
+/// Returns a pod's request for a resource, in milli-units. Models calculatePodRequests.
 fn request(pod: &Pod, name: &str, (resource, only): (&str, &str)) -> Result<i64, String> {
     let containers = pod.spec.containers.iter();
     let mut sum = 0;
@@ -232,8 +230,8 @@ mod tests {
     use orrery_api::Resource;
     use orrery_manifest as manifest;
 
-    /// Pods that ask for 100m each, of which these use so much; `-` is one that tells nothing, and
-    /// `y` one that is not ready.
+    /// Checks the replica count for pods that request 100m each and have the given usage. `-` is a
+    /// pod without metrics and `y` an unready pod.
     #[track_caller]
     fn check(used: &[&str], target: Target, expected: i64) {
         let now = Time::from_secs(10_000);
@@ -268,7 +266,7 @@ mod tests {
         check(&["54", "54"], half, 2);
         check(&["100", "100"], half, 4);
         check(&["10", "10", "10", "10"], half, 1);
-        // A pod that tells nothing speaks against a change.
+        // A pod without metrics dampens scaling.
         check(&["100", "-"], half, 2);
         check(&["10", "-"], half, 2);
         check(&["150", "y"], half, 3);

@@ -1,31 +1,31 @@
-//! What each metric of an autoscaler asks for, and what is said of those that nobody tells.
+//! HPA metrics: the replica count that each metric proposes, and the errors for unavailable
+//! metrics.
 
 use super::calculate::{self, Aim, TOLERANCE, Target, measured};
 use crate::disruption::go_selector;
 use orrery_api::{Object, Quantity, Value};
 use orrery_sim::Time;
 
-/// A metric that nobody tells.
+/// A metric that could not be computed.
 pub struct Unknown {
-    /// The reason of its event.
+    /// The event reason.
     pub reason: &'static str,
-    /// Why nobody does.
+    /// The underlying error, used in the event and the `ScalingActive` condition.
     pub why: String,
-    /// The same in the words of those who asked for it.
+    /// `cause` wrapped with the metric's description, for the summary event.
     pub error: String,
 }
 
-/// How many pods a metric asks for.
+/// The replica count that one metric proposes.
 pub struct Proposal {
-    /// How many.
     pub replicas: i64,
-    /// What is measured.
+    /// The metric's description, as used in events and conditions.
     pub name: String,
-    /// What the status says of it.
+    /// The metric's entry in `status.currentMetrics`.
     pub status: Value,
 }
 
-/// What comes of a metric. Models computeReplicasForMetric.
+/// Computes the proposal for one metric. Models computeReplicasForMetric.
 pub fn propose(
     scaler: &Object,
     metric: &Value,
@@ -88,7 +88,8 @@ pub fn propose(
     Ok(Proposal { replicas: wanted.replicas, name, status })
 }
 
-/// What is said of a metric that no API tells. Models replica_calculator.go.
+/// Returns the error for a custom or external metric, whose APIs are not served. Models
+/// replica_calculator.go.
 fn custom(scaler: &Object, metric: &Value) -> Unknown {
     const CUSTOM: &str = "unable to fetch metrics from custom metrics API: no custom metrics API \
                           (custom.metrics.k8s.io) registered";

@@ -1,7 +1,7 @@
-//! HorizontalPodAutoscalers: give workloads as many pods as what they use asks for.
+//! The HorizontalPodAutoscaler controller: scales workloads according to their pods' metrics.
 //!
-//! Models pkg/controller/podautoscaler/horizontal.go. Invariants: a workload that is scaled to
-//! nothing is left alone; of several metrics the one that asks for most pods decides.
+//! Models pkg/controller/podautoscaler/horizontal.go. Invariants: a workload scaled to zero is not
+//! autoscaled; with several metrics, the highest proposed replica count wins.
 
 mod calculate;
 mod metrics;
@@ -23,32 +23,32 @@ use orrery_client::Delta;
 use orrery_manifest as manifest;
 use orrery_sim::{Duration, Map, Rng};
 
-/// The controller.
+/// The HorizontalPodAutoscaler controller.
 #[derive(Clone, Debug)]
 pub struct Autoscalers {
-    /// What it remembers of each autoscaler.
+    /// State per HPA.
     known: Map<Key, Known>,
 }
 
 #[derive(Clone, Default, Debug)]
 struct Known {
     past: Past,
-    /// The pods of its workload, once they have been looked for.
+    /// The target's pod selector; `None` until the HPA first lists its pods.
     selector: Option<Selector>,
 }
 
-/// Where a worker goes on.
+/// The request in flight.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// Somebody is being asked what the pods of this workload use.
+    /// Fetching pod metrics for the target.
     Measuring(Box<Measuring>),
-    /// The workload is being scaled; then comes the status.
+    /// Updating the target's scale; the status update follows.
     Scaling(Box<Scaling>),
-    /// The status is being written.
+    /// Updating the HPA's status.
     Writing,
 }
 
-/// An autoscaler whose metrics are asked for.
+/// The state of a sync that is waiting for metrics.
 #[derive(Clone, Debug)]
 pub struct Measuring {
     scaler: Object,
@@ -57,7 +57,7 @@ pub struct Measuring {
     pods: Vec<Object>,
 }
 
-/// A workload that is getting another size.
+/// The state of a sync that is waiting for a scale update.
 #[derive(Clone, Debug)]
 pub struct Scaling {
     scaler: Object,
@@ -68,14 +68,14 @@ pub struct Scaling {
 }
 
 const SCALERS: Resource = Resource::HORIZONTALPODAUTOSCALERS;
-/// What can be scaled.
+/// The supported scale targets.
 const WORKLOADS: [Resource; 4] = [
     Resource::DEPLOYMENTS,
     Resource::REPLICASETS,
     Resource::REPLICATIONCONTROLLERS,
     Resource::STATEFULSETS,
 ];
-/// How often each is looked at. Models --horizontal-pod-autoscaler-sync-period.
+/// Interval between syncs of each HPA. Models --horizontal-pod-autoscaler-sync-period.
 const PERIOD: Duration = Duration::from_secs(15);
 
 impl Controller for Autoscalers {
@@ -100,7 +100,7 @@ impl Controller for Autoscalers {
         if object.resource() != SCALERS {
             return;
         }
-        // Only what appears: each comes again by itself from then on.
+        // Only new HPAs are enqueued; after that each one requeues itself.
         if delta.before.is_none() {
             queue.add_after(object.key(), PERIOD);
         }
@@ -131,7 +131,7 @@ impl Controller for Autoscalers {
 }
 
 impl Autoscalers {
-    /// Models reconcileAutoscaler.
+    /// Starts the sync of one HPA. Models reconcileAutoscaler.
     fn begin(&mut self, ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
         let Some(scaler) = ctx.caches.of(SCALERS).get(key).cloned() else { return Next::Done };
         let value = scaler.to_value();
@@ -178,7 +178,8 @@ impl Autoscalers {
         scale(&workload, Scaling { scaler, status, from: current, to, why: why.into() })
     }
 
-    /// Asks what the pods use, if a metric needs that. Models validateAndParseSelector.
+    /// Rejects an ambiguous selector, then fetches pod metrics if any metric needs them. Models
+    /// validateAndParseSelector.
     fn measure(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -233,7 +234,8 @@ impl Autoscalers {
         Next::Call(vec![call], Progress::Measuring(Box::new(asked)))
     }
 
-    /// How many pods the metrics ask for. Models computeReplicasForMetrics.
+    /// Computes the desired replica count from the metrics and applies it. Models
+    /// computeReplicasForMetrics.
     fn decide(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -254,7 +256,7 @@ impl Autoscalers {
                     }
                 }
                 Err(problem) => {
-                    // There is a place for each metric, and nothing in it.
+                    // A failed metric keeps an empty entry in the status.
                     told.push(Value::map([("type", "".into())]));
                     ctx.warning(&scaler, problem.reason, problem.why.clone());
                     unknown.push(problem);
@@ -269,10 +271,10 @@ impl Autoscalers {
                 "invalid metrics ({count} invalid out of {all}), first error is: {}",
                 first.error
             );
-            // Half of the truth is enough to grow, and not to shrink.
+            // Partial metrics are enough to scale up, but not to scale down.
             if best.as_ref().is_none_or(|best| best.replicas < current) {
                 ctx.warning(&scaler, "FailedComputeMetricsReplicas", summary);
-                // What was wanted last stays, which is nothing at first.
+                // `desiredReplicas` keeps its last value, which is initially 0.
                 let desired = status.at("desiredReplicas").as_int().unwrap_or(0);
                 *status.entry("desiredReplicas") = desired.into();
                 let message =
@@ -332,7 +334,7 @@ impl Autoscalers {
     }
 }
 
-/// What metrics.k8s.io tells of the pods, or why it tells nothing.
+/// Returns the pod metrics list from a metrics.k8s.io response, or the error message.
 fn page_of(replies: &Replies) -> Result<Value, String> {
     const WHERE: &str = "(get pods.metrics.k8s.io)";
     let answer = match replies.iter().next() {
@@ -349,7 +351,7 @@ fn page_of(replies: &Replies) -> Result<Value, String> {
     }
 }
 
-/// Which pods a workload owns.
+/// Returns a workload's pod selector.
 fn selector_of(workload: &Object) -> Selector {
     let value = workload.to_value();
     let selector = value.at_path(&["spec", "selector"]);
@@ -369,7 +371,7 @@ fn scale(workload: &Object, step: Scaling) -> Next<Progress> {
     Next::Call(vec![call], Progress::Scaling(Box::new(step)))
 }
 
-/// The status with a condition.
+/// Returns `status` with the condition of type `kind` set.
 fn with(
     status: &Value,
     kind: &str,

@@ -1,30 +1,29 @@
-//! How quickly a workload may grow and shrink.
+//! HPA scaling behavior: stabilization windows and scaling rate policies.
 //!
 //! Models pkg/controller/podautoscaler/horizontal.go normalizeDesiredReplicasWithBehaviors.
 
 use orrery_api::Value;
 use orrery_sim::{Duration, Time};
 
-/// How long what was wanted before counts when a workload shrinks, unless its autoscaler says so.
+/// Default scale-down stabilization window.
 const STEADY: i64 = 300;
 
-/// What is remembered of one autoscaler.
+/// One HPA's recent recommendations and scale events.
 #[derive(Clone, Default, Debug)]
 pub struct Past {
-    /// How many pods were wanted, and when.
+    /// Timestamped replica recommendations.
     wanted: Vec<(Time, i64)>,
-    /// By how many pods the workload has grown, or shrunk, and when.
+    /// Timestamped replica changes; negative for a scale-down.
     changes: Vec<(Time, i64)>,
 }
 
-/// How many pods there are to be, and what is said of it.
+/// A replica count after stabilization and rate limiting, with the resulting conditions.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Allowed {
-    /// How many.
     pub replicas: i64,
-    /// Why it is not what was wanted at the moment, if that is so: a reason and a message.
+    /// The `AbleToScale` reason and message, if stabilization changed the recommendation.
     pub steady: Option<(&'static str, &'static str)>,
-    /// Whether a bound was reached: the status of the condition, its reason and message.
+    /// The status, reason and message of the `ScalingLimited` condition.
     pub limited: (&'static str, &'static str, &'static str),
 }
 
@@ -33,20 +32,20 @@ fn seconds(value: &Value, otherwise: i64) -> Duration {
 }
 
 impl Past {
-    /// The workload is looked at for the first time.
+    /// Records the current replica count as the first recommendation, if there is none yet.
     pub fn begin(&mut self, current: i64, now: Time) {
         if self.wanted.is_empty() {
             self.wanted.push((now, current));
         }
     }
 
-    /// The workload has got another size.
+    /// Records a scale event.
     pub fn note(&mut self, change: i64, now: Time) {
         self.changes.retain(|(at, _)| *at + Duration::from_secs(1800) > now);
         self.changes.push((now, change));
     }
 
-    /// How many pods there are to be of `current`, if `wanted` would be right now.
+    /// Records the recommendation `desired`, then applies stabilization and limits to it.
     pub fn allow(&mut self, spec: &Value, (wanted, current): (i64, i64), now: Time) -> Allowed {
         let rules = |way: &str| spec.at_path(&["behavior", way]).clone();
         let (up, down) = (rules("scaleUp"), rules("scaleDown"));
@@ -62,7 +61,7 @@ impl Past {
         let steady = match current {
             current if current < least => least,
             current if current > most => most,
-            // Without rules of its own a workload shrinks and grows to the most that was wanted.
+            // Without `behavior`, the highest recent recommendation is used instead of `current`.
             _ if spec.at("behavior").is_null() => most,
             current => current,
         };
@@ -85,7 +84,7 @@ impl Past {
         Allowed { replicas, steady: why, limited }
     }
 
-    /// Models convertDesiredReplicasWithBehaviorRate.
+    /// Applies the rate policies and replica bounds. Models convertDesiredReplicasWithBehaviorRate.
     fn limit(
         &self,
         spec: &Value,
@@ -144,7 +143,7 @@ impl Past {
         }
     }
 
-    /// How far the policies of one direction let a workload go.
+    /// Returns the furthest replica count that one direction's policies allow.
     fn bound(&self, rules: &Value, (current, is_up): (i64, bool), now: Time) -> i64 {
         let policy = |kind: &str, value: i64| {
             Value::map([
@@ -177,7 +176,7 @@ impl Past {
                 (_, false) => (before as f64 * (1.0 - value as f64 / 100.0)) as i64,
             }
         });
-        // The policy that changes most decides, unless the one that changes least is asked for.
+        // The policy that allows the largest change wins, unless `selectPolicy` is `Min`.
         let found = if is_up == (select != "Min") { bounds.max() } else { bounds.min() };
         found.unwrap_or(current)
     }

@@ -1,9 +1,9 @@
-//! Caches of custom resources: one for each definition, as long as it serves its objects. They
-//! tell whoever watches definitions.
+//! Custom resource informers: one per CustomResourceDefinition while it is served. Their changes go
+//! to the controllers that watch CustomResourceDefinitions.
 //!
-//! Upstream's garbage collector and quota controller ask discovery for all resources every 30 s and
-//! watch what is new. Here definitions are watched anyway, and what they serve is followed as soon
-//! as one says so, so that a cluster at rest asks nothing.
+//! Upstream's garbage collector and quota controller poll discovery every 30 s and watch any new
+//! resources. Here the definitions are watched anyway, so an informer starts as soon as its
+//! resource is served, and an idle cluster sends no requests.
 //!
 //! Models GarbageCollector.Sync of pkg/controller/garbagecollector and its REST mapper.
 
@@ -13,18 +13,17 @@ use orrery_api::rpc::Selection;
 use orrery_api::{Key, Object, Resource, Value};
 use orrery_client::{Delta, Informer};
 
-/// What serves custom resources.
 pub(super) const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
 
 impl Caches {
-    /// The caches of custom resources.
+    /// Returns the informers of custom resources.
     pub(super) fn custom(&self) -> impl Iterator<Item = &Informer> {
         let first = self.shared.partition_point(|shared| !shared.resource.is_custom());
         self.shared[first..].iter().map(|shared| &shared.informer)
     }
 
-    /// The resource whose objects are of `kind` in `api_version`, in the form in which they are
-    /// stored; `None` if nobody serves it.
+    /// Returns the resource for `kind` in `api_version`, in its storage version; `None` if it is
+    /// not served.
     pub fn resource_of(&self, api_version: &str, kind: &str) -> Option<Resource> {
         if let Some(resource) = Resource::of_kind(api_version, kind) {
             return Some(resource.stored());
@@ -41,8 +40,8 @@ impl Caches {
             .then_some(resource)
     }
 
-    /// Definitions have changed: follows the resources that they serve now. Says whether any was
-    /// given up, which nobody has to wait for any longer.
+    /// Starts and stops informers after definitions have changed. Returns whether any was removed,
+    /// which may unblock controllers that wait for it to sync.
     pub(super) fn follow(&mut self, deltas: &[Delta], out: &mut Out) -> bool {
         let mut given_up = false;
         for delta in deltas {
@@ -73,7 +72,7 @@ impl Caches {
     }
 }
 
-/// The versions that a definition serves; none before it is established.
+/// Returns the versions that a definition serves; none until it is established.
 fn served(definition: &Value) -> impl Iterator<Item = &Value> {
     let conditions = definition.at_path(&["status", "conditions"]).items();
     let is_established = conditions
@@ -83,7 +82,7 @@ fn served(definition: &Value) -> impl Iterator<Item = &Value> {
     versions.filter(move |version| is_established && version.at("served").as_bool() == Some(true))
 }
 
-/// The resource in whose form the objects of a definition are stored, if that is served.
+/// Returns a definition's resource in its storage version, if that version is served.
 fn stored(definition: &Object) -> Option<Resource> {
     let value = definition.to_value();
     let version = served(&value).find(|version| version.at("storage").as_bool() == Some(true))?;

@@ -1,8 +1,8 @@
-//! Signing requests: those of kubelets are approved, what is approved is signed, and what is old
-//! goes.
+//! The CertificateSigningRequest controllers: auto-approve kubelet client requests, sign approved
+//! requests and delete old ones.
 //!
-//! Models pkg/controller/certificates/{approver,signer,cleaner}. One loop does what upstream has
-//! six for, all of which are one account to an apiserver.
+//! Models pkg/controller/certificates/{approver,signer,cleaner}. One controller here replaces
+//! upstream's six, which all use the same service account.
 
 mod x509;
 
@@ -23,24 +23,24 @@ const KUBELET_CLIENT: &str = "kubernetes.io/kube-apiserver-client-kubelet";
 const KUBELET_SERVING: &str = "kubernetes.io/kubelet-serving";
 const UNKNOWN: &str = "kubernetes.io/legacy-unknown";
 
-/// How long a certificate lives at most. Models --cluster-signing-duration.
+/// Maximum certificate lifetime. Models --cluster-signing-duration.
 const LIFE: Duration = Duration::from_secs(365 * 24 * 3600);
-/// And at least.
+/// Minimum certificate lifetime.
 const LIFE_MIN: Duration = Duration::from_secs(10 * 60);
 
 const HOUR: Duration = Duration::from_secs(3600);
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
-/// The controller. It remembers nothing.
+/// The combined approver, signer and cleaner (stateless).
 #[derive(Clone, Debug)]
 pub struct Certificates;
 
-/// What it waits for.
+/// The requests in flight.
 #[derive(Clone, Copy, Debug)]
 pub enum Progress {
-    /// Whether who asks may ask that, for each way of asking.
+    /// One SubjectAccessReview per matching recognizer.
     Reviews,
-    /// The request being written or deleted.
+    /// Updating or deleting the CSR.
     Writing,
 }
 
@@ -104,8 +104,8 @@ impl Controller for Certificates {
     }
 }
 
-/// How long a request may stay; `None` if nothing is known to end it. Models cleaner.go, which
-/// looks at all of them each hour: here each is looked at when its time has come.
+/// Returns the time until a CSR is deleted; `None` if it has no deadline. Models cleaner.go, which
+/// checks all CSRs hourly; here each is requeued for its own deadline.
 fn time_left(object: &Object, is_pending: bool, now: Time) -> Option<Duration> {
     let status = object.part("status");
     let mut conditions = status.at("conditions").items().iter();
@@ -122,7 +122,7 @@ fn time_left(object: &Object, is_pending: bool, now: Time) -> Option<Duration> {
     Some((since?.time() + age_max).since(now))
 }
 
-/// Approves what a kubelet asks for, if `reviews` say that it may. Models sarapprove.go.
+/// Approves a kubelet client CSR if a SubjectAccessReview allows it. Models sarapprove.go.
 fn approve(object: &Object, reviews: Option<Replies>) -> Next<Progress> {
     let spec = object.part("spec");
     let ways = ways(spec);
@@ -140,7 +140,7 @@ fn approve(object: &Object, reviews: Option<Replies>) -> Next<Progress> {
     };
     let allowed = ways.iter().zip(replies.iter()).find(|(_, reply)| allows(*reply));
     let Some(((_, message), _)) = allowed else {
-        // Tried again: whoever lets the kubelet in may come later.
+        // The key is retried, because the permission may be granted later.
         let tried: Vec<&str> = ways.iter().map(|(part, _)| *part).collect();
         let (name, tried) = (quote(object.name()), tried.join(" "));
         let why = "but subject access review was not approved";
@@ -151,7 +151,7 @@ fn approve(object: &Object, reviews: Option<Replies>) -> Next<Progress> {
     Next::Call(vec![update(object, &value, Part::Approval)], Progress::Writing)
 }
 
-/// Signs a request, or says why not. Models signer.go.
+/// Signs a CSR, or marks it Failed if validation fails. Models signer.go.
 fn sign(object: &Object, now: Time) -> Next<Progress> {
     let spec = object.part("spec");
     let signer = spec.at("signerName").text();
@@ -199,8 +199,8 @@ fn update(object: &Object, value: &Value, part: Part) -> Call {
     Call::Update { resource, key, part, body }
 }
 
-/// The ways in which a kubelet may ask for a certificate as a client that a request is one of,
-/// with what is said of its approval. Models recognizers.
+/// Returns the subresource and approval message of each recognizer that matches a kubelet client
+/// CSR. Models recognizers.
 fn ways(spec: &Value) -> Vec<(&'static str, &'static str)> {
     let usages: Vec<&str> = spec.at("usages").items().iter().map(Value::text).collect();
     let is_kubelet = spec.at("signerName").text() == KUBELET_CLIENT;
@@ -232,7 +232,7 @@ fn review(spec: &Value, part: &'static str) -> Review {
     Review::Access(who, access)
 }
 
-/// Whether a signer grants such requests. Models validAPIServerClientUsages,
+/// Validates a CSR against a signer's rules. Models validAPIServerClientUsages,
 /// ValidateKubeletClientCSR and ValidateKubeletServingCSR.
 fn check(request: &SigningRequest, usages: &[&str], signer: &str) -> Result<(), String> {
     const NAMES: [(u8, &str); 4] = [(2, "DNS"), (1, "Email"), (7, "IP"), (6, "URI")];
@@ -271,7 +271,7 @@ fn check(request: &SigningRequest, usages: &[&str], signer: &str) -> Result<(), 
     }
     let mut wanted = [own_usage, "digital signature", "key encipherment"];
     wanted.shared_sort();
-    // Keys that cannot encipher need not.
+    // Key encipherment is optional, since not all key types support it.
     let is_all = wanted.iter().all(|usage| *usage == "key encipherment" || usages.contains(usage));
     match is_all && usages.iter().all(|usage| wanted.contains(usage)) {
         true => Ok(()),
@@ -285,7 +285,7 @@ mod tests {
     use crate::testing::World;
     use orrery_testkit::json;
 
-    /// Of the kubelet of node-1, for its name and its address.
+    /// A serving CSR from node-1's kubelet, with its DNS name and IP address.
     const SERVING: &str = "-----BEGIN CERTIFICATE REQUEST-----
 MIIBGTCBwAIBADA0MRUwEwYDVQQKDAxzeXN0ZW06bm9kZXMxGzAZBgNVBAMMEnN5
 c3RlbTpub2RlOm5vZGUtMTBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABNOxi7Qu

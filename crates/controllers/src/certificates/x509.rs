@@ -1,7 +1,7 @@
-//! Certificates written: as much of X.509 as a controller needs.
+//! X.509 certificate issuance: the subset that the CSR signer needs.
 //!
-//! Models pkg/controller/certificates/authority. There are no keys in a simulation: what stands for
-//! the signature is a digest of what is signed, and what a request says of its own is believed.
+//! Models pkg/controller/certificates/authority. The simulation has no private keys: the signature
+//! is a digest of the signed bytes, and a request's own signature is not verified.
 
 use orrery_api::{SigningRequest, Timestamp, base64, certificate};
 use orrery_sim::{Duration, Time};
@@ -12,7 +12,7 @@ const OCTETS: u8 = 0x04;
 const BITS: u8 = 0x03;
 const OID: u8 = 0x06;
 
-/// sha256WithRSAEncryption, as the algorithm of a signature.
+/// The DER-encoded signature algorithm, sha256WithRSAEncryption.
 const ALGORITHM: &[u8] =
     &[SEQUENCE, 13, OID, 9, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x0b, 0x05, 0x00];
 const COMMON_NAME: &[u8] = &[0x55, 0x04, 0x03];
@@ -20,7 +20,7 @@ const KEY_USAGE: &[u8] = &[0x55, 0x1d, 0x0f];
 const BASIC_CONSTRAINTS: &[u8] = &[0x55, 0x1d, 0x13];
 const EXTENDED_USAGE: &[u8] = &[0x55, 0x1d, 0x25];
 
-/// Usages that are bits of the first kind, counted from the highest. Models keyUsageDict.
+/// KeyUsage names with their bit positions, most significant first. Models keyUsageDict.
 const USAGES: [(&str, u8); 9] = [
     ("signing", 0),
     ("digital signature", 0),
@@ -32,7 +32,7 @@ const USAGES: [(&str, u8); 9] = [
     ("crl sign", 6),
     ("encipher only", 7),
 ];
-/// Usages of the second kind, by their number. Models extKeyUsageDict.
+/// ExtendedKeyUsage names with the last arc of their OID. Models extKeyUsageDict.
 const PURPOSES: [(&str, u8); 9] = [
     ("server auth", 1),
     ("client auth", 2),
@@ -45,7 +45,7 @@ const PURPOSES: [(&str, u8); 9] = [
     ("timestamping", 8),
 ];
 
-/// The certificate that grants a request, as text. Models CertificateAuthority Sign and
+/// Issues a PEM certificate for a request. Models CertificateAuthority Sign and
 /// PermissiveSigningPolicy.
 pub fn sign(
     request: &SigningRequest,
@@ -54,7 +54,8 @@ pub fn sign(
     now: Time,
     lives: Duration,
 ) -> String {
-    // What lives long begins a little earlier and ends when it should.
+    // `notBefore` is always backdated. For long-lived certificates `notAfter` is too, so that the
+    // total validity equals the requested duration.
     let backdate = Duration::from_secs(5 * 60);
     let is_short = lives < Duration::from_secs(8 * 3600);
     let end = now + lives - if is_short { Duration::ZERO } else { backdate };
@@ -126,7 +127,7 @@ fn usage_extensions(usages: &[&str]) -> Vec<u8> {
     all
 }
 
-/// A time: with two digits of the year before 2050, with four from then on.
+/// Encodes a time as UTCTime before 2050 and as GeneralizedTime from then on.
 fn instant(time: Time) -> Vec<u8> {
     let text = Timestamp::at(time).to_string();
     let digits: String = text.chars().filter(char::is_ascii_digit).chain(['Z']).collect();

@@ -1,21 +1,20 @@
-//! Which runs of a CronJob are due, and when the next one will be.
+//! CronJob schedule times: the most recent due run and the next one.
 //!
-//! Models pkg/controller/cronjob/utils.go. All times are seconds since 1970.
+//! Models pkg/controller/cronjob/utils.go. All times are Unix seconds.
 
 use orrery_api::cron::Schedule;
 
-/// The runs that should have been between two times.
+/// The runs that were scheduled between two times.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Missed {
-    /// The last of them.
+    /// The most recent run; `None` if none was found.
     pub latest: Option<i64>,
-    /// About how many there are beside a single one: as many as would fit if all came as quickly
-    /// upon each other as the first two.
+    /// The number of runs, estimated from the interval between the first two; 0 if fewer than two.
     pub count: i64,
 }
 
-/// Finds the runs after `since` until `now`; or says why there cannot be any.
-/// Models mostRecentScheduleTime.
+/// Finds the runs after `since` up to `now`. Fails if the schedule never fires. Models
+/// mostRecentScheduleTime.
 pub fn missed(schedule: &Schedule, since: i64, now: i64) -> Result<Missed, &'static str> {
     const NEVER: &str = "time difference between two schedules is less than 1 second";
     let first = schedule.next(since).ok_or(NEVER)?;
@@ -28,8 +27,8 @@ pub fn missed(schedule: &Schedule, since: i64, now: i64) -> Result<Missed, &'sta
     }
     let between = second - first;
     let count = (now - first) / between + 1;
-    // From shortly before the end, so that a long time does not take long. What is regular keeps
-    // its beat by this; of what is not, the last run may be overlooked, as upstream does.
+    // The search starts near the end so that a long gap stays cheap. This is exact for regular
+    // schedules; for irregular ones it may miss the latest run, as upstream does.
     let mut at = first + (count - 2) * between;
     let mut latest = None;
     while let Some(next) = schedule.next(at).filter(|next| *next <= now) {
@@ -38,7 +37,8 @@ pub fn missed(schedule: &Schedule, since: i64, now: i64) -> Result<Missed, &'sta
     Ok(Missed { latest, count })
 }
 
-/// The next run after those that were due `since` then. Models nextScheduleTimeDuration.
+/// Returns the first run after those that are due between `since` and `now`. Models
+/// nextScheduleTimeDuration.
 pub fn next(schedule: &Schedule, since: i64, now: i64) -> Option<i64> {
     let known = match missed(schedule, since, now) {
         Ok(Missed { latest: Some(latest), .. }) => latest,
@@ -54,7 +54,7 @@ mod tests {
     use orrery_api::cron::Zone;
     use orrery_api::{Timestamp, parse_rfc3339};
 
-    /// Checks the last run between two times, how many there were, and the next one.
+    /// Checks the latest run between two times, the run count and the next run.
     #[track_caller]
     fn check(schedule: &str, since: &str, now: &str, latest: &str, count: i64, then: &str) {
         let schedule = Schedule::parse(schedule, Zone::default()).unwrap();
@@ -83,7 +83,7 @@ mod tests {
             167,
             "05-26T10:01:00",
         );
-        // Between runs of one day there is less time than between days.
+        // Irregular schedules: runs within a day are closer together than runs across days.
         check(
             "30 6-16/4 * * 1-5",
             "05-19T10:30:00",

@@ -1,7 +1,7 @@
-//! CronJobs: jobs at the times a schedule says.
+//! The CronJob controller: creates Jobs on a cron schedule.
 //!
-//! Models pkg/controller/cronjob/cronjob_controllerv2.go. Invariant: there is at most one job for
-//! each time of the schedule, since its name is made of that time.
+//! Models pkg/controller/cronjob/cronjob_controllerv2.go. Invariant: there is at most one Job per
+//! scheduled time, because the Job's name is derived from that time.
 
 mod missed;
 
@@ -16,54 +16,54 @@ use orrery_api::{Codec, Key, Object, Resource, Str, Timestamp, Uid, Value};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, SharedSort, Time};
 
-/// The controller; it remembers nothing.
+/// The CronJob controller (stateless).
 #[derive(Clone, Debug)]
 pub struct CronJobs;
 
-/// Where a worker goes on.
+/// The requests in flight.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// Requests of this step are under way.
+    /// The requests of one sync step.
     Acting(Box<Attempt>, Step),
-    /// The status is being written; then this is how it ends.
+    /// The status update, with the result to return afterwards.
     Writing(End),
 }
 
-/// What is asked for, in the order in which it is.
+/// The steps of a sync that send requests, in order.
 #[derive(Clone, Debug)]
 pub enum Step {
-    /// Finished jobs beyond those that are kept are being deleted.
+    /// Deleting finished Jobs beyond the history limits.
     Cleaning(Vec<Job>),
-    /// The CronJob itself has been asked for if jobs run that its status does not name, then jobs
-    /// that it names and the cache does not show.
+    /// Getting the live CronJob if there are unexpected running Jobs (first list), and the active
+    /// Jobs that are missing from the cache (second list).
     Looking(Vec<Job>, Vec<Job>),
-    /// Jobs that run still are being deleted, for one at this time to come instead.
+    /// Deleting the active Jobs, to replace them with the Job for this scheduled time.
     Replacing(Vec<Job>, i64),
-    /// The job for this time is being made.
+    /// Creating the Job for this scheduled time.
     Creating(i64),
-    /// It was there already and has been asked for.
+    /// Getting the Job for this scheduled time after an AlreadyExists error.
     Finding(i64),
 }
 
-/// How work ends: with the wait until the next time, if there is one, or with a failure.
+/// The result of a sync: the requeue delay, if any, or an error.
 type End = Result<Option<Duration>, Str>;
-/// A job by which its CronJob refers to it.
+/// A Job's UID and name, as listed in `status.active`.
 type Job = (Uid, Str);
 
-/// What a worker is about to do.
+/// The state of one CronJob sync.
 #[derive(Clone, Debug)]
 pub struct Attempt {
     cron_job: Object,
-    /// The same with the status that will be.
+    /// The CronJob with its pending status changes.
     value: Value,
     jobs: Vec<Object>,
 }
 
 const CRON_JOBS: Resource = Resource::CRONJOBS;
 const JOBS: Resource = Resource::JOBS;
-/// So much later than its time a job is made. Models nextScheduleDelta.
+/// Delay after the scheduled time before the Job is created. Models nextScheduleDelta.
 const DELTA: Duration = Duration::from_millis(100);
-/// So many runs may be missed before that is worth a warning.
+/// Number of missed runs above which a warning is emitted.
 const MISSED_MAX: i64 = 100;
 
 impl Controller for CronJobs {
@@ -90,7 +90,8 @@ impl Controller for CronJobs {
         }
         let (key, values) = (delta.object().key(), sides().map(Object::to_value));
         match values.collect::<Vec<_>>().as_slice() {
-            // Runs that only the new schedule would have had are not made up for.
+            // A schedule change does not trigger the runs that only the new schedule would have
+            // had.
             [old, new] if times(old) != times(new) => {
                 let Some(schedule) = schedule(new) else { return };
                 let after = again(delta.object(), new, &schedule, queue.now);
@@ -123,19 +124,19 @@ impl Controller for CronJobs {
     }
 }
 
-/// What decides when a CronJob runs.
+/// Returns `spec.schedule` and `spec.timeZone`.
 fn times(cron_job: &Value) -> (&Value, &Value) {
     let spec = cron_job.at("spec");
     (spec.at("schedule"), spec.at("timeZone"))
 }
 
-/// The schedule of a CronJob, which the server has found valid.
+/// Parses a CronJob's schedule, which the apiserver has already validated.
 fn schedule(cron_job: &Value) -> Option<Schedule> {
     let (schedule, zone) = times(cron_job);
     Schedule::parse(schedule.text(), Zone::named(zone.text()).ok()?).ok()
 }
 
-/// When a CronJob ran last, or was made.
+/// Returns `lastScheduleTime`, or else the creation time, in Unix seconds.
 fn last(cron_job: &Object, value: &Value) -> i64 {
     match value.at_path(&["status", "lastScheduleTime"]) {
         Value::Null => cron_job.meta().creation_timestamp.unwrap_or_default().0,
@@ -143,13 +144,13 @@ fn last(cron_job: &Object, value: &Value) -> i64 {
     }
 }
 
-/// How long it is until the next run.
+/// Returns the time until the next scheduled run.
 fn again(cron_job: &Object, value: &Value, schedule: &Schedule, now: Time) -> Option<Duration> {
     let next = missed::next(schedule, last(cron_job, value), Timestamp::at(now).0)?;
     Some((Timestamp(next).time() + DELTA).since(now))
 }
 
-/// Deletes finished jobs beyond those that are kept. Models cleanupFinishedJobs.
+/// Starts a sync by deleting finished Jobs beyond the history limits. Models cleanupFinishedJobs.
 fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
     let Some(cron_job) = ctx.caches.of(CRON_JOBS).get(key).cloned() else { return Next::Done };
     let value = cron_job.to_value();
@@ -163,7 +164,7 @@ fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
         let mut done: Vec<_> = done
             .map(|(job, value)| {
                 let start = value.at_path(&["status", "startTime"]);
-                // Those that never started come last.
+                // Jobs that never started sort last.
                 ((start.is_null(), start.text().to_owned(), job.name()), job)
             })
             .collect();
@@ -178,8 +179,8 @@ fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
     }
 }
 
-/// Compares the jobs there are with those that are said to run. Where they differ a cache may be
-/// behind, so that the server is asked.
+/// Compares the cached Jobs with `status.active`. A mismatch may be a stale cache, so it is checked
+/// against the apiserver.
 fn look(ctx: &mut Ctx<'_, Key>, attempt: Attempt) -> Next<Progress> {
     let active = attempt.active();
     let running = attempt.jobs.iter().filter(|job| end_of(&job.to_value()).is_none());
@@ -197,7 +198,7 @@ fn look(ctx: &mut Ctx<'_, Key>, attempt: Attempt) -> Next<Progress> {
     Next::Call(calls, Progress::Acting(attempt.into(), Step::Looking(strange, missing)))
 }
 
-/// The answers to a step are there. Models what syncCronJob does around its requests.
+/// Continues a sync with the responses to a step. Models the request handling in syncCronJob.
 fn go_on(
     ctx: &mut Ctx<'_, Key>,
     mut attempt: Attempt,
@@ -248,7 +249,7 @@ fn on_looked(
             Some(Ok(Some(live))) => {
                 let active = active(&live.to_value());
                 if strange.iter().any(|job| active.contains(job)) {
-                    // The cache is behind. What it does not show yet brings the CronJob back.
+                    // The cache is stale. The pending watch event will requeue the CronJob.
                     return Next::Done;
                 }
             }
@@ -274,7 +275,7 @@ fn on_looked(
     sync(ctx, attempt)
 }
 
-/// Notes which jobs have ended, then sees whether it is time for another. Models syncCronJob.
+/// Records finished Jobs in the status, then checks whether a run is due. Models syncCronJob.
 fn sync(ctx: &mut Ctx<'_, Key>, mut attempt: Attempt) -> Next<Progress> {
     for object in attempt.jobs.clone() {
         let value = object.to_value();
@@ -287,7 +288,7 @@ fn sync(ctx: &mut Ctx<'_, Key>, mut attempt: Attempt) -> Next<Progress> {
         }
         let end = value.at_path(&["status", "completionTime"]);
         let known = attempt.value.at_path(&["status", "lastSuccessfulTime"]);
-        // Times are written so that the later one is the greater text.
+        // These RFC 3339 timestamps compare correctly as strings.
         if how == "Complete" && end.text() > known.text() {
             *attempt.value.entry_path(&["status", "lastSuccessfulTime"]) = end.clone();
         }
@@ -300,7 +301,7 @@ fn sync(ctx: &mut Ctx<'_, Key>, mut attempt: Attempt) -> Next<Progress> {
     }
 }
 
-/// Makes the job whose time has come, if one has and may run.
+/// Creates the Job that is due, if the starting deadline and concurrency policy allow it.
 fn due(ctx: &mut Ctx<'_, Key>, attempt: Attempt, schedule: &Schedule) -> Next<Progress> {
     let Attempt { cron_job, value, .. } = &attempt;
     let spec = value.at("spec");
@@ -308,7 +309,7 @@ fn due(ctx: &mut Ctx<'_, Key>, attempt: Attempt, schedule: &Schedule) -> Next<Pr
     let last = last(cron_job, value);
     let deadline = spec.at("startingDeadlineSeconds").as_int();
     let deadline = deadline.map(|seconds| Duration::from_secs(seconds.max(0) as u64));
-    // Nothing before this is made up for.
+    // Runs missed before this time are skipped.
     let since = deadline.map_or(last, |wait| last.max(Timestamp::at(ctx.now - wait).0));
     let found = match missed(schedule, since, Timestamp::at(ctx.now).0) {
         Ok(found) => found,
@@ -348,7 +349,7 @@ fn due(ctx: &mut Ctx<'_, Key>, attempt: Attempt, schedule: &Schedule) -> Next<Pr
     }
 }
 
-/// The job for a time is there: it has been made, or was there already.
+/// Records the Job for a scheduled time in the status, whether newly created or already existing.
 fn on_there(
     ctx: &mut Ctx<'_, Key>,
     mut attempt: Attempt,
@@ -381,7 +382,7 @@ fn finish(end: End) -> Next<Progress> {
     }
 }
 
-/// How a job ended, if it has.
+/// Returns a finished Job's condition type, `Complete` or `Failed`.
 fn end_of(job: &Value) -> Option<&str> {
     let conditions = job.at_path(&["status", "conditions"]).items();
     let done = conditions.iter().find(|condition| {
@@ -391,12 +392,11 @@ fn end_of(job: &Value) -> Option<&str> {
     done.map(|condition| condition.at("type").text())
 }
 
-/// A job as it is referred to.
 fn job(job: &Object) -> Job {
     (job.uid(), job.name().into())
 }
 
-/// The jobs that run according to the status of a CronJob.
+/// Returns the Jobs in a CronJob's `status.active`.
 fn active(cron_job: &Value) -> Vec<Job> {
     let active = cron_job.at_path(&["status", "active"]).items().iter();
     active.map(|job| (Uid::load(job.at("uid")), job.at("name").text().into())).collect()
@@ -407,7 +407,7 @@ impl Attempt {
         active(&self.value)
     }
 
-    /// Where a job of this name is.
+    /// Returns the key of the Job `name` in the CronJob's namespace.
     fn key(&self, name: &str) -> Key {
         Key::new(self.cron_job.namespace(), name)
     }
@@ -416,7 +416,7 @@ impl Attempt {
         format!("{}-{}", self.cron_job.name(), time / 60).into()
     }
 
-    /// Takes a job out of those that run.
+    /// Removes a Job from `status.active`.
     fn forget(&mut self, job: &Job) {
         let status = self.value.entry("status");
         let active = status.entry("active").make_list();
@@ -438,7 +438,8 @@ impl Attempt {
         Next::Call(calls, Progress::Acting(self.into(), step(jobs)))
     }
 
-    /// Jobs have been deleted; the first that has not is returned. Models deleteJob.
+    /// Handles the responses to Job deletions and returns the first Job that failed to be deleted.
+    /// Models deleteJob.
     fn deleted(&mut self, ctx: &mut Ctx<'_, Key>, jobs: &[Job], replies: &Replies) -> Option<Str> {
         let mut left = None;
         for (job, reply) in jobs.iter().zip(replies.iter()) {
@@ -454,7 +455,7 @@ impl Attempt {
         left
     }
 
-    /// Makes the job for a time. Models getJobFromTemplate2.
+    /// Creates the Job for a scheduled time. Models getJobFromTemplate2.
     fn create(self, time: i64) -> Next<Progress> {
         let spec = self.value.at("spec");
         let template = spec.at("jobTemplate");
@@ -482,7 +483,7 @@ impl Attempt {
         Next::Call(vec![call], Progress::Acting(self.into(), Step::Creating(time)))
     }
 
-    /// Writes the status if it has changed, and ends.
+    /// Updates the status if it changed, then finishes with `result`.
     fn write(self, end: End) -> Next<Progress> {
         let (before, after) = (self.cron_job.to_value(), self.value);
         let (before, status) = (before.at("status"), after.at("status"));

@@ -1,4 +1,4 @@
-//! Which Deployments a change concerns.
+//! Deployment event handlers: map ReplicaSet and pod changes to the Deployments to enqueue.
 //!
 //! Models pkg/controller/deployment/deployment_controller.go addReplicaSet, updateReplicaSet,
 //! deleteReplicaSet and deletePod.
@@ -34,7 +34,7 @@ pub(super) fn on_replica_set(delta: &Delta, caches: &Caches, queue: &mut Keys<'_
     }
 }
 
-/// A Deployment that recreates its pods waits for the last old one to be gone.
+/// Enqueues a Deployment with the Recreate strategy once its last pod has been deleted.
 pub(super) fn on_pod(delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
     if delta.after.is_some() {
         return;
@@ -55,7 +55,7 @@ pub(super) fn on_pod(delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) 
     }
 }
 
-/// Has every Deployment looked at that could adopt `set`. Models getDeploymentsForReplicaSet.
+/// Enqueues every Deployment that could adopt `set`. Models getDeploymentsForReplicaSet.
 fn offer(set: &Object, caches: &Caches, queue: &mut Keys<'_, Key>) {
     for object in caches.objects::<Deployment>().in_namespace(set.namespace()) {
         let Some(deployment) = object.get::<Deployment>() else { continue };

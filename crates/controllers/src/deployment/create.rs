@@ -1,4 +1,4 @@
-//! A Deployment's new ReplicaSet: made, found to be there already, or refused.
+//! Creation of a Deployment's new ReplicaSet, including hash collisions and create errors.
 //!
 //! Models pkg/controller/deployment/sync.go getNewReplicaSet.
 
@@ -16,10 +16,10 @@ use orrery_api::rpc::{Call, Payload};
 use orrery_api::types::{ObjectMeta, ReplicaSet, ReplicaSetSpec};
 use orrery_api::{Key, Object, Resource, Status, Str, Typed, quote};
 
-/// How long the name of an object may be. Models DNS1123SubdomainMaxLength.
+/// Maximum length of an object name. Models DNS1123SubdomainMaxLength.
 const NAME_MAX: usize = 253;
 
-/// Makes the new ReplicaSet.
+/// Creates the new ReplicaSet.
 pub(super) fn create(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     let set = new_set(&rollout);
     ctx.log(
@@ -65,14 +65,14 @@ fn new_set(rollout: &Rollout) -> Typed<ReplicaSet> {
     Typed::new(ObjectMeta { annotations, ..meta }, body)
 }
 
-/// The name of a Deployment's ReplicaSet, which must not be longer than a name may be.
-/// Models generateReplicaSetName.
+/// Returns the ReplicaSet's name, truncating the Deployment's name to fit. Models
+/// generateReplicaSetName.
 fn set_name(deployment: &str, hash: &str) -> Str {
     let longest = NAME_MAX.saturating_sub(hash.len() + 1);
     format!("{}-{hash}", &deployment[..deployment.len().min(longest)]).into()
 }
 
-/// The answer to its creation came.
+/// Handles the response to the ReplicaSet creation.
 pub(super) fn on_created(
     ctx: &mut Ctx<'_, Key>,
     mut rollout: Rollout,
@@ -101,8 +101,8 @@ pub(super) fn on_created(
     note_revision(ctx, rollout, revision, condition, Goal::Roll)
 }
 
-/// The name of the new ReplicaSet is taken: by itself, if the cache lags, or by one of another
-/// template with the same hash.
+/// Handles AlreadyExists: either the cache was stale and the ReplicaSet is the right one, or the
+/// template hash collided.
 fn on_name_taken(ctx: &mut Ctx<'_, Key>, mut rollout: Rollout, key: &Key, status: &Status) -> Out {
     let Some(set) = ctx.caches.get::<ReplicaSet>(key) else {
         return Next::Failed(Status::not_found(Resource::REPLICASETS, key.name()).message);
@@ -129,7 +129,7 @@ fn on_create_failed(
     status: &Status,
 ) -> Out {
     if status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating") {
-        // Nothing can be made there any more.
+        // Nothing can be created in a terminating namespace.
         return Next::Done;
     }
     let (name, error) = (quote(set.name()), &status.message);

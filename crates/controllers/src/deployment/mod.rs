@@ -1,7 +1,7 @@
-//! Deployments: pods of one template, replaced step by step when the template changes.
+//! The Deployment controller: rolls out pod template changes by scaling ReplicaSets.
 //!
-//! Invariant: a Deployment touches pods through its ReplicaSets alone. Rolling it back is setting
-//! an earlier template again; the controller knows no way back.
+//! Invariant: a Deployment affects pods only through its ReplicaSets. A rollback is an ordinary
+//! update to an earlier template; the controller has no rollback logic.
 //!
 //! Models pkg/controller/deployment.
 
@@ -23,7 +23,7 @@ use orrery_api::{Key, Resource};
 use orrery_client::Delta;
 use orrery_sim::Rng;
 
-/// The controller of Deployments. It remembers nothing: everything is in the objects.
+/// The Deployment controller (stateless).
 #[derive(Clone, Debug)]
 pub struct Deployments;
 

@@ -1,4 +1,4 @@
-//! The annotations by which a Deployment keeps account of its ReplicaSets.
+//! Deployment revisions: the annotations that a Deployment maintains on its ReplicaSets.
 //!
 //! Models pkg/controller/deployment/util/deployment_util.go SetNewReplicaSetAnnotations.
 
@@ -6,40 +6,40 @@ use orrery_api::Str;
 use orrery_api::codec::StrMap;
 use orrery_api::types::ObjectMeta;
 
-/// The label that tells the pods of one template from those of another.
+/// The label that distinguishes the pods of different templates.
 pub(super) const HASH_LABEL: &str = "pod-template-hash";
-/// Which revision of the Deployment a ReplicaSet is, or the Deployment itself is at.
+/// The revision of a ReplicaSet, or the current revision of a Deployment.
 pub(super) const REVISION: &str = "deployment.kubernetes.io/revision";
-/// Which revisions a ReplicaSet was before it came back.
+/// The earlier revisions of a ReplicaSet that was reused by a rollback.
 const REVISION_HISTORY: &str = "deployment.kubernetes.io/revision-history";
-/// How many replicas the Deployment wanted when a ReplicaSet was last resized.
+/// The Deployment's `spec.replicas` when the ReplicaSet was last scaled.
 const DESIRED_REPLICAS: &str = "deployment.kubernetes.io/desired-replicas";
-/// How many pods the Deployment allowed then, surge included.
+/// The Deployment's replicas plus surge when the ReplicaSet was last scaled.
 const MAX_REPLICAS: &str = "deployment.kubernetes.io/max-replicas";
-/// What kubectl last applied, which is nothing of a ReplicaSet's.
+/// kubectl's last applied configuration, which is not copied to ReplicaSets.
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
-/// A rollback asked for in the way of extensions/v1beta1.
+/// A rollback request in the style of extensions/v1beta1.
 const ROLLBACK_TO: &str = "deprecated.deployment.rollback.to";
 
-/// How long a history of revisions may become, in bytes.
+/// Maximum length of the revision history annotation, in bytes.
 const HISTORY_MAX: usize = 2000;
 
-/// The revision an object is marked with; 0 for none.
+/// Returns an object's revision annotation; 0 if it is missing or invalid.
 pub(super) fn revision(meta: &ObjectMeta) -> i64 {
     meta.annotation(REVISION).and_then(|revision| revision.parse().ok()).unwrap_or_default()
 }
 
-/// How many replicas the Deployment wanted when this ReplicaSet was last resized.
+/// Returns a ReplicaSet's `desired-replicas` annotation.
 pub(super) fn desired_replicas(meta: &ObjectMeta) -> Option<i32> {
     meta.annotation(DESIRED_REPLICAS)?.parse().ok()
 }
 
-/// How many pods the Deployment allowed when this ReplicaSet was last resized.
+/// Returns a ReplicaSet's `max-replicas` annotation.
 pub(super) fn max_replicas(meta: &ObjectMeta) -> Option<i32> {
     meta.annotation(MAX_REPLICAS)?.parse().ok()
 }
 
-/// Annotations that tell a ReplicaSet these numbers.
+/// Returns `annotations` with `desired-replicas` and `max-replicas` set.
 pub(super) fn with_replicas(annotations: &StrMap, desired: i32, max: i32) -> StrMap {
     let with = |map: &StrMap, key, number: i32| {
         let text: Str = number.to_string().into();
@@ -48,8 +48,8 @@ pub(super) fn with_replicas(annotations: &StrMap, desired: i32, max: i32) -> Str
     with(&with(annotations, DESIRED_REPLICAS, desired), MAX_REPLICAS, max)
 }
 
-/// Annotations of the new ReplicaSet of a Deployment: the Deployment's own, and the revision, with
-/// the one before it in the history. Models SetNewReplicaSetAnnotations.
+/// Returns the new ReplicaSet's annotations: those of the Deployment plus the new revision, with
+/// the previous revision appended to the history. Models SetNewReplicaSetAnnotations.
 pub(super) fn annotate(deployment: &ObjectMeta, set: &ObjectMeta, new_revision: i64) -> StrMap {
     let mut annotations = set.annotations.clone();
     for (key, value) in deployment.annotations.iter() {
@@ -60,7 +60,7 @@ pub(super) fn annotate(deployment: &ObjectMeta, set: &ObjectMeta, new_revision: 
     let old = set.annotation(REVISION);
     let old_revision = match old.map_or(Ok(0), str::parse::<i64>) {
         Ok(revision) => revision,
-        // What cannot be read is left alone.
+        // An unparsable revision is left unchanged.
         Err(_) if old.is_some_and(|old| !old.is_empty()) => return annotations,
         Err(_) => 0,
     };
@@ -75,7 +75,7 @@ pub(super) fn annotate(deployment: &ObjectMeta, set: &ObjectMeta, new_revision: 
     annotations
 }
 
-/// A history with one more revision, shortened at its beginning where it would be too long.
+/// Appends a revision to a history, dropping the oldest entries to fit the length limit.
 fn longer(history: &str, revision: &str) -> Str {
     if history.is_empty() {
         return revision.into();
@@ -88,7 +88,7 @@ fn longer(history: &str, revision: &str) -> Str {
     format!("{rest},{revision}").into()
 }
 
-/// Whether an annotation of a Deployment is none of its ReplicaSets'.
+/// Returns whether a Deployment annotation is excluded from copying to its ReplicaSets.
 fn is_skipped(key: &str) -> bool {
     let own = [REVISION, REVISION_HISTORY, DESIRED_REPLICAS, MAX_REPLICAS];
     own.contains(&key) || key == LAST_APPLIED || key == ROLLBACK_TO

@@ -1,4 +1,4 @@
-//! A Deployment with its ReplicaSets, and the arithmetic of replacing some by another.
+//! Deployment rollout arithmetic: surge, availability and proportional scaling of ReplicaSets.
 //!
 //! Models pkg/controller/deployment/util/deployment_util.go.
 
@@ -11,26 +11,26 @@ use orrery_api::types::{
 use orrery_api::{IntOrString, Object, Typed, Uid};
 use orrery_sim::SharedSort;
 
-/// A Deployment and the ReplicaSets it manages, as a worker knows them: from the cache at first,
-/// then with what its own requests were answered.
+/// A worker's view of a Deployment and its ReplicaSets: read from the cache, then updated from the
+/// responses to the worker's own requests.
 ///
-/// The Deployment keeps the revision of the cache even when its status has been written since, so
-/// that a second write of the same sync conflicts, as it does upstream.
+/// The Deployment keeps its cached resource version even after a status write, so a second write in
+/// the same sync conflicts, as it does upstream.
 #[derive(Clone, Debug)]
 pub(super) struct Rollout {
     pub(super) deployment: Typed<Deployment>,
-    /// The oldest first.
+    /// The ReplicaSets, oldest first.
     pub(super) sets: Vec<Typed<ReplicaSet>>,
 }
 
-/// A ReplicaSet to be brought to a size.
+/// A scale operation on one ReplicaSet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Scaling {
-    /// Which.
+    /// The ReplicaSet's UID.
     pub(super) set: Uid,
-    /// To how many replicas.
+    /// The new replica count.
     pub(super) to: i32,
-    /// Whether its annotations are to be brought up to date even if it has the size.
+    /// If true, the annotations are updated even if the replica count is unchanged.
     pub(super) annotate: bool,
 }
 
@@ -41,35 +41,35 @@ impl Rollout {
         rollout
     }
 
-    /// How many replicas are wanted.
+    /// Returns the Deployment's desired replica count.
     pub(super) fn replicas(&self) -> i32 {
         self.deployment.spec.replicas.unwrap_or(1)
     }
 
-    /// The ReplicaSet of the current template. Models FindNewReplicaSet.
+    /// Returns the ReplicaSet with the current template. Models FindNewReplicaSet.
     pub(super) fn new_set(&self) -> Option<&Typed<ReplicaSet>> {
         let template = &self.deployment.spec.template;
         self.sets.iter().find(|set| equal_ignoring_hash(&set.spec.template, template))
     }
 
-    /// The ReplicaSets of earlier templates, the oldest first. Models FindOldReplicaSets.
+    /// Returns the ReplicaSets of earlier templates, oldest first. Models FindOldReplicaSets.
     pub(super) fn old_sets(&self) -> Vec<&Typed<ReplicaSet>> {
         let new = self.new_set().map(Typed::uid);
         self.sets.iter().filter(|set| Some(set.uid()) != new).collect()
     }
 
-    /// The revision after those of all old ReplicaSets.
+    /// Returns the highest revision of the old ReplicaSets plus one.
     pub(super) fn next_revision(&self) -> i64 {
         let revisions = self.old_sets().into_iter().map(|set| revision::revision(set.meta()));
         revisions.max().unwrap_or_default().saturating_add(1)
     }
 
-    /// The ReplicaSet of this identity.
+    /// Returns the ReplicaSet with this UID.
     pub(super) fn set(&self, uid: Uid) -> Option<&Typed<ReplicaSet>> {
         self.sets.iter().find(|set| set.uid() == uid)
     }
 
-    /// Takes over a ReplicaSet as it was answered.
+    /// Inserts or replaces a ReplicaSet from an API response.
     pub(super) fn put(&mut self, object: &Object) {
         let Some(set) = object.typed::<ReplicaSet>() else { return };
         match self.sets.iter_mut().find(|known| known.uid() == set.uid()) {
@@ -79,24 +79,24 @@ impl Rollout {
         self.sort();
     }
 
-    /// Changes what is known of the Deployment's status.
+    /// Modifies the local copy of the Deployment's status.
     pub(super) fn set_status(&mut self, change: impl FnOnce(&mut DeploymentStatus)) {
         let mut status = (*self.deployment.status).clone();
         change(&mut status);
         self.deployment = self.deployment.with(|deployment| deployment.status = Arc::new(status));
     }
 
-    /// Whether old pods give way step by step.
+    /// Returns whether the strategy is RollingUpdate.
     pub(super) fn is_rolling(&self) -> bool {
         self.deployment.spec.strategy.kind == "RollingUpdate"
     }
 
-    /// How many pods there may be beyond what is wanted. Models MaxSurge.
+    /// Returns the number of pods allowed above the desired count. Models MaxSurge.
     pub(super) fn max_surge(&self) -> i32 {
         if self.is_rolling() { self.fenceposts().0 } else { 0 }
     }
 
-    /// How many of the wanted pods may be unavailable. Models MaxUnavailable.
+    /// Returns the number of desired pods that may be unavailable. Models MaxUnavailable.
     pub(super) fn max_unavailable(&self) -> i32 {
         let replicas = self.replicas();
         if !self.is_rolling() || replicas == 0 {
@@ -105,7 +105,8 @@ impl Rollout {
         self.fenceposts().1.min(replicas)
     }
 
-    /// Models ResolveFenceposts: surge is rounded up, unavailability down, and both are never 0.
+    /// Returns surge (rounded up) and unavailability (rounded down), which are never both 0. Models
+    /// ResolveFenceposts.
     fn fenceposts(&self) -> (i32, i32) {
         let scaled = |value: Option<&IntOrString>, up| {
             value.and_then(|value| value.scaled(self.replicas(), up)).unwrap_or_default()
@@ -117,7 +118,7 @@ impl Rollout {
         if surge == 0 && unavailable == 0 { (0, 1) } else { (surge, unavailable) }
     }
 
-    /// To what size the new ReplicaSet may grow. Models NewRSNewReplicas.
+    /// Returns the replica count that the new ReplicaSet may scale up to. Models NewRSNewReplicas.
     pub(super) fn new_set_size(&self, current: i32) -> i32 {
         let replicas = self.replicas();
         if !self.is_rolling() {
@@ -131,8 +132,8 @@ impl Rollout {
         current + (allowed - total).min(replicas - current)
     }
 
-    /// The steps that shrink old ReplicaSets as far as availability allows: first their unhealthy
-    /// pods, then healthy ones. Models reconcileOldReplicaSets.
+    /// Returns the steps that scale down old ReplicaSets as far as availability allows, unhealthy
+    /// replicas first. Models reconcileOldReplicaSets.
     pub(super) fn shrink_old(&self, new: &Typed<ReplicaSet>) -> Vec<Scaling> {
         let old: Vec<_> = self.old_sets().into_iter().filter(|set| size(set) > 0).collect();
         let min_available = self.replicas() - self.max_unavailable();
@@ -146,7 +147,8 @@ impl Rollout {
         let mut left = max_shrunk;
         for (set, size) in old.iter().zip(&mut sizes) {
             let unhealthy = *size - set.status.available_replicas;
-            // It still tells of pods from before it shrank: what is available is not known.
+            // The status still counts pods from before the last scale-down, so availability is
+            // unknown.
             if left > 0 && unhealthy < 0 {
                 return steps;
             }
@@ -171,14 +173,14 @@ impl Rollout {
         steps
     }
 
-    /// The steps that follow a change of the wanted number, without going on with a rollout.
+    /// Returns the steps that apply a change of `spec.replicas` without advancing the rollout.
     /// Models scale.
     pub(super) fn resize(&self) -> Vec<Scaling> {
         let plain = |set: &Typed<ReplicaSet>, to| Scaling { set: set.uid(), to, annotate: false };
         let (replicas, new, old) = (self.replicas(), self.new_set(), self.old_sets());
         let active: Vec<_> = self.sets.iter().filter(|set| size(set) > 0).collect();
         let only = match &active[..] {
-            // Nothing runs: the new ReplicaSet, or the latest, is the one to grow.
+            // With no active ReplicaSet, the new one (or else the latest) is scaled up.
             [] => new.or(old.last().copied()),
             [one] => Some(*one),
             _ => None,
@@ -196,7 +198,7 @@ impl Rollout {
         }
     }
 
-    /// Whether the new ReplicaSet has everything that is wanted. Models IsSaturated.
+    /// Returns whether the new ReplicaSet has all desired replicas available. Models IsSaturated.
     fn is_saturated(&self, new: &Typed<ReplicaSet>) -> bool {
         let replicas = self.replicas();
         revision::desired_replicas(new.meta()) == Some(replicas)
@@ -204,12 +206,12 @@ impl Rollout {
             && new.status.available_replicas == replicas
     }
 
-    /// Shares what is to be added or removed among the ReplicaSets, each according to its size.
+    /// Distributes the replicas to add or remove among the ReplicaSets in proportion to their size.
     fn resize_in_proportion(&self, mut active: Vec<&Typed<ReplicaSet>>) -> Vec<Scaling> {
         let replicas = self.replicas();
         let allowed = if replicas > 0 { replicas + self.max_surge() } else { 0 };
         let to_add = allowed - total(active.iter().copied());
-        // The largest first; of equal ones the newer grows and the older shrinks first.
+        // The largest goes first. Ties favor the newer on a scale-up and the older on a scale-down.
         if to_add > 0 {
             active.reverse();
         }
@@ -229,7 +231,8 @@ impl Rollout {
         active.iter().zip(sizes).map(scaling).collect()
     }
 
-    /// Models GetReplicaSetProportion.
+    /// Returns a ReplicaSet's share of `to_add`, capped at what is left. Models
+    /// GetReplicaSetProportion.
     fn proportion(&self, set: &Typed<ReplicaSet>, to_add: i32, added: i32) -> i32 {
         if size(set) == 0 || to_add == 0 || to_add == added {
             return 0;
@@ -238,7 +241,8 @@ impl Rollout {
         if to_add > 0 { fraction.min(left) } else { fraction.max(left) }
     }
 
-    /// By how much a ReplicaSet changes when the whole changes. Models getReplicaSetFraction.
+    /// Returns the change in a ReplicaSet's size that keeps its share of the total. Models
+    /// getReplicaSetFraction.
     fn fraction(&self, set: &Typed<ReplicaSet>) -> i32 {
         if self.replicas() == 0 {
             return -size(set);
@@ -246,19 +250,19 @@ impl Rollout {
         let before = revision::max_replicas(set.meta()).filter(|max| *max != 0);
         let before = i64::from(before.unwrap_or(self.deployment.status.replicas).max(1));
         let hundredfold = i64::from(size(set)) * i64::from(self.replicas() + self.max_surge());
-        // Rounded to the nearest, halves up.
+        // The division rounds to the nearest integer, halves up.
         ((2 * hundredfold + before) / (2 * before)) as i32 - size(set)
     }
 
-    /// Whether some ReplicaSet that runs was last told of another number of replicas.
-    /// Models isScalingEvent.
+    /// Returns whether an active ReplicaSet's `desired-replicas` annotation differs from
+    /// `spec.replicas`. Models isScalingEvent.
     pub(super) fn is_resized(&self) -> bool {
         self.sets.iter().filter(|set| size(set) > 0).any(|set| {
             revision::desired_replicas(set.meta()).is_some_and(|known| known != self.replicas())
         })
     }
 
-    /// Models ReplicaSetsByCreationTimestamp.
+    /// Sorts the ReplicaSets by creation time, then name. Models ReplicaSetsByCreationTimestamp.
     fn sort(&mut self) {
         self.sets.shared_sort_by(|a, b| {
             let key = |set: &Typed<ReplicaSet>| set.meta().creation_timestamp;
@@ -267,17 +271,17 @@ impl Rollout {
     }
 }
 
-/// How many replicas a ReplicaSet is to have.
+/// Returns a ReplicaSet's `spec.replicas` (default 1).
 pub(super) fn size(set: &Typed<ReplicaSet>) -> i32 {
     set.spec.replicas.unwrap_or(1)
 }
 
-/// How many replicas ReplicaSets are to have together.
+/// Returns the sum of the ReplicaSets' `spec.replicas`.
 pub(super) fn total<'a>(sets: impl Iterator<Item = &'a Typed<ReplicaSet>>) -> i32 {
     sets.map(size).sum()
 }
 
-/// The ReplicaSet with another size.
+/// Returns the ReplicaSet with `change` applied to its spec.
 pub(super) fn with_spec(
     set: &Typed<ReplicaSet>,
     change: impl FnOnce(&mut ReplicaSetSpec),
@@ -289,8 +293,8 @@ pub(super) fn with_spec(
     })
 }
 
-/// Whether templates are the same but for the label that tells ReplicaSets apart.
-/// Models EqualIgnoreHash.
+/// Returns whether two templates are equal, ignoring the `pod-template-hash` label. Models
+/// EqualIgnoreHash.
 fn equal_ignoring_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
     let same_spec = Arc::ptr_eq(&a.spec, &b.spec) || a.spec == b.spec;
     let labels = |template: &PodTemplateSpec| template.metadata.labels.without(HASH_LABEL);
@@ -303,7 +307,7 @@ fn equal_ignoring_hash(a: &PodTemplateSpec, b: &PodTemplateSpec) -> bool {
     same_spec && same_labels && rest(a) == rest(b)
 }
 
-/// Whether a ReplicaSet has the template of the Deployment.
+/// Returns whether a ReplicaSet has the Deployment's template.
 pub(super) fn has_template(set: &ReplicaSet, deployment: &Deployment) -> bool {
     equal_ignoring_hash(&set.spec.template, &deployment.spec.template)
 }
@@ -317,11 +321,11 @@ mod tests {
         DeploymentSpec, DeploymentStrategy, ObjectMeta, ReplicaSetStatus, RollingUpdateDeployment,
     };
 
-    /// A ReplicaSet: its size, how many are available, and what it was told of maximum and wanted
-    /// replicas.
+    /// A ReplicaSet's replicas, available replicas, and `max-replicas` and `desired-replicas`
+    /// annotations.
     type Set = (i32, i32, i32, i32);
 
-    /// The last set is the new one.
+    /// Builds a rollout in which the last ReplicaSet is the new one.
     fn rollout(replicas: i32, (surge, unavailable): (&str, &str), sets: &[Set]) -> Rollout {
         let value = |text: &str| match text.parse() {
             Ok(number) => IntOrString::Int(number),
@@ -398,16 +402,17 @@ mod tests {
             let steps: Vec<_> = steps.iter().map(|step| (step.set.0, step.to)).collect();
             assert_eq!(steps, expected);
         };
-        // Nothing may go before the new pod is available.
+        // No old pod may be removed before the new pod is available.
         check(3, ("1", "0"), &[(3, 3, 4, 3), (1, 0, 4, 3)], &[]);
         check(3, ("1", "0"), &[(3, 3, 4, 3), (1, 1, 4, 3)], &[(0, 2)]);
         check(3, ("0", "1"), &[(3, 3, 3, 3), (0, 0, 3, 3)], &[(0, 2)]);
-        // Case 1 of the comment upstream: nothing while the new pods hang, then, rolled back, 4.
+        // Case 1 of upstream's comment: no scale-down while the new pods are stuck, then 4 after a
+        // rollback.
         check(10, ("3", "2"), &[(8, 7, 13, 10), (5, 0, 13, 10)], &[]);
         check(10, ("3", "2"), &[(5, 0, 13, 10), (8, 7, 13, 10)], &[(0, 1)]);
-        // An old set that still counts pods which are going.
+        // An old ReplicaSet whose status still counts removed pods blocks the scale-down.
         check(10, ("3", "2"), &[(8, 10, 13, 10), (3, 3, 13, 10)], &[]);
-        // Unhealthy pods of the oldest first, then healthy ones.
+        // Unhealthy replicas of the oldest ReplicaSet are removed first, then healthy ones.
         check(
             10,
             ("0", "5"),
@@ -425,14 +430,14 @@ mod tests {
             steps.shared_sort();
             assert_eq!(steps, expected);
         };
-        // The example of the documentation: 10 to 15, with 8 and 5 running.
+        // The example from the Kubernetes documentation: scaling from 10 to 15 with sizes 8 and 5.
         check(15, &[(8, 8, 13, 10), (5, 0, 13, 10)], &[(0, 11), (1, 7)]);
         check(5, &[(8, 8, 13, 10), (5, 0, 13, 10)], &[(0, 5), (1, 3)]);
         check(0, &[(8, 8, 13, 10), (5, 0, 13, 10)], &[(0, 0), (1, 0)]);
-        // One set alone simply gets the size.
+        // A single active ReplicaSet gets the full replica count.
         check(7, &[(5, 5, 8, 5)], &[(0, 7)]);
         check(7, &[(0, 0, 8, 5), (5, 5, 8, 5)], &[(1, 7)]);
-        // What is left over goes to the largest.
+        // The leftover goes to the largest ReplicaSet.
         check(20, &[(4, 4, 13, 10), (4, 4, 13, 10), (5, 0, 13, 10)], &[(0, 7), (1, 7), (2, 9)]);
     }
 }

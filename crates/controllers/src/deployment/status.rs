@@ -1,4 +1,4 @@
-//! What a Deployment says of its rollout.
+//! Deployment status: replica counts, conditions and the progress deadline.
 //!
 //! Models pkg/controller/deployment/progress.go and sync.go calculateStatus.
 
@@ -15,7 +15,7 @@ const REPLICA_FAILURE: &str = "ReplicaFailure";
 const NEW_SET_AVAILABLE: &str = "NewReplicaSetAvailable";
 pub(super) const TIMED_OUT: &str = "ProgressDeadlineExceeded";
 
-/// A condition as it is from `now` on.
+/// Returns a condition with its update and transition times set to `now`.
 pub(super) fn new_condition(
     kind: &'static str,
     (status, reason): (&'static str, &'static str),
@@ -33,17 +33,17 @@ pub(super) fn new_condition(
     }
 }
 
-/// Within how many seconds a rollout must come on, if it must. Models HasProgressDeadline.
+/// Returns `progressDeadlineSeconds`; `None` if there is no deadline. Models HasProgressDeadline.
 pub(super) fn progress_deadline(deployment: &Deployment) -> Option<i32> {
     deployment.spec.progress_deadline_seconds.filter(|seconds| *seconds != i32::MAX)
 }
 
-/// The status as the ReplicaSets' own make it. Models calculateStatus.
+/// Computes the status from the ReplicaSets' statuses. Models calculateStatus.
 pub(super) fn calculate(rollout: &Rollout, now: Time) -> DeploymentStatus {
     let (deployment, sets) = (&rollout.deployment, &rollout.sets);
     let sum = |count: fn(&ReplicaSet) -> i32| sets.iter().map(|set| count(set)).sum::<i32>();
     let available = sum(|set| set.status.available_replicas);
-    // Not every ReplicaSet may have told yet how many of its pods are on their way out.
+    // The sum is `None` until every ReplicaSet has reported its terminating replicas.
     let terminating = sets.iter().map(|set| set.status.terminating_replicas).sum::<Option<i32>>();
     let is_available = available >= rollout.replicas() - rollout.max_unavailable();
     let condition = if is_available {
@@ -67,7 +67,8 @@ pub(super) fn calculate(rollout: &Rollout, now: Time) -> DeploymentStatus {
     }
 }
 
-/// The status during a rollout: as calculated, with how it gets on. Models syncRolloutStatus.
+/// Computes the status with the `Progressing` and `ReplicaFailure` conditions. Models
+/// syncRolloutStatus.
 pub(super) fn calculate_progress(rollout: &Rollout, now: Time) -> DeploymentStatus {
     let deployment = &rollout.deployment;
     let mut status = calculate(rollout, now);
@@ -88,10 +89,10 @@ pub(super) fn calculate_progress(rollout: &Rollout, now: Time) -> DeploymentStat
     status
 }
 
-/// After how long to look again whether a rollout that shows no sign of progress has timed out.
+/// Returns the delay after which a stalled rollout is checked against its progress deadline.
 ///
-/// Models requeueStuckDeployment; in the last second before the deadline upstream looks again and
-/// again, and here once, when it has passed.
+/// Models requeueStuckDeployment. In the last second before the deadline upstream requeues
+/// repeatedly; here the check runs once, just after the deadline.
 pub(super) fn next_progress_check(rollout: &Rollout, now: Time) -> Option<Duration> {
     let (deployment, status) = (&rollout.deployment, &rollout.deployment.status);
     let current = condition::find(&status.conditions, PROGRESSING)?;
@@ -105,7 +106,7 @@ pub(super) fn next_progress_check(rollout: &Rollout, now: Time) -> Option<Durati
     Some(if left < SKEW { left + Duration::from_millis(5) } else { left + SKEW })
 }
 
-/// Whether a Deployment with this status is all it is to be. Models DeploymentComplete.
+/// Returns whether all replicas are updated and available. Models DeploymentComplete.
 pub(super) fn is_complete(deployment: &Typed<Deployment>, status: &DeploymentStatus) -> bool {
     let replicas = deployment.spec.replicas.unwrap_or(1);
     let counts = [status.updated_replicas, status.replicas, status.available_replicas];
@@ -130,7 +131,8 @@ fn note_progress(rollout: &Rollout, status: &mut DeploymentStatus, deadline: i32
             if current.status == "True" {
                 on.last_transition_time = current.last_transition_time;
             }
-            // Progress of the same kind counts too: only so the time of the last one is renewed.
+            // The condition is removed first so that `lastUpdateTime` advances even if the reason
+            // is unchanged.
             status.conditions = condition::without(&status.conditions, PROGRESSING);
         }
         status.conditions = condition::set(&status.conditions, on);
@@ -141,7 +143,7 @@ fn note_progress(rollout: &Rollout, status: &mut DeploymentStatus, deadline: i32
     }
 }
 
-/// Models DeploymentProgressing.
+/// Returns whether the rollout advanced between two statuses. Models DeploymentProgressing.
 fn is_progressing(old: &DeploymentStatus, new: &DeploymentStatus) -> bool {
     new.updated_replicas > old.updated_replicas
         || new.replicas - new.updated_replicas < old.replicas - old.updated_replicas
@@ -149,7 +151,7 @@ fn is_progressing(old: &DeploymentStatus, new: &DeploymentStatus) -> bool {
         || new.available_replicas > old.available_replicas
 }
 
-/// Models DeploymentTimedOut.
+/// Returns whether the progress deadline has passed. Models DeploymentTimedOut.
 fn has_timed_out(status: &DeploymentStatus, deadline: i32, now: Time) -> bool {
     let Some(current) = condition::find(&status.conditions, PROGRESSING) else { return false };
     if current.reason == NEW_SET_AVAILABLE || current.reason == TIMED_OUT {
@@ -159,7 +161,8 @@ fn has_timed_out(status: &DeploymentStatus, deadline: i32, now: Time) -> bool {
     from + Duration::from_secs(deadline.max(0) as u64) < now
 }
 
-/// The failure of the new ReplicaSet, or else of another. Models getReplicaFailures.
+/// Returns the `ReplicaFailure` condition of the new ReplicaSet, or else of any other. Models
+/// getReplicaFailures.
 fn replica_failure(rollout: &Rollout) -> Option<Condition> {
     let failure = |set: &Typed<ReplicaSet>| {
         let failure = condition::find(&set.status.conditions, REPLICA_FAILURE)?;
@@ -169,7 +172,7 @@ fn replica_failure(rollout: &Rollout) -> Option<Condition> {
     rollout.new_set().and_then(failure).or_else(|| rollout.sets.iter().find_map(failure))
 }
 
-/// The old ReplicaSets that history need not keep, the earliest revision first.
+/// Returns the scaled-down old ReplicaSets beyond `revisionHistoryLimit`, lowest revision first.
 /// Models cleanupDeployment.
 pub(super) fn superfluous(rollout: &Rollout) -> Vec<&Typed<ReplicaSet>> {
     let limit = rollout.deployment.spec.revision_history_limit.filter(|limit| *limit != i32::MAX);
