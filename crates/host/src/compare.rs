@@ -1,7 +1,7 @@
-//! Another branch, kept at the instant that is shown.
+//! Branch comparison: keeps a second branch at the displayed time.
 //!
-//! Invariant: it is a session of its own, which nobody gives a command: what it had not come to yet
-//! happens as it would have. Without one nothing here costs anything.
+//! Invariant: the second branch is a separate session that receives no commands; past its head it
+//! runs on undisturbed. This module costs nothing unless a comparison is active.
 
 use std::sync::Arc;
 
@@ -17,29 +17,29 @@ use super::host::{EngineHost, ROUND};
 use super::names::instant;
 use super::picture::Pictures;
 
-/// Events handled in one slice.
+/// Maximum number of events handled per slice.
 const SLICE: u64 = 64;
 
-/// Another branch beside the one that is shown.
+/// An active comparison of the displayed branch with another.
 pub struct Comparing {
-    /// The branch that is shown, and the other one.
+    /// The displayed branch and the compared branch.
     branches: [BranchId; 2],
-    /// The session on the other branch.
+    /// The session on the compared branch.
     session: Session,
     pictures: Pictures,
-    /// Where it goes.
+    /// The time that `session` is advancing to.
     target: Option<Time>,
-    /// Whether it is not there yet.
+    /// True until `session` reaches `target`.
     is_behind: bool,
-    /// What was shown when it was last told, and in which frame that was.
+    /// The displayed state and frame number when the comparison was last emitted.
     told: Option<(Shown, u64)>,
 }
 
-/// The branch that is shown, its moment, and how much had been done there.
+/// The displayed branch, its moment and the number of commands applied by then.
 type Shown = (BranchId, Moment, usize);
 
 impl EngineHost {
-    /// Compares the branch that is shown with another one from now on, or no longer.
+    /// Starts comparing the displayed branch with `other`; `None` ends the comparison.
     pub(super) fn compare_with(&mut self, other: Option<clock::BranchId>) {
         let others = 0..self.session.branches().len();
         let other = other.map(|other| other.0 as usize);
@@ -49,15 +49,15 @@ impl EngineHost {
         }
         self.comparing = other
             .map(|other| Box::new(Comparing::new(&self.session, other, self.pictures.beside())));
-        // That one compares can be seen at once; what differs comes when it is known.
+        // The page shows the comparison immediately; the differences follow once computed.
         let begun = self.comparing.as_ref().map(|comparing| comparing.view(&self.session));
         self.out.push(Change::Comparison(begun.map(Arc::new)));
     }
 
-    /// Brings the other branch to the instant that is shown. Says whether it is still on its way.
+    /// Advances the compared branch toward the displayed time. Returns whether it is still behind.
     pub(super) fn catch_up(&mut self) -> bool {
         match &mut self.comparing {
-            // Where a seek goes is shown when it is there.
+            // During a seek the target time is not displayed yet, so the comparison waits.
             Some(comparing) if !matches!(self.work, Work::Seek(_)) => {
                 comparing.follow(&self.session);
                 comparing.is_behind
@@ -66,8 +66,8 @@ impl EngineHost {
         }
     }
 
-    /// Tells what differs, if something else is shown than when it was last told. While time runs
-    /// that is a few times a second.
+    /// Emits the differences if the displayed state has changed; a few times a second while
+    /// playing.
     pub(super) fn tell_comparison(&mut self) {
         let (frame, tells_all) = (self.frame, self.tells_all());
         let session = &self.session;
@@ -102,11 +102,11 @@ impl Comparing {
         }
     }
 
-    /// Goes on towards the instant that `shown` stands at.
+    /// Advances one slice toward the current time of `displayed`.
     fn follow(&mut self, shown: &Session) {
         let [here, there] = self.branches;
         if shown.active() == there {
-            // The two have changed places.
+            // The user switched to the compared branch, so the two swap roles.
             *self = Self::new(shown, here, self.pictures.beside());
         }
         self.branches[0] = shown.active();
@@ -121,7 +121,7 @@ impl Comparing {
         self.is_behind = self.session.is_seeking() || self.session.cluster().now() < now;
     }
 
-    /// What is known before anything has been compared.
+    /// Returns the comparison without its differences.
     fn view(&self, shown: &Session) -> Comparison {
         let cluster = shown.cluster();
         Comparison {
@@ -133,7 +133,7 @@ impl Comparing {
     }
 }
 
-/// Until when two branches are one.
+/// Returns the time at which two branches diverge.
 fn parted(branches: &[Branch], pair: [BranchId; 2]) -> Time {
     let [one, other] = pair.map(|branch| Branch::way(branches, branch).collect::<Vec<_>>());
     let common = one.iter().find_map(|(branch, until)| {

@@ -1,7 +1,7 @@
-//! The terminal's screen as lines of the page.
+//! The terminal panel: converts the terminal screen into lines for the page.
 //!
-//! The screen numbers its lines for ever, so that what is new is told apart from what has been
-//! shown; after a seek it may be another screen, which is then shown from its start.
+//! Screen line numbers only grow, which separates new lines from those already sent. A seek may
+//! replace the screen, which is then resent from its start.
 
 use std::collections::VecDeque;
 
@@ -15,27 +15,27 @@ use orrery_view::subject::Subject;
 
 use super::names::object_id;
 
-/// Lines told in one frame: a full screen at once would hold up the page for half a second.
+/// Maximum lines emitted per frame: a full screen at once would block the page for half a second.
 const FRAME: usize = 50;
 
-/// What of the screen has been read, and told.
+/// Tracks how much of the screen has been read and emitted.
 #[derive(Default)]
 pub struct Console {
-    /// The number of the first line that has not been read.
+    /// The number of the first unread line.
     next: u64,
-    /// The last one that has.
+    /// The last line read.
     last: Option<terminal::Line>,
-    /// Those that are still to be told.
+    /// Lines read but not yet emitted.
     waiting: VecDeque<Line>,
     busy: bool,
     in_container: Option<String>,
     prompt: Option<String>,
-    /// The file that is being edited for a program that waits.
+    /// The file that a blocked program such as `kubectl edit` has opened.
     editing: Option<SmolStr>,
 }
 
 impl Console {
-    /// The file that a program wants to be edited, once.
+    /// Returns the file that a program has opened for editing, once per edit.
     pub fn opened(&mut self, cluster: &Cluster) -> Option<FileView> {
         let wanted = cluster.terminal().editing().cloned();
         if wanted == self.editing {
@@ -43,17 +43,17 @@ impl Console {
         }
         self.editing = wanted;
         let name = self.editing.clone()?;
-        // An editor may begin a file.
+        // The file may not exist yet.
         let text = cluster.terminal().file(&name).map(ToString::to_string).unwrap_or_default();
         Some(FileView { name, text })
     }
 
-    /// Begins with another screen.
+    /// Makes the next update resend the screen, for a new session.
     pub fn forget(&mut self) {
         self.last = None;
     }
 
-    /// What is different on the screen.
+    /// Returns the changes to the screen since the last call.
     pub fn look(&mut self, session: &Session) -> Vec<ConsoleChange> {
         let cluster = session.cluster();
         let screen = cluster.terminal().screen();
@@ -63,7 +63,7 @@ impl Console {
             self.waiting.clear();
             self.next = 0;
         }
-        // The line that is still being printed is shown when it has ended.
+        // A partial last line is held back until it is complete.
         let new = screen.lines_since(self.next).take_while(|(at, _)| *at < screen.lines_end());
         let new: Vec<(u64, &terminal::Line)> = new.collect();
         if let Some((at, last)) = new.last() {
@@ -74,7 +74,7 @@ impl Console {
             let mut lines: Vec<Line> = new.iter().rev().map(|(_, line)| view(line)).collect();
             lines.reverse();
             self.waiting.extend(lines);
-            // The page would let go of the others at once.
+            // The page would discard any older lines immediately.
             self.waiting.drain(..self.waiting.len().saturating_sub(LINES_MAX));
         }
         if !self.waiting.is_empty() {
@@ -82,7 +82,7 @@ impl Console {
             out.push(ConsoleChange::Lines(self.waiting.drain(..told).collect()));
         }
         if self.is_behind() {
-            // What is said of a program comes after what it printed.
+            // Status changes must follow the program's output.
             return out;
         }
         let busy = is_busy(cluster);
@@ -95,7 +95,7 @@ impl Console {
             self.in_container.clone_from(&in_container);
             out.push(ConsoleChange::InContainer(in_container));
         }
-        // While a program runs, the prompt stays as it was.
+        // The prompt does not change while a program runs.
         let prompt = (!busy).then(|| cluster.terminal().prompt_away());
         if let Some(prompt) = prompt.filter(|prompt| *prompt != self.prompt) {
             self.prompt.clone_from(&prompt);
@@ -104,12 +104,12 @@ impl Console {
         out
     }
 
-    /// Whether there are lines to be told still.
+    /// Returns whether lines are waiting to be emitted.
     pub fn is_behind(&self) -> bool {
         !self.waiting.is_empty()
     }
 
-    /// Whether the screen is the one that was shown, and what was shown is still on it.
+    /// Returns whether `screen` still holds the last line read, at the same number.
     fn continues(&self, screen: &terminal::Screen) -> bool {
         let Some(before) = self.next.checked_sub(1) else { return true };
         let shown = screen.lines_since(before).next();
@@ -118,7 +118,7 @@ impl Console {
     }
 }
 
-/// What Tab makes of a line.
+/// Returns the tab completion of a line.
 pub fn complete(cluster: &Cluster, typed: String) -> Completion {
     let objects = |resource| {
         let all = cluster.collection(resource).into_iter().flat_map(|all| all.iter());
@@ -128,12 +128,12 @@ pub fn complete(cluster: &Cluster, typed: String) -> Completion {
     Completion { typed, line, options }
 }
 
-/// Whether a program runs.
+/// Returns whether a foreground program is running.
 pub fn is_busy(cluster: &Cluster) -> bool {
     cluster.terminal().busy()
 }
 
-/// The lines that were typed, the last one first, each with the number of its command.
+/// Returns the typed lines with their command numbers, newest first.
 fn typed(done: &[Given]) -> impl Iterator<Item = (u32, &str)> + Clone {
     (0..done.len() as u32).zip(done).rev().filter_map(|(number, given)| match &*given.command {
         Command::Type { line } => Some((number, line.as_str())),
@@ -141,21 +141,21 @@ fn typed(done: &[Given]) -> impl Iterator<Item = (u32, &str)> + Clone {
     })
 }
 
-/// A line of the screen. One that was typed leads to what came of it, which `typed` knows.
+/// Converts a screen line. A typed line links to its command's trace, looked up in `typed`.
 fn line_view<'a>(
     line: &terminal::Line,
     typed: &mut (impl Iterator<Item = (u32, &'a str)> + Clone),
 ) -> Line {
     let kind = match line.stream {
         Stream::Typed if line.text.as_str().starts_with(terminal::PROMPT) => LineKind::Prompt,
-        // What is typed into something else has the sign of that before it.
+        // Input to another shell or program keeps that program's prompt.
         Stream::Typed => LineKind::Output,
         Stream::Out => LineKind::Output,
         Stream::Err => LineKind::Error,
     };
     let text = line.text.as_str();
     if kind == LineKind::Prompt {
-        // The page has a sign of its own before what was typed.
+        // The page draws its own prompt.
         let line = text.strip_prefix(terminal::PROMPT).unwrap_or(text);
         let mut earlier = typed.clone();
         let command = earlier.find(|(_, typed)| *typed == line).map(|(number, _)| number);
@@ -175,7 +175,7 @@ fn line_view<'a>(
     for link in line.text.links() {
         let (start, end) = (link.start as usize, link.end as usize);
         push(&text[at..start], None);
-        // What was made up for the answer is nowhere to be looked at.
+        // Objects that exist only in a response cannot be inspected.
         let object = || object_id(link.resource, &line.text.linked(link)).into();
         push(&text[start..end], link.resource.is_stored().then(object));
         at = end;

@@ -1,11 +1,11 @@
-//! Messages between members of etcd, as the bench draws them.
+//! Raft messages between etcd members, as animated in the Raft sandbox.
 //!
-//! While time is held, what is under way stands where it is. While time runs, what has arrived
-//! flies for as long as an eye needs, which is far longer than it took. So between two members one
-//! message flies at a time, from end to end; when it is there its answer sets out, and after that
-//! the latest that was sent since. Only a heartbeat gives way, to what is none.
+//! While paused, in-flight messages are drawn at their actual position. While playing, delivered
+//! messages are animated slowly enough to see, far longer than they took. Each pair of members
+//! therefore shows one message at a time, end to end: a request, then its response, then the latest
+//! message sent since. Only a heartbeat can be preempted, and only by a non-heartbeat.
 //!
-//! Invariant: what is drawn of a message that flies does not change until it is gone.
+//! Invariant: the view of an animated message does not change until it is removed.
 
 use orrery_cluster::{Cluster, Payload, Said, Summary, port};
 use orrery_etcd::raft::MessageType;
@@ -18,25 +18,25 @@ use orrery_view::subject::MessageId;
 use super::deeds::{Records, label};
 use super::flights::{self, Arrived};
 
-/// What flies now.
+/// The messages currently animated.
 #[derive(Default)]
 pub struct Crossings {
     flying: Vec<Crossing>,
 }
 
 struct Crossing {
-    /// When it arrived in the simulation.
+    /// The simulated delivery time.
     arrived: Time,
-    /// When it set out in the picture.
+    /// The start time of the animation.
     since: Time,
     is_beat: bool,
-    /// Whether it followed what it answers.
+    /// True for a response that was animated right after its request.
     follows: bool,
     message: RaftMessage,
 }
 
 impl Crossings {
-    /// What is drawn while time runs at `speed`.
+    /// Returns the messages to draw while playing at `speed`.
     pub fn running(
         &mut self,
         cluster: &Cluster,
@@ -48,7 +48,7 @@ impl Crossings {
         let latest: Vec<Arrived<'_>> = latest.filter(|arrived| is_peer(arrived.summary)).collect();
         for flying in std::mem::take(&mut self.flying) {
             if flying.since > now || now.since(flying.since) >= seen * 2 {
-                // Time was moved.
+                // The clock jumped, so the animation is dropped.
             } else if now.since(flying.since) < seen {
                 self.flying.push(flying);
             } else if let Some(answer) = flying.answer(&latest) {
@@ -65,7 +65,7 @@ impl Crossings {
         self.flying.iter().map(|flying| flying.message.clone()).collect()
     }
 
-    /// What is drawn while time is held.
+    /// Returns the messages to draw while paused.
     pub fn held(&mut self, cluster: &Cluster) -> Vec<RaftMessage> {
         self.flying.clear();
         under_way(cluster)
@@ -99,7 +99,7 @@ impl Crossing {
         Some(Self { arrived: time, since, is_beat, follows: false, message })
     }
 
-    /// What came back after it, if it was no answer itself.
+    /// Returns the first later message in the opposite direction, unless this one is a response.
     fn answer<'a, 'b>(&self, latest: &'a [Arrived<'b>]) -> Option<&'a Arrived<'b>> {
         let back = (self.message.to, self.message.from);
         let is_back = |arrived: &&Arrived<'_>| {
@@ -128,12 +128,12 @@ const fn is_peer(summary: &Summary) -> bool {
     summary.from.port == port::ETCD_PEER && summary.to.port == port::ETCD_PEER
 }
 
-/// The sender and the receiver, by their places in the list of members.
+/// Returns the member indexes of the sender and the receiver.
 fn ends(summary: &Summary) -> (usize, usize) {
     (usize::from(summary.from.host.0), usize::from(summary.to.host.0))
 }
 
-/// What is under way while time is held.
+/// Returns the in-flight and held messages at their actual positions.
 fn under_way(cluster: &Cluster) -> Vec<RaftMessage> {
     let now = cluster.now();
     let moving = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= now);
@@ -175,7 +175,7 @@ mod tests {
     use orrery_cluster::{Config, Session};
     use orrery_sim::{Duration, SharedSort};
 
-    /// What is drawn of members alone in a few seconds, at so many frames a second.
+    /// Plays a standalone etcd cluster at 60 frames per second and returns each frame's messages.
     fn frames(seconds: u64) -> Vec<(Time, Vec<RaftMessage>)> {
         let mut session = Session::new(Config::etcd(3, 5, 0));
         session.play(session.cluster().now() + Duration::from_secs(20), u64::MAX);
@@ -208,10 +208,10 @@ mod tests {
                 assert!(before.is_none_or(|before| before == message), "{message:?}");
             }
             for gone in last.iter().filter(|gone| drawn.iter().all(|m| m.id != gone.id)) {
-                let Pose::Flies(behind) = gone.pose else { panic!("{gone:?} stands") };
+                let Pose::Flies(behind) = gone.pose else { panic!("{gone:?} is not moving") };
                 let drawn_for = now.since(since[&gone.id]).as_secs_f64();
                 let due = SEEN.as_secs_f64() * (1.0 - behind);
-                // Heartbeats give way.
+                // Heartbeats can be preempted.
                 let is_beat = gone.label.starts_with("heartbeat");
                 assert!(is_beat || drawn_for >= due - 0.001, "{gone:?} was gone after {drawn_for}");
             }

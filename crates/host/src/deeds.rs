@@ -1,7 +1,7 @@
-//! Records of the engine as deeds of the page.
+//! Converts timeline records into the page's events (`Deed`).
 //!
-//! What Kubernetes says itself stays in its own words; everything else becomes a deed, which has
-//! words in every language.
+//! Text produced by Kubernetes itself is passed through verbatim; everything else becomes a
+//! structured event that the page translates.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -24,22 +24,20 @@ use orrery_view::subject::{ObjectId, Place, Subject};
 use super::errands;
 use super::names::{object_id, place_at, place_of, stored_at, subject};
 
-/// The record of a session.
+/// The timeline of a session.
 pub type Records = Timeline<Record>;
 
-/// A record as the page tells it.
+/// A record prepared for display.
 pub struct Told {
-    /// What it is about.
     pub kind: RecordKind,
-    /// Who tells it; none for the person.
+    /// The component that reported it; `None` for the user.
     pub place: Option<Place>,
-    /// What happened.
     pub deed: Deed,
-    /// What a click selects.
+    /// The subject that a click selects.
     pub subject: Option<Subject>,
 }
 
-/// Tells `record`.
+/// Prepares `record` for display.
 pub fn tell(record: &timeline::Record<Record>, records: &Records, cluster: &Cluster) -> Told {
     let places = cluster.places();
     let place = teller(record, places);
@@ -51,7 +49,7 @@ pub fn tell(record: &timeline::Record<Record>, records: &Records, cluster: &Clus
     Told { kind: kind(&record.payload), place, deed, subject }
 }
 
-/// What a record is about.
+/// Returns the category of a record.
 pub fn kind(record: &Record) -> RecordKind {
     match record {
         Record::Command(_) => RecordKind::Command,
@@ -59,7 +57,7 @@ pub fn kind(record: &Record) -> RecordKind {
             RecordKind::Message
         }
         Record::Apiserver(..) => RecordKind::Message,
-        // Leases and events are written all the time, and say no more than messages do.
+        // Leases and Events are written constantly, so they are classed with messages.
         Record::Etcd(_, etcd::Record::Written { .. }) if !record.is_of_story() => {
             RecordKind::Message
         }
@@ -69,7 +67,7 @@ pub fn kind(record: &Record) -> RecordKind {
     }
 }
 
-/// Who tells a record.
+/// Returns the component that reported a record; `None` for a user command.
 fn teller(record: &timeline::Record<Record>, places: &Places) -> Option<Place> {
     let component = match &record.payload {
         Record::Command(_) => return None,
@@ -142,7 +140,7 @@ fn deed(
             _ => said(text()),
         },
         Record::Controllers(_, controllers::Record::Synced { controller, .. }) => {
-            // The line begins with the name of the controller.
+            // The line is prefixed with the controller's name.
             let text = text();
             let line = text.split_once(": ").map_or(text.as_str(), |(_, line)| line);
             Deed::Said(controller_actor(controller.as_str()), line.into())
@@ -151,7 +149,7 @@ fn deed(
     }
 }
 
-/// Who speaks at a place.
+/// Returns the actor for a component; `None` stands for the user.
 pub fn speaker(place: Option<&Place>) -> Actor {
     use orrery_view::subject::Part;
     match place {
@@ -168,13 +166,13 @@ pub fn speaker(place: Option<&Place>) -> Actor {
     }
 }
 
-/// The controller of this name, without the word that all of them end in.
+/// Returns the actor for a controller, named without its `-controller` suffix.
 pub fn controller_actor(name: &str) -> Actor {
     let short = name.strip_suffix("-controller").unwrap_or(name);
     Actor::Controller(short.into())
 }
 
-/// What became of an object.
+/// Returns the event for a write to an object.
 pub fn written(actor: Actor, id: ObjectId, change: KeyChange) -> Deed {
     match change {
         KeyChange::Created => Deed::Created(actor, id, None),
@@ -183,11 +181,11 @@ pub fn written(actor: Actor, id: ObjectId, change: KeyChange) -> Deed {
     }
 }
 
-/// Who had a write done; a member of etcd itself, if nobody asked for it.
+/// Returns the client that requested a write, or the etcd member if none did.
 pub fn writer(record: &timeline::Record<Record>, records: &Records, places: &Places) -> Actor {
     let written = record.payload.written_revision().into_iter();
     let mut writes = written.flat_map(|revision| records.writes(revision));
-    // A store that was restored writes the same revisions again.
+    // A restored store reuses revisions, so the position must match too.
     let is_it = |write: &&timeline::Write<Origin>| {
         records.get(write.record).is_some_and(|told| told.position == record.position)
     };
@@ -210,7 +208,7 @@ fn role_deed(role: Role, term: u64, leader: &SmolStr, host: SmolStr) -> Deed {
     }
 }
 
-/// What the scheduler decided about a pod.
+/// Returns the event for a scheduling decision.
 pub fn decided(decision: &Decision) -> Deed {
     match &decision.result {
         Decided::Chosen(node) => Deed::Scheduled(decision.feasible, node.clone()),
@@ -218,7 +216,7 @@ pub fn decided(decision: &Decision) -> Deed {
     }
 }
 
-/// What a person did.
+/// Returns the event for a user command.
 pub fn command_deed(command: &Command, places: &Places) -> Deed {
     let name = |host: &str| SmolStr::from(host);
     match command {
@@ -252,7 +250,7 @@ pub fn command_deed(command: &Command, places: &Places) -> Deed {
     }
 }
 
-/// What a message says, in at most a dozen letters or so.
+/// Returns a label of about a dozen characters for a message.
 pub fn label(said: &Said) -> SmolStr {
     let word = |verb: &'static str| SmolStr::new_static(verb);
     match said {
@@ -299,7 +297,7 @@ pub fn label(said: &Said) -> SmolStr {
     }
 }
 
-/// An object in a word. What an event or a lease is called tells nothing.
+/// Returns a one-word label for an object. Event and Lease names are uninformative.
 fn named(id: &ObjectId) -> SmolStr {
     match id.kind.as_str() {
         "Event" => "event".into(),
@@ -308,7 +306,7 @@ fn named(id: &ObjectId) -> SmolStr {
     }
 }
 
-/// What tells a generated name from its siblings: its last five letters.
+/// Shortens a generated name to its random suffix, and any other name to 14 characters.
 fn short(name: &str) -> &str {
     match name.rsplit_once('-') {
         Some((_, end)) if name.len() > 12 && end.len() >= 3 => end,

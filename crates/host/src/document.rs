@@ -1,4 +1,4 @@
-//! The session as a document: what is written of it, and the texts that are in it.
+//! Saves a session as a script and link, and lists the files that the session writes.
 
 use smol_str::SmolStr;
 
@@ -12,8 +12,8 @@ use orrery_view::subject::Subject;
 use super::tale::Tale;
 use orrery_sim::VecSet;
 
-/// A session with what is on the person's desk, and the document of one that was put aside.
-/// `tale` is what its script tells of it.
+/// Serializes a session with the user's workspace, the script of a stashed session and the
+/// session's `lesson`, if any.
 pub fn keep(
     session: &Session,
     desk: &Desk,
@@ -22,7 +22,7 @@ pub fn keep(
 ) -> Kept {
     let known = files(session);
     let is_known = |draft: &FileView| match stand {
-        // Whoever begins at the start finds the file as it will be written.
+        // A link to the start replays every write, so any written version counts.
         Stand::Start => session.commands().iter().any(|it| written(it) == Some(parts(draft))),
         Stand::Here | Stand::Back => known.contains(draft),
     };
@@ -52,8 +52,8 @@ pub fn keep(
     }
 }
 
-/// The files that were written on the branch that is shown, as they are where somebody stands:
-/// those that are not written yet as they will be first.
+/// Returns the files written on the displayed branch, as of the current position. A file not yet
+/// written has the text of its first future write.
 pub fn files(session: &Session) -> Vec<FileView> {
     let (before, behind) = session.commands().split_at(session.done().len());
     let mut files: Vec<FileView> = Vec::new();
@@ -74,7 +74,7 @@ fn parts(file: &FileView) -> (&str, &str) {
     (&file.name, &file.text)
 }
 
-/// The name and the text of a file that a command writes.
+/// Returns the name and text of the file that a command writes.
 fn written(given: &Given) -> Option<(&str, &str)> {
     match &*given.command {
         Command::Write { name, text } => Some((name, text)),
@@ -82,7 +82,7 @@ fn written(given: &Given) -> Option<(&str, &str)> {
     }
 }
 
-/// What was selected, in the words of a document.
+/// Parses a selection as it is written in a script.
 pub fn subject(words: &str) -> Option<Subject> {
     let kind = |word: &str| {
         let kinds = Resource::all().map(|resource| resource.info().kind);
@@ -91,7 +91,7 @@ pub fn subject(words: &str) -> Option<Subject> {
     Subject::from_words(words, kind)
 }
 
-/// Whether a line makes a Secret, or is of one.
+/// Returns whether a script line declares or creates a Secret.
 fn tells_secret(line: &str) -> bool {
     let bare: String = line.chars().filter(|c| !matches!(c, ' ' | '"' | '\'')).collect();
     let follows = |rest: &str| !rest.starts_with(|c: char| c.is_ascii_alphanumeric());

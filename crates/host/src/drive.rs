@@ -1,6 +1,6 @@
-//! What the engine is busy with: playing, stepping, seeking, or nothing.
+//! The engine's work state machine: booting, playing, stepping, seeking or idle.
 //!
-//! Every kind of work goes in slices of about a millisecond, so that the page never waits for it.
+//! All work runs in slices of about a millisecond, so the page never blocks.
 
 use std::ops::Bound;
 
@@ -17,44 +17,44 @@ use orrery_view::host::Slice;
 use super::picture::Keys;
 use super::{console, flights, nodes};
 
-/// Events handled in one slice. An event takes three to ten microseconds in a browser, …
+/// Maximum number of events per slice. An event takes 3 to 10 µs in a browser.
 const SLICE: u64 = 128;
-/// … but many times as much when it is the first of its kind. Frames that are drawn meanwhile must
-/// not wait for so many of those.
+/// Maximum number of events per slice while playing. The first event of a kind is many times
+/// slower, and a frame must not wait for many of those.
 const SLICE_PLAYED: u64 = 16;
-/// How far a step looks for something to happen, …
+/// Maximum simulated time that a step searches ahead.
 const STEP_MAX: Duration = Duration::from_secs(600);
-/// … and how far for another term, which may never come.
+/// Maximum simulated time to search for a new Raft term, which may never start.
 const TERM_MAX: Duration = Duration::from_secs(30);
-/// How long a line that is typed while time is held may keep it running: long enough for
-/// `kubectl run -it` to pull a small image and open its shell.
+/// Maximum simulated time that a line typed while paused may run: enough for `kubectl run -it` to
+/// pull a small image and open its shell.
 const LINE_MAX: Duration = Duration::from_secs(5);
-/// How long a cluster may take to come up before it is shown as it is.
+/// Maximum boot time, after which the cluster is shown even if it is not up.
 const BOOT_MAX: Duration = Duration::from_secs(120);
 
-/// What the engine is busy with.
+/// The engine's current activity.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Work {
-    /// Nothing: time is held.
+    /// Paused.
     Rest,
-    /// The cluster comes up.
+    /// Booting the cluster.
     Boot,
-    /// Time runs.
+    /// Playing.
     Play,
-    /// A line that was typed while time was held runs, until this moment at most.
+    /// Running a line typed while paused, until this deadline.
     Line(Time),
-    /// A step, until this moment at most.
+    /// Stepping, until this deadline.
     Step(Grain, Time),
-    /// A step that led nowhere within its time. Whoever began it stays where it was.
+    /// A step found nothing before its deadline. The caller keeps its original position.
     Missed,
-    /// A step to the next event that is worth it, until this moment at most.
+    /// Stepping to the next event that is not skipped, until this deadline.
     Folded(Fold, Time),
-    /// A seek that began at this moment.
+    /// Seeking, starting from this time.
     Seek(Time),
 }
 
 impl Work {
-    /// Does a slice of it, with so much simulated time owed. What it is busy with may change.
+    /// Runs one slice, playing at most `budget` of simulated time. May change the state.
     pub fn go_on(&mut self, session: &mut Session, owed: Duration) -> Slice {
         match *self {
             Self::Rest | Self::Missed => Slice::default(),
@@ -75,7 +75,7 @@ impl Work {
                 if ended || next.is_none_or(|next| next > until) {
                     *self = Self::Rest;
                 } else {
-                    // An event at a time near the end, so that time stands where the line ended.
+                    // One event at a time, so the clock stops exactly where the line ends.
                     session.step(timeline::Grain::Message, limit(1));
                 }
                 working(*self != Self::Rest)
@@ -109,8 +109,7 @@ impl Work {
         }
     }
 
-    /// A step from where the cluster stands.
-    /// One that folds passes over some events.
+    /// Returns the state for a step from the current position, passing over `skip` events.
     pub fn step(grain: Grain, folds: Option<Fold>, cluster: &Cluster) -> Self {
         if let Some(fold) = folds {
             return Self::Folded(fold, cluster.now() + TERM_MAX);
@@ -119,7 +118,7 @@ impl Work {
         Self::Step(grain, cluster.now() + time)
     }
 
-    /// How far a seek has come, in percent.
+    /// Returns the progress of a seek, in percent.
     pub fn percent(self, session: &Session) -> Option<u8> {
         let Self::Seek(from) = self else { return None };
         let (gone, left) = (session.cluster().now().since(from), session.seek_left());
@@ -127,7 +126,7 @@ impl Work {
         Some((gone.as_micros() * 100 / whole) as u8)
     }
 
-    /// A line was typed: if time is held it runs for as long as the line does.
+    /// Starts running a typed line, unless the simulation is already playing or booting.
     pub fn line_typed(&mut self, cluster: &Cluster) {
         if !matches!(self, Self::Play | Self::Boot) {
             *self = Self::Line(cluster.now() + LINE_MAX);
@@ -135,17 +134,17 @@ impl Work {
     }
 }
 
-/// Which events a step passes over.
+/// The events that a step passes over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fold {
-    /// Somebody woke up and did nothing that can be seen.
+    /// Timers that fired with no visible effect.
     Timers,
-    /// Heartbeats, their answers, and ticks of the clocks of members.
+    /// Heartbeats, their responses and Raft ticks.
     Beats,
 }
 
 impl Fold {
-    /// Whether the last event is one of them.
+    /// Returns whether the last event is one to skip.
     pub fn covers(self, session: &Session) -> bool {
         use orrery_etcd as etcd;
         let position = session.cluster().moment().position.checked_sub(1);
@@ -165,7 +164,7 @@ impl Fold {
     }
 }
 
-/// The engine's word for a grain.
+/// Converts the page's step size to the timeline's.
 pub fn engine_grain(grain: Grain) -> timeline::Grain {
     match grain {
         Grain::Message => timeline::Grain::Message,
@@ -178,7 +177,7 @@ pub fn engine_grain(grain: Grain) -> timeline::Grain {
     }
 }
 
-/// A slice of work that is not playing.
+/// Returns a slice result that reports no played time.
 fn working(busy: bool) -> Slice {
     Slice { busy, ..Slice::default() }
 }
@@ -187,11 +186,12 @@ fn play(session: &mut Session, owed: Duration) -> Slice {
     let before = session.cluster().now();
     let handled = session.play(before + owed, SLICE_PLAYED);
     let simulated = session.cluster().now().since(before);
-    // Much may happen at one instant.
+    // Many events can share one instant.
     Slice { simulated, ..working(handled == SLICE_PLAYED && simulated.is_zero()) }
 }
 
-/// Lets what is under way arrive, so that a first look finds a quiet cluster. Says whether it is.
+/// Delivers in-flight messages so that the first frame shows a quiet cluster. Returns whether none
+/// are left.
 fn settle(session: &mut Session) -> bool {
     let is_quiet = |cluster: &Cluster| cluster.in_flight().next().is_none();
     for _ in 0..SLICE {
@@ -207,8 +207,8 @@ const fn limit(events: u64) -> Limit {
     Limit { events, time: STEP_MAX }
 }
 
-/// Whether the cluster is as a person would find it: every node is ready and takes pods, its own
-/// pods run, and the components that need a leader have one.
+/// Returns whether boot is complete: all nodes are Ready and schedulable, system pods are ready,
+/// and the scheduler and controller manager have leaders.
 pub fn is_up(cluster: &Cluster) -> bool {
     if cluster.config().style == Style::Etcd {
         return members_are_up(cluster);
@@ -224,8 +224,8 @@ pub fn is_up(cluster: &Cluster) -> bool {
         && masters().any(|at| cluster.controller_manager(at).is_some_and(|it| it.is_leading()))
 }
 
-/// Whether all members of etcd have told one another who they are, and have been well for as long
-/// as etcd asks before it changes them.
+/// Returns whether all etcd members have published their attributes and been healthy for as long as
+/// etcd requires before a membership change.
 fn members_are_up(cluster: &Cluster) -> bool {
     const WELL: Duration = Duration::from_secs(8);
     let founders = 0..cluster.config().founders();
@@ -243,12 +243,12 @@ fn nodes_are_ready(cluster: &Cluster, keys: &Keys) -> bool {
     let (places, has_network) = (cluster.places(), cluster.config().has_network);
     let machines =
         places.hosts().filter(|host| *host < places.balancer() && cluster.is_there(*host));
-    // The masters of a bare cluster are no nodes.
+    // Masters without a kubelet do not register as nodes.
     let mut hosts = machines.filter(|host| !places.is_master(*host) || cluster.has_kubelet(*host));
     let waits = |taint: &Taint| taint.key.starts_with("node.kubernetes.io/");
     hosts.all(|host| {
         let node = nodes::node_at(keys, places.name(host));
-        // Without a network no node will be ready until somebody installs one.
+        // Without a pod network, no node becomes Ready until the user installs one.
         node.is_some_and(|node| {
             !has_network || node.is_ready() && !node.spec.taints.iter().any(waits)
         })
@@ -260,11 +260,11 @@ fn pods_are_ready(keys: &Keys, has_network: bool) -> bool {
         |it: &Deployment| !has_network || it.status.ready_replicas >= it.spec.replicas.unwrap_or(1);
     let is_well = |pod: &Pod| pod.is_ready() || !has_network && pod.spec.node_name.is_empty();
     all(keys, Resource::PODS, |object| object.get::<Pod>().is_none_or(is_well))
-        // The pods of CoreDNS come after the nodes, and without them nobody finds a Service.
+        // CoreDNS pods start after the nodes, and Service names do not resolve without them.
         && all(keys, Resource::DEPLOYMENTS, |it| it.get::<Deployment>().is_none_or(is_whole))
 }
 
-/// Whether all objects of a resource are `so`.
+/// Returns whether all objects of `resource` satisfy `predicate`.
 fn all(keys: &Keys, resource: Resource, so: impl Fn(&Object) -> bool) -> bool {
     let from = [PREFIX, resource.info().storage, "/"].concat();
     let kvs = keys.range::<_, str>((Bound::Included(from.as_str()), Bound::Unbounded));

@@ -1,4 +1,4 @@
-//! What components wake up for.
+//! Maps component timers to the wake-up reasons shown on the page.
 
 use orrery_addons as addons;
 use orrery_apiserver as apiserver;
@@ -10,7 +10,7 @@ use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
 use orrery_view::story::Errand;
 
-/// What `timer` wakes its component for.
+/// Returns the reason that `timer` wakes its component.
 pub fn of(timer: &Timer) -> Errand {
     match timer {
         Timer::Etcd(timer) => match timer {

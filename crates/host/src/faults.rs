@@ -1,4 +1,4 @@
-//! What a person breaks and mends with their hands, as commands.
+//! Fault injection: converts the user's faults and repairs into commands.
 
 use smol_str::SmolStr;
 
@@ -10,7 +10,7 @@ use super::host::EngineHost;
 use super::names::component_at;
 
 impl EngineHost {
-    /// Breaks or mends something.
+    /// Injects or clears a fault.
     pub(super) fn fault(&mut self, fault: &Fault) {
         let host = |name: &SmolStr| name.to_string();
         let places = self.session.cluster().places().clone();
@@ -36,7 +36,7 @@ impl EngineHost {
         commands.into_iter().for_each(|command| self.execute(command));
     }
 
-    /// Begins or ends a drill. Time runs then, so that there is something to see.
+    /// Starts, reveals or ends a drill. Except on reveal, playback starts so that the effect shows.
     pub(super) fn drill(&mut self, word: &str) {
         let Ok(deed) = word.parse() else { return };
         if deed != DrillDeed::Reveal {
@@ -45,7 +45,8 @@ impl EngineHost {
         self.execute(Command::Drill { deed });
     }
 
-    /// What mends everything that is broken: cables, hosts, processes, disks, messages held back.
+    /// Returns the commands that clear all faults: links, hosts, processes, disks and held
+    /// messages.
     fn mending(&self) -> Vec<Command> {
         let cluster = self.session.cluster();
         let places = cluster.places();

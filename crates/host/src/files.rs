@@ -1,7 +1,7 @@
-//! The files of the editor: checked, written for the terminal, applied.
+//! Editor files: validation, saving to the terminal's file system, and `kubectl apply`.
 //!
-//! Invariant: a file of a machine is written only when the person saves it. Programs change such
-//! files too, and an open editor must not undo that.
+//! Invariant: a file on a machine is written only on an explicit save. Programs also change such
+//! files, and an open editor must not revert their changes.
 
 use smol_str::SmolStr;
 
@@ -13,8 +13,7 @@ use orrery_view::host::{Change, Notice};
 use orrery_view::sheet::is_on_machine;
 
 impl EngineHost {
-    /// Says what is wrong with a text. Of a machine's files only those of static pods are
-    /// manifests.
+    /// Emits the diagnostics for a file. On a machine, only static pod manifests are checked.
     pub(super) fn check(&mut self, file: SmolStr, text: &str) {
         let is_manifest = !is_on_machine(&file) || file.contains("/manifests/");
         let found =
@@ -22,7 +21,7 @@ impl EngineHost {
         self.out.push(Change::Diagnostics(file, found));
     }
 
-    /// Applies a manifest, or saves a file that is on a machine or that a program waits for.
+    /// Applies a manifest, or saves a file that is on a machine or open in a blocked program.
     pub(super) fn apply(&mut self, file: SmolStr, text: String) {
         if self.is_saved_by_hand(&file) {
             return self.tell_terminal(Command::Write { name: file.into(), text });
@@ -33,7 +32,7 @@ impl EngineHost {
         self.tell_if_held();
     }
 
-    /// Writes a file for the terminal, unless that is how it was written last.
+    /// Writes a file for the terminal, unless it is unchanged or needs an explicit save.
     pub(super) fn save(&mut self, file: SmolStr, text: String) {
         let done = self.session.done().iter().rev();
         let last = done.map(|given| &*given.command).find_map(|command| match command {
@@ -45,13 +44,13 @@ impl EngineHost {
         }
     }
 
-    /// Writing what `kubectl edit` waits for would end it.
+    /// Returns whether autosave must skip `file`. Writing the file of `kubectl edit` ends the edit.
     fn is_saved_by_hand(&self, file: &SmolStr) -> bool {
         is_on_machine(file) || self.session.cluster().terminal().editing() == Some(file)
     }
 
-    /// Says that time is held, for nothing comes of what was applied until it runs. An empty map
-    /// says so itself.
+    /// Notifies the user that the simulation is paused, since an applied manifest has no effect
+    /// until it plays. An empty Placement view shows its own hint.
     fn tell_if_held(&mut self) {
         let picture = self.pictures.shown();
         let is_on_worker = |node: &SmolStr| picture.workers.contains_key(node);

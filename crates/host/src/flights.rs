@@ -1,8 +1,8 @@
-//! Messages under way, as the stage draws them.
+//! In-flight messages, as drawn on the cluster diagram.
 //!
-//! While time is held, what is under way is drawn where it is. A message takes a quarter of a
-//! millisecond, too short to be seen at any speed a person would play at; while time runs slowly,
-//! messages are therefore drawn for as long as an eye needs, from the instant they were delivered.
+//! While paused, messages are drawn at their actual position. A message takes about 0.25 ms, too
+//! short to see at any normal playback speed, so slow playback animates each one for a visible
+//! duration, starting when it was delivered.
 
 use orrery_etcd::raft::MessageType;
 use orrery_network::Packet;
@@ -19,16 +19,16 @@ use super::names::place_at;
 
 /// The fastest speed at which messages are drawn.
 const SPEED_MAX: Speed = Speed::REAL;
-/// The fastest speed at which the chatter of Raft is drawn as well.
+/// The fastest speed at which routine Raft traffic is also drawn.
 const RAFT_SPEED_MAX: Speed = Speed { thousandths: 250 };
-/// More would hide the stage.
+/// Maximum number of messages drawn while paused; more would hide the diagram.
 const FLIGHTS_MAX: usize = 12;
-/// More than this would, while time runs.
+/// Maximum number of messages drawn while playing.
 const RUNNING_MAX: usize = 6;
-/// Records looked at while time runs.
+/// Maximum number of records scanned per animation duration while playing.
 const RECORDS_MAX: usize = 400;
 
-/// What is under way while time is held.
+/// Returns the messages to draw while paused.
 pub fn held(cluster: &Cluster) -> Vec<Flight> {
     let now = cluster.now();
     let moving = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= now);
@@ -46,9 +46,9 @@ pub fn held(cluster: &Cluster) -> Vec<Flight> {
     flights
 }
 
-/// What is drawn while time runs at `speed`: what arrived a moment ago.
+/// Returns the messages to draw while playing at `speed`: those delivered most recently.
 pub fn running(cluster: &Cluster, records: &Records, speed: Speed) -> Vec<Flight> {
-    // The latest first; how many came before it would flicker.
+    // Only the newest message per route is drawn; a count of the others would flicker.
     let mut shown: Vec<Flight> = Vec::new();
     for arrived in latest(cluster, records, speed, 1) {
         if shown.len() == RUNNING_MAX {
@@ -61,31 +61,27 @@ pub fn running(cluster: &Cluster, records: &Records, speed: Speed) -> Vec<Flight
     shown
 }
 
-/// Whether a message that arrived is worth drawing: those within one process tell nothing while
-/// time runs, and the chatter of Raft is drawn only when it runs very slowly.
+/// Returns whether to draw a delivered message. Probes and same-host messages are hidden, and
+/// routine Raft traffic is drawn only when lost or at very low speeds.
 fn is_told(arrived: &Arrived<'_>, speed: Speed) -> bool {
     let Summary { from, to, said, .. } = arrived.summary;
     let chatter = kind(said) == FlightKind::Raft;
     from.host != to.host && !is_probe(said) && (!chatter || arrived.lost || speed <= RAFT_SPEED_MAX)
 }
 
-/// A message that arrived a moment ago, or was lost.
+/// A message that was recently delivered or lost.
 #[derive(Clone, Copy, Debug)]
 pub struct Arrived<'a> {
-    /// The record of it.
     pub id: RecordId,
-    /// When it arrived.
+    /// The delivery time.
     pub time: Time,
-    /// How much of the time for which it is drawn has passed, from 0 to 1.
+    /// Time since delivery, as a fraction of the animation duration.
     pub age: f64,
-    /// What it was.
     pub summary: &'a Summary,
-    /// Whether it was lost.
     pub lost: bool,
 }
 
-/// What arrived a moment ago, as an eye sees it at `speed`, the latest first: within as many times
-/// as a message is drawn for.
+/// Returns the messages delivered within the last `times` animation durations, newest first.
 pub fn latest<'a>(
     cluster: &Cluster,
     records: &'a Records,
@@ -109,7 +105,7 @@ pub fn latest<'a>(
     })
 }
 
-/// Of several messages on one way, the first, which says how many follow it.
+/// Keeps the first message on each route and appends the count of the others to its label.
 fn one_a_wire(flights: impl Iterator<Item = Flight>) -> Vec<Flight> {
     let mut kept: Vec<(Flight, usize)> = Vec::new();
     for flight in flights {
@@ -130,7 +126,7 @@ fn one_a_wire(flights: impl Iterator<Item = Flight>) -> Vec<Flight> {
     kept.into_iter().map(label).collect()
 }
 
-/// A message that arrived, unless a later one is drawn on its way.
+/// Returns the flight for a delivered message, unless a later one occupies its route.
 fn drawn(cluster: &Cluster, arrived: &Arrived<'_>, later: &[Flight]) -> Option<Flight> {
     let Arrived { id, age, summary, lost, .. } = *arrived;
     let places = cluster.places();
@@ -171,13 +167,13 @@ const fn is_probe(said: &Said) -> bool {
     matches!(said, Said::Probe(_) | Said::Probed(_) | Said::Bookmark(_))
 }
 
-/// Whether it is a heartbeat or the answer to one.
+/// Returns whether a message is a Raft heartbeat or heartbeat response.
 pub const fn is_beat(said: &Said) -> bool {
     use MessageType::{MsgHeartbeat, MsgHeartbeatResp};
     matches!(said, Said::Raft { kind: MsgHeartbeat | MsgHeartbeatResp, .. })
 }
 
-/// The colour family of a message.
+/// Returns the color category of a message.
 pub fn kind(said: &Said) -> FlightKind {
     use MessageType::{MsgPreVote, MsgPreVoteResp, MsgVote, MsgVoteResp};
     match said {
@@ -190,7 +186,7 @@ pub fn kind(said: &Said) -> FlightKind {
     }
 }
 
-/// The message under way with this number.
+/// Returns the in-flight, held or stuck message with this number.
 pub fn find(cluster: &Cluster, number: u64) -> Option<&Packet<Payload>> {
     let mut moving = cluster.in_flight();
     let moving = moving.find(|(_, seq, _)| *seq == number).map(|(_, _, packet)| packet);
@@ -198,7 +194,7 @@ pub fn find(cluster: &Cluster, number: u64) -> Option<&Packet<Payload>> {
     moving.or_else(held).or_else(|| cluster.network().stuck().get((u64::MAX - number) as usize))
 }
 
-/// When the message under way with this number arrives, if nobody holds it.
+/// Returns the scheduled delivery time of a message; `None` if it is held or stuck.
 pub fn arrival(cluster: &Cluster, number: u64) -> Option<Time> {
     cluster.in_flight().find(|(_, seq, _)| *seq == number).map(|(at, _, _)| at)
 }

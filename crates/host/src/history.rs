@@ -1,7 +1,7 @@
-//! The history of a branch as lanes, kept up as records are made.
+//! Timeline lanes: a per-branch summary of the records, updated incrementally.
 //!
-//! Invariant: what is known of a branch is what its records tell, up to the last one read; a
-//! branch that is shown for the first time is read from its start.
+//! Invariant: a branch's summary reflects its records up to the last one read; a branch displayed
+//! for the first time is read from its start.
 
 use std::sync::Arc;
 
@@ -26,32 +26,32 @@ use orrery_view::story::Deed;
 use super::deeds;
 use super::names::instant;
 
-/// The lanes of every branch that has been shown.
+/// The summaries of all branches displayed so far.
 #[derive(Default)]
 pub struct History {
     branches: VecMap<BranchId, Lanes>,
 }
 
-/// What is known of one branch.
+/// The lanes and record indexes of one branch.
 #[derive(Clone, Default)]
 struct Lanes {
-    /// The first record that has not been read.
+    /// The first unread record.
     next: RecordId,
     view: LanesView,
-    /// The scheduler's decisions about each pod, oldest first.
+    /// The scheduling decisions for each pod, oldest first.
     decisions: VecMap<Uid, Vec<RecordId>>,
-    /// What the scheduler decided, and what controllers say they do, oldest first.
+    /// All scheduling decisions (and, in `controller_actions`, controller log lines), oldest first.
     decided: Vec<RecordId>,
     acted: Vec<RecordId>,
-    /// What each component went through: starts, ends, roles, terms of office.
+    /// Each component's starts, stops, role changes and leadership changes.
     turns: VecMap<Component, Vec<RecordId>>,
 }
 
-/// Turns of a component that are told.
+/// Maximum number of recent records returned for a component.
 const TURNS_MAX: usize = 8;
 
 impl History {
-    /// Reads what has happened on the active branch since.
+    /// Reads the new records of the active branch.
     pub fn follow(&mut self, session: &Session) {
         let records = session.timeline();
         let lanes = self.lanes(session);
@@ -69,13 +69,13 @@ impl History {
                 lanes.turns.entry(component).or_default().push(id);
             }
         }
-        // The records of a branch that was put aside are made again when somebody returns to it.
+        // An evicted branch produces its records again when the user returns to it.
         lanes.next = lanes.next.max(records.next_id());
         lanes.view.end = instant(session.cluster(), session.head().time);
     }
 
-    /// Notes how many pods are ready now, at the head of the active branch. Those of the cluster
-    /// itself do not count: the lane is about what people asked for.
+    /// Samples the number of ready pods at the head of the active branch. Pods in `kube-system` are
+    /// excluded: the lane shows user workloads.
     pub fn count(&mut self, session: &Session, picture: &Picture) {
         let at = instant(session.cluster(), session.cluster().now());
         let asked_for = || picture.pods.values().filter(|pod| pod.namespace != "kube-system");
@@ -89,15 +89,15 @@ impl History {
         }
     }
 
-    /// The scheduler's last decision about a pod, at the instant shown.
+    /// Returns the last scheduling decision for a pod as of the displayed time.
     pub fn decision(&self, session: &Session, pod: Uid) -> Option<RecordId> {
         let decisions = self.branches.get(&session.active())?.decisions.get(&pod)?;
         let known = decisions.partition_point(|id| *id < session.cluster().next_record());
         decisions[..known].last().copied()
     }
 
-    /// The last things the scheduler decided, or controllers did, the latest first, at the instant
-    /// shown.
+    /// Returns the latest scheduling decisions or controller actions as of the displayed time,
+    /// newest first.
     pub fn doings(&self, session: &Session, of_scheduler: bool) -> Vec<RecordId> {
         let Some(lanes) = self.branches.get(&session.active()) else { return Vec::new() };
         let all = if of_scheduler { &lanes.decided } else { &lanes.acted };
@@ -105,7 +105,7 @@ impl History {
         all[known.saturating_sub(TURNS_MAX)..known].iter().rev().copied().collect()
     }
 
-    /// The last things a component went through, oldest first, at the instant shown.
+    /// Returns a component's latest transitions as of the displayed time, oldest first.
     pub fn turns(&self, session: &Session, component: Component) -> Vec<RecordId> {
         let lanes = self.branches.get(&session.active());
         let turns = lanes.and_then(|lanes| lanes.turns.get(&component));
@@ -114,7 +114,7 @@ impl History {
         turns[known.saturating_sub(TURNS_MAX)..known].to_vec()
     }
 
-    /// The lanes of the active branch.
+    /// Returns the lanes of the active branch.
     pub fn view(&mut self, session: &Session) -> Arc<LanesView> {
         let ghost = session.branches()[session.active()].parent().map(|(parent, from)| {
             let end = session.branches()[parent].head().time;
@@ -123,7 +123,7 @@ impl History {
         Arc::new(LanesView { ghost, ..self.lanes(session).view.clone() })
     }
 
-    /// What is known of the active branch. A new one begins with what its parent knew.
+    /// Returns the summary of the active branch. A new one inherits its parent's ready-pod samples.
     fn lanes(&mut self, session: &Session) -> &mut Lanes {
         let active = session.active();
         if !self.branches.contains_key(&active) {
@@ -141,7 +141,7 @@ impl History {
     }
 }
 
-/// Takes in one record.
+/// Adds one record to the lanes.
 fn read(lanes: &mut LanesView, record: &timeline::Record<Record>, at: Duration, session: &Session) {
     let places = session.cluster().places();
     let mut mark = |kind, deed| {
@@ -189,7 +189,7 @@ fn read(lanes: &mut LanesView, record: &timeline::Record<Record>, at: Duration, 
     }
 }
 
-/// The component for which a record is a turn.
+/// Returns the component whose state or role `record` changes.
 fn turn_of(record: &Record) -> Option<Component> {
     match record {
         Record::Started(component) | Record::Stopped(component) => Some(*component),
@@ -206,7 +206,7 @@ fn turn_of(record: &Record) -> Option<Component> {
     }
 }
 
-/// What kind of a mark a command leaves; saving a file leaves none.
+/// Returns the marker for a command; file writes and interrupts have none.
 fn command_kind(command: &Command) -> Option<MarkerKind> {
     match command {
         Command::Write { .. } | Command::Interrupt => None,
@@ -215,7 +215,6 @@ fn command_kind(command: &Command) -> Option<MarkerKind> {
     }
 }
 
-/// The branches of a session.
 pub fn branches(session: &Session) -> Vec<BranchView> {
     let numbered = session.branches().iter().zip(0..);
     let view = |(branch, number): (&orrery_cluster::Branch, u32)| BranchView {
@@ -228,7 +227,7 @@ pub fn branches(session: &Session) -> Vec<BranchView> {
     numbered.map(view).collect()
 }
 
-/// A branch is called after what was done where it left its parent.
+/// Names a branch after its first own command, ignoring file writes.
 fn branch_name(branch: &orrery_cluster::Branch) -> SmolStr {
     let own = branch.own_commands().iter();
     let mut named = own.filter(|given| !matches!(*given.command, Command::Write { .. }));

@@ -1,4 +1,4 @@
-//! The host: intents in, changes out, once a frame.
+//! `EngineHost`: accepts intents and emits view changes once per frame.
 
 use orrery_cluster::portable::Export;
 use orrery_cluster::{Command, Config, Session};
@@ -33,10 +33,11 @@ use super::walk::Walk;
 use super::{document, flights, inspect, manuscript, raft_deeds, steps};
 use orrery_manifest::Diagnoser;
 
-/// While time runs, what is read rather than watched is told once in so many frames, …
+/// Number of frames between updates of the text-heavy views while playing.
 pub(super) const ROUND: u64 = 12;
 
-/// … and each of it in a frame of its own, for any of it is much to draw.
+/// The frame within `UPDATE_CYCLE` that updates each view. Each is costly to draw, so none share a
+/// frame.
 #[derive(Clone, Copy)]
 pub(super) enum Turn {
     Lanes = 0,
@@ -46,11 +47,11 @@ pub(super) enum Turn {
     Network = 11,
 }
 
-/// Where messages are is told in every third frame, which is none of those above. Until it is told
-/// again, the page moves them on.
+/// Number of frames between updates of message positions, on frames that no `UpdateSlot` uses. The
+/// page animates messages in between.
 const TOLD_FRAMES: u64 = 3;
 
-/// The engine behind the page.
+/// The `Host` implementation that runs the simulation.
 pub struct EngineHost {
     pub(super) library: Library,
     pub(super) session: Session,
@@ -66,24 +67,22 @@ pub struct EngineHost {
     pub(super) bench: Bench,
     pub(super) network: Net,
     sheets: Sheets,
-    /// The person's cluster, while others are on the bench.
+    /// The user's cluster, while a standalone etcd cluster is displayed.
     pub(super) aside: Option<Aside>,
-    /// The document that is being opened.
+    /// The document being loaded.
     pub(super) opening: Option<Box<Opening>>,
     pub(super) diagnoser: Diagnoser,
-    /// Where a step has come, until it is known whether it leads anywhere.
+    /// A copy of the session that runs a step speculatively, until the step finds its event.
     ahead: Option<Box<Session>>,
-    /// The record before which the step that is shown began; none while no step is shown.
+    /// The first record of the displayed step; `None` if no step is displayed.
     pub(super) step_from: Option<RecordId>,
-    /// Whether anything happened since the page was last told, …
+    /// True if anything changed since the last frame.
     pub(super) moved: bool,
-    /// … and whether that is to be told whole: somebody asked for it, or it began or ended.
+    /// True if the next frame must update every view: after an intent or a change of `work`.
     whole: bool,
     pub(super) frame: u64,
     pub(super) branches: usize,
-    /// Who walks through a story by itself.
     pub(super) walk: Walk,
-    /// Another branch, while it is compared with the one that is shown.
     pub(super) comparing: Option<Box<Comparing>>,
     pub(super) out: Vec<Change>,
 }
@@ -127,7 +126,7 @@ impl EngineHost {
         }
     }
 
-    /// Does something, here and now; tells if that began a branch.
+    /// Executes a command at the current position, and notifies the page if that forks a branch.
     pub(super) fn execute(&mut self, command: Command) {
         let before = self.session.active();
         self.session.execute(command);
@@ -161,15 +160,15 @@ impl EngineHost {
             self.step_from = None;
         } else {
             self.work = Work::step(grain, self.folds(grain), self.session.cluster());
-            // There is always another message, but not always a write or an action.
+            // Another message always follows, but another write or action may not.
             let may_miss = matches!(self.work, Work::Step(..)) && grain != Grain::Message;
             self.ahead = may_miss.then(|| Box::new(self.session.clone()));
-            // Most steps are short: the first slice at once.
+            // Most steps are short, so the first slice runs immediately.
             self.go_on(Duration::ZERO);
         }
     }
 
-    /// Does a slice of work. A step that may lead nowhere is taken ahead of what is shown.
+    /// Runs one slice of work. A step that may find nothing runs on `speculative`.
     fn go_on(&mut self, owed: Duration) -> Slice {
         let is_step = matches!(self.work, Work::Step(..));
         let Some(mut ahead) = self.ahead.take().filter(|_| is_step) else {
@@ -188,7 +187,7 @@ impl EngineHost {
         slice
     }
 
-    /// What a step of `grain` passes over.
+    /// Returns the events that a step of `step_size` passes over.
     fn folds(&self, grain: Grain) -> Option<Fold> {
         match (self.bench.open, self.bench.folds) {
             _ if grain != Grain::Message => None,
@@ -214,7 +213,7 @@ impl EngineHost {
         self.follow_seek();
     }
 
-    /// Is busy with the seek that the session has begun, with a first slice at once.
+    /// Tracks the seek that the session has started, and runs its first slice immediately.
     fn follow_seek(&mut self) {
         self.work = Work::Seek(self.session.cluster().now());
         self.step_from = None;
@@ -242,22 +241,22 @@ impl EngineHost {
         }
     }
 
-    /// Whether time runs, or a story plays.
+    /// Returns whether the simulation or a walkthrough is playing.
     fn is_running(&self) -> bool {
         self.work == Work::Play || self.is_telling()
     }
 
-    /// Whether this frame tells everything.
+    /// Returns whether this frame updates every view.
     pub(super) fn tells_all(&self) -> bool {
         self.whole || self.work != Work::Play
     }
 
-    /// Whether this frame tells something.
+    /// Returns whether this frame updates the view of `slot`.
     pub(super) fn is_turn(&self, turn: Turn) -> bool {
         self.tells_all() || self.frame % ROUND == turn as u64
     }
 
-    /// Everything that is different since the page was last told.
+    /// Emits the view changes since the last frame.
     fn look(&mut self) {
         let step = self.present_step();
         let playing = self.work == Work::Play;
@@ -316,7 +315,7 @@ impl EngineHost {
                 steps::latest(records, session.cluster())
             }
             (None, Work::Play | Work::Boot) => StepView::default(),
-            // The last event of coming up was nobody's step.
+            // The last boot event is not a step that the user took.
             (None, Work::Rest) if session.is_at_head() && session.commands().is_empty() => {
                 StepView::default()
             }
@@ -330,9 +329,9 @@ impl EngineHost {
     }
 
     pub(super) fn select(&mut self, subject: Option<Subject>) {
-        // Whoever has looked at something in a lesson goes on with that.
+        // Clearing another selection during a lesson returns to the lesson.
         let subject = subject.or_else(|| self.inspector.looks_aside().then_some(Subject::Script));
-        // Who follows a command steps through its story.
+        // Commands, requests and lessons are stepped through as walkthroughs.
         let follows =
             matches!(subject, Some(Subject::Command(_) | Subject::Request(_) | Subject::Script));
         self.leave_step();
@@ -409,7 +408,7 @@ impl Host for EngineHost {
         let worked = before != (self.work, self.session.cluster().moment());
         self.moved |= worked;
         self.whole |= before.0 != self.work;
-        // What came of a slice is read in the frame after it, and told over some more.
+        // A slice's results are read in the next frame and emitted over several more.
         let reads = worked || self.stream.is_behind(&self.session) || self.console.is_behind();
         Slice { busy: slice.busy || seeks, reads, ..slice }
     }

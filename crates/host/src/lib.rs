@@ -1,18 +1,22 @@
-//! The cluster behind the page: a session of the engine, told as the page's plain values.
+//! The engine host: runs a simulation session and converts it into the page's view models.
 //!
-//! [`EngineHost`] is the border's other side. Intents become commands (`faults`) and seeks
-//! (`drive`); what the cluster is becomes a picture (`picture`, from `pods`, `nodes` and `objects`,
-//! told in bits by `trickle`), what it did becomes deeds (`deeds`, `errands`), lanes (`history`)
-//! and rows (`stream`). `inspect` tells all about one thing, `raft` is the Raft bench, `troupe` who
-//! is on it and `raft_deeds` what is done there, `network` is who asks whom, `document` and `open`
-//! keep a session and bring one back, `flights` and `crossings` are what is under way, `walk` goes
-//! through a story, `tale` is that of a lesson, `console` is what the terminal shows, and
-//! `manuscript` what is wrong with a text and what may be written into it.
+//! [`EngineHost`] implements the engine's side of the `Host` trait:
+//!
+//! - Input: intents become commands (`faults`) and seeks (`work`).
+//! - Cluster state: `picture` builds it from `pods`, `nodes` and `objects`; `throttle` paces it.
+//! - History: page events (`events`, `wake_reasons`), timeline lanes (`history`), rows
+//!   (`activity`).
+//! - Views: `inspect` (details of the selection), `network` (requests between pods), `console`
+//!   (terminal output) and `editor` (manifest diagnostics and completion).
+//! - Raft sandbox: `raft` (its view), `sandbox` (its members) and `raft_actions` (user actions).
+//! - In-flight messages: `flights` and `raft_messages`.
+//! - Saving and loading a session: `document` and `open`.
+//! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson`.
 //!
 //! [`Server`] exposes the host to the page's module, and [`replay`] compares builds of the engine.
 //!
-//! Invariant: it changes nothing in the cluster but by commands, and keeps nothing that the
-//! session does not know; whatever it has worked out can be worked out again.
+//! Invariant: the host changes the cluster only through commands, and all its state is derived from
+//! the session and can be recomputed.
 
 mod compare;
 mod console;

@@ -1,4 +1,4 @@
-//! The examples and lessons in `examples/`, read from disk and played.
+//! Tests that load and run the examples and lessons in `examples/`.
 
 use orrery_manifest::Diagnoser;
 use orrery_scenario::Script;

@@ -1,4 +1,4 @@
-//! What is wrong with a text and what may be written into it, as the editor shows it.
+//! Manifest diagnostics and completion for the editor.
 
 use smol_str::format_smolstr;
 
@@ -7,16 +7,16 @@ use orrery_manifest as manifest;
 use orrery_view::manuscript::{Caret, Diagnostic, Severity, Suggestion, Suggestions};
 use orrery_view::words::josa::Josa;
 
-/// More than this a list would not be read.
+/// Maximum number of diagnostics reported.
 const DIAGNOSTICS_MAX: usize = 100;
 
-/// All that is wrong with `text`; quicker with who has looked at it before.
+/// Returns the diagnostics for `text`. Reusing `diagnoser` between calls is faster.
 pub fn check(diagnoser: &mut manifest::Diagnoser, text: &str) -> Vec<Diagnostic> {
     let found = diagnoser.diagnose(text);
     found.iter().take(DIAGNOSTICS_MAX).map(diagnostic).collect()
 }
 
-/// What may be written at a place of `text`.
+/// Returns the completions at a caret position.
 pub fn suggest(text: &str, at: Caret) -> Option<Suggestions> {
     let found = manifest::complete(text, manifest::Pos { line: at.line, column: at.col })?;
     let items = found.items.iter().map(suggestion).collect();
@@ -29,7 +29,7 @@ fn suggestion(item: &manifest::Completion) -> Suggestion {
         manifest::CompletionKind::Kind(version) => (version.as_str(), None),
         manifest::CompletionKind::Value | manifest::CompletionKind::ApiVersion => ("", None),
     };
-    // After a key stands its colon, and its value after a space where it fits the line.
+    // A key is completed with its colon, plus a space if its value goes on the same line.
     let end = nests.map_or("", |nests| if nests { ":" } else { ": " });
     let text = format_smolstr!("{}{end}", item.label);
     Suggestion { label: item.label.as_str().into(), text, detail: detail.into() }
@@ -53,7 +53,7 @@ fn diagnostic(found: &manifest::Diagnostic) -> Diagnostic {
     Diagnostic { from, to: to.max(from), severity, message }
 }
 
-/// What is wrong, in Korean; what Kubernetes says itself stays as it is.
+/// Translates an issue into Korean. Messages from Kubernetes itself stay in English.
 fn korean_issue(issue: &manifest::Issue) -> String {
     use manifest::Issue;
     match issue {

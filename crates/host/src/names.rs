@@ -1,4 +1,4 @@
-//! The engine's numbers as the page's names: hosts, addresses, objects, instants.
+//! Conversions between engine and page identifiers: hosts, addresses, objects and times.
 
 use smol_str::SmolStr;
 
@@ -9,33 +9,32 @@ use orrery_cluster::{Cluster, Component, Places};
 use orrery_sim::{Address, Duration, HostId, Time};
 use orrery_view::subject::{ObjectId, Part, Place, Subject};
 
-/// The object at `key` of `resource`.
 pub fn object_id(resource: Resource, key: &Key) -> ObjectId {
     ObjectId::new(resource.info().kind, key.namespace(), key.name())
 }
 
-/// The object a reference points at.
+/// Returns the id of the object that `reference` points to.
 pub fn referred(reference: &ObjectReference) -> ObjectId {
-    // An event about a node says that the node lives in no namespace, or in `default`.
+    // An Event may give a Node's namespace as either empty or `default`.
     let resource = Resource::of_kind(&reference.api_version, &reference.kind);
     let namespaced = resource.is_none_or(|resource| resource.info().namespaced);
     let namespace = if namespaced { reference.namespace.as_str() } else { "" };
     ObjectId::new(&reference.kind, namespace, &reference.name)
 }
 
-/// The resource of objects of this kind, as the page names kinds.
+/// Returns the resource for a kind name.
 pub fn resource_of(kind: &str) -> Option<Resource> {
     Resource::all().find(|resource| resource.info().kind == kind)
 }
 
-/// Where the store keeps an object.
+/// Returns the etcd key of an object.
 pub fn store_key(id: &ObjectId) -> Option<SmolStr> {
     let resource = resource_of(&id.kind)?;
     let key = Key::new(&id.namespace, &id.name);
     Some(orrery_apiserver::key_of(resource, &key))
 }
 
-/// The object that the store keeps at `key`.
+/// Returns the id of the object at an etcd key.
 pub fn stored_at(key: &str) -> Option<ObjectId> {
     let rest = key.strip_prefix(PREFIX)?;
     Resource::all().find_map(|resource| {
@@ -44,7 +43,7 @@ pub fn stored_at(key: &str) -> Option<ObjectId> {
     })
 }
 
-/// Where a component stands on the stage.
+/// Returns the location of a component on the cluster diagram.
 pub fn place_of(component: Component, places: &Places) -> Place {
     let part = |host: HostId, part: Part| Place::Part(places.name(host).clone(), part);
     match component {
@@ -60,7 +59,7 @@ pub fn place_of(component: Component, places: &Places) -> Place {
     }
 }
 
-/// Where an address stands on the stage.
+/// Returns the location of an address on the cluster diagram.
 pub fn place_at(address: Address, places: &Places) -> Place {
     match places.component(address) {
         Some(component) => place_of(component, places),
@@ -68,7 +67,7 @@ pub fn place_at(address: Address, places: &Places) -> Place {
     }
 }
 
-/// The component at a place; none where a person can stop nothing.
+/// Returns the component at a location; `None` if the user cannot stop anything there.
 pub fn component_at(place: &Place, places: &Places) -> Option<Component> {
     let Place::Part(host, part) = place else { return None };
     let host = places.host(host)?;
@@ -82,7 +81,7 @@ pub fn component_at(place: &Place, places: &Places) -> Option<Component> {
     }
 }
 
-/// What a click on a record selects: what it is about, or else who tells it.
+/// Returns the subject that clicking a record selects: its object, or else its reporter.
 pub fn subject(about: Option<(Resource, Key)>, place: Option<&Place>) -> Option<Subject> {
     match about {
         Some((resource, key)) if !key.name().is_empty() => Some(object_id(resource, &key).into()),
@@ -90,7 +89,7 @@ pub fn subject(about: Option<(Resource, Key)>, place: Option<&Place>) -> Option<
     }
 }
 
-/// An instant as the page counts: from the start of the simulation.
+/// Converts a time to the duration since the simulation started.
 pub fn instant(cluster: &Cluster, time: Time) -> Duration {
     time.since(cluster.config().start)
 }

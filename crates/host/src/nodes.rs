@@ -1,4 +1,4 @@
-//! Hosts as the page shows them: what the machines are, and what the API says of their nodes.
+//! View models of hosts: machine state combined with the Node objects in the API.
 
 use smol_str::{SmolStr, format_smolstr};
 
@@ -16,7 +16,7 @@ use orrery_view::picture::Cut;
 
 use super::picture::Keys;
 
-/// The master numbered `at`.
+/// Returns the view of the master with index `at`.
 pub fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
     let host = cluster.places().master(at);
     let name = cluster.places().name(host).clone();
@@ -36,7 +36,7 @@ pub fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
     }
 }
 
-/// The page's word for a role.
+/// Converts a Raft role to the page's type.
 pub fn role(role: Role) -> RaftRole {
     match role {
         Role::Follower => RaftRole::Follower,
@@ -46,7 +46,7 @@ pub fn role(role: Role) -> RaftRole {
     }
 }
 
-/// The worker at `host`; its bars are empty still.
+/// Returns the view of a worker, with empty resource bars.
 pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
     let name = cluster.places().name(host).clone();
     let empty = Node::default();
@@ -69,7 +69,7 @@ pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
     }
 }
 
-/// The node called `name`, as the store has it.
+/// Returns the stored Node called `name`.
 pub fn node_at<'a>(keys: &'a Keys, name: &str) -> Option<&'a Node> {
     match &keys.get(&key_of(Resource::NODES, &Key::new("", name)))?.value {
         Stored::Object(object) => object.get(),
@@ -77,7 +77,7 @@ pub fn node_at<'a>(keys: &'a Keys, name: &str) -> Option<&'a Node> {
     }
 }
 
-/// What the cluster believes of a node.
+/// Returns the state of a node's `Ready` condition.
 pub fn condition(node: &Node) -> NodeCondition {
     match node.condition("Ready").map(|ready| ready.status.as_str()) {
         Some("True") => NodeCondition::Ready,
@@ -86,7 +86,7 @@ pub fn condition(node: &Node) -> NodeCondition {
     }
 }
 
-/// A taint as `kubectl describe` prints it.
+/// Formats a taint as `kubectl describe` does.
 pub fn taint(taint: &Taint) -> SmolStr {
     match taint.value.as_str() {
         "" => format_smolstr!("{}:{}", taint.key, taint.effect),
@@ -94,14 +94,13 @@ pub fn taint(taint: &Taint) -> SmolStr {
     }
 }
 
-/// The load balancer.
 pub fn balancer_view(cluster: &Cluster) -> BalancerView {
     let places = cluster.places();
     let backends = cluster.balancer().backends();
     BalancerView { backends: backends.map(|(at, up)| (places.name(at.host).clone(), up)).collect() }
 }
 
-/// The cut links.
+/// Returns the cut links, sorted.
 pub fn cuts(cluster: &Cluster) -> Vec<Cut> {
     let places = cluster.places();
     let mut cuts = Vec::new();
@@ -125,7 +124,7 @@ fn power(cluster: &Cluster, host: HostId) -> Power {
     if !cluster.network().is_up(host) {
         return Power::Off;
     }
-    // The kubelet is the last a machine starts; hosts of bare clusters have none.
+    // The kubelet starts last during boot; hosts of bare clusters have none.
     let component = Component::Kubelet(host);
     let starts = cluster.has_kubelet(host) && !cluster.is_running(component);
     if starts { Power::Starting } else { Power::On }

@@ -1,4 +1,4 @@
-//! All other objects of the store as the page's tree shows them.
+//! View models of stored objects other than pods and nodes, for the object tree.
 
 use smol_str::{SmolStr, format_smolstr};
 
@@ -11,24 +11,24 @@ use orrery_view::owners::Owners;
 use super::names::object_id;
 use super::pods::owned_by;
 
-/// Whether the tree shows objects of this resource: leases and events come by the hundred and are
-/// shown with what they are about.
+/// Returns whether a resource gets an `ObjectView`. Pods and nodes have their own views; Leases and
+/// Events are too numerous and appear with the objects they concern.
 pub fn is_shown(resource: Resource) -> bool {
     !matches!(resource, Resource::LEASES | Resource::EVENTS | Resource::PODS | Resource::NODES)
 }
 
-/// An object that is neither a pod nor a node.
+/// Returns the view of an object that is neither a pod nor a node.
 pub fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
     let id = object_id(object.resource(), &object.key());
     let owner = object.meta().controller().map(|owner| owned_by(object, owner));
     let ready = ready(object.body());
-    // The cluster's own have no colour: they are not on the map.
+    // System workloads have no color because the diagram does not show them.
     let has_colour = ready.is_some() && owner.is_none() && id.namespace != "kube-system";
     let slot = has_colour.then(|| owners.slot(&id));
     ObjectView { id, owner, ready, slot, note: note(object) }
 }
 
-/// Ready pods and wanted ones.
+/// Returns the ready and desired replica counts of a workload.
 fn ready(body: &Body) -> Option<(u32, u32)> {
     let (ready, wanted) = match body {
         Body::Deployment(it) => (it.status.ready_replicas, it.spec.replicas),
@@ -40,7 +40,7 @@ fn ready(body: &Body) -> Option<(u32, u32)> {
     Some((count(ready), count(wanted.unwrap_or(1))))
 }
 
-/// What a line of `kubectl get` tells first.
+/// Returns a short summary taken from the `kubectl get` columns.
 fn note(object: &Object) -> SmolStr {
     let cells = printers::row(object, Time::default()).cells;
     let cell = |at: usize| cells.get(at).map_or("", |cell| cell.as_str());

@@ -1,7 +1,9 @@
-//! Documents that are opened: read, played and put in the place of what is shown.
+//! Loads a document (script, link, manifest or example): parses it, replays it and swaps it in.
 //!
-//! All of it goes in slices, so that the page stays alive whatever is in a document. Invariant:
-//! what was there before stays as it is until the document has been played up to where it stands.
+//! All work runs in slices, so no document can freeze the page.
+//!
+//! Invariant: the current session is untouched until the document has been replayed to its saved
+//! position.
 
 use smol_str::SmolStr;
 
@@ -22,27 +24,27 @@ use super::drive::{Work, is_up};
 use super::host::EngineHost;
 use super::tale::Tale;
 
-/// Events handled in one slice.
+/// Maximum number of events handled per slice.
 const SLICE: u64 = 128;
-/// Steps read or begun in one.
+/// Maximum number of script steps parsed or started per slice.
 const STEPS: usize = 64;
-/// Steps a document may have.
+/// Maximum number of steps in a document.
 const STEPS_MAX: usize = 200_000;
-/// So many mistakes are told; who reads them has enough.
+/// Number of errors after which parsing stops.
 const MISTAKES_MAX: usize = 20;
 
-/// A document that is being opened.
+/// A document being loaded.
 pub struct Opening {
     stage: Stage,
-    /// The text, to be given back if it cannot be opened.
+    /// The script text, returned to the user if it has errors.
     text: String,
-    /// Whether its end is missing.
+    /// True if the end of the link is missing.
     is_cut: bool,
-    /// Whether it is to wait until whoever is on the bench leaves it.
+    /// True if the result is to be stashed until the user leaves the Raft sandbox.
     pub goes_aside: bool,
-    /// What to say when it is open, if it is a real cluster that was read; time then runs.
+    /// The summary to show after importing a real cluster; playback then starts.
     imported: Option<Imported>,
-    /// The record differs from that of the version that wrote it.
+    /// True if the replay differs from that of the version that saved the document.
     differs: bool,
 }
 
@@ -51,27 +53,23 @@ enum Stage {
     Plays { runner: Box<Runner>, script: Box<Script>, length: Duration, next: usize },
 }
 
-/// The person's own cluster, while members of etcd alone are on the bench.
+/// The user's cluster, kept while a standalone etcd cluster is displayed.
 pub enum Aside {
-    /// As it was left.
+    /// The live session.
     Session(Box<Session>),
-    /// As it was kept: it is opened when somebody returns to it.
+    /// A saved script, loaded when the user returns to the cluster.
     Document(String),
 }
 
-/// What came of a slice.
+/// The result of one slice of loading.
 enum Came {
-    /// There is more to do.
     Under,
-    /// It is open.
     Open,
-    /// It cannot be opened.
     Not(Opened),
 }
 
 impl Opening {
-    /// Begins with a document: a script, or the hash of an address. A manifest is applied to a
-    /// cluster of this seed.
+    /// Starts loading a script or URL hash. A manifest is applied to a new cluster with `seed`.
     pub fn of(text: &str, seed: u64, library: &Library) -> Result<Self, Trouble> {
         let (mut is_cut, hash) = (false, text.trim().trim_start_matches('#'));
         let script = if let Some(manifest) = hash.strip_prefix("yaml=") {
@@ -92,7 +90,7 @@ impl Opening {
                 link::Unreadable::TooLong => Trouble::TooLong,
             })?;
             is_cut = !read.is_whole;
-            // A text that is cut ends there.
+            // This terminates a heredoc that was cut off.
             if is_cut { read.text + "\nEOF\n" } else { read.text }
         };
         Self::script(script, is_cut)
@@ -106,7 +104,7 @@ impl Opening {
         Ok(Self { stage, text, is_cut, goes_aside: false, imported: None, differs: false })
     }
 
-    /// How far it has come, in percent.
+    /// Returns the progress, in percent.
     pub fn percent(&self) -> u8 {
         let Stage::Plays { runner, length, .. } = &self.stage else { return 0 };
         let cluster = runner.session().cluster();
@@ -114,7 +112,7 @@ impl Opening {
         (gone * 100 / length.as_micros().max(1)).min(99) as u8
     }
 
-    /// Does a slice of the work.
+    /// Runs one slice.
     fn go_on(&mut self) -> Came {
         match &mut self.stage {
             Stage::Reads(reader) => {
@@ -159,7 +157,7 @@ impl Opening {
         }
     }
 
-    /// It has been read: switches its cluster on, or says what is wrong.
+    /// Finishes parsing, then powers on the script's cluster or reports the errors.
     fn begin(&mut self) -> Came {
         let nothing = Stage::Reads(Box::new(Reader::new("")));
         let Stage::Reads(reader) = std::mem::replace(&mut self.stage, nothing) else {
@@ -185,7 +183,7 @@ impl Opening {
 }
 
 impl EngineHost {
-    /// Opens a document.
+    /// Starts loading a document.
     pub(super) fn open(&mut self, text: &str) {
         let seed = self.session.cluster().config().seed;
         match Opening::of(text, seed, &self.library) {
@@ -194,7 +192,7 @@ impl EngineHost {
         }
     }
 
-    /// Takes over a real cluster: its nodes, if they are told, then its objects.
+    /// Imports a real cluster: its nodes, if the text lists any, then its objects.
     pub(super) fn import(&mut self, text: &str) {
         const FILE: &str = "imported.yaml";
         let import = match Import::read(text) {
@@ -230,7 +228,7 @@ impl EngineHost {
         }
     }
 
-    /// Stops opening a document. Says whether one was being opened.
+    /// Cancels loading. Returns whether a document was being loaded.
     pub(super) fn stop_opening(&mut self) -> bool {
         let was_opening = self.opening.take().is_some();
         if was_opening {
@@ -239,10 +237,10 @@ impl EngineHost {
         was_opening
     }
 
-    /// Does a slice of opening a document.
+    /// Runs one slice of loading.
     pub(super) fn go_on_opening(&mut self, mut opening: Box<Opening>) -> Slice {
         let came = opening.go_on();
-        // Until then, all that changes is how far it has come.
+        // Only the progress changes until loading ends.
         self.moved |= !matches!(came, Came::Under);
         match came {
             Came::Under => self.opening = Some(opening),
@@ -252,7 +250,7 @@ impl EngineHost {
         Slice { busy: true, ..Slice::default() }
     }
 
-    /// Shows a document that has been opened.
+    /// Displays or stashes the session of a loaded document.
     fn put_in_place(&mut self, opening: Opening) {
         let Stage::Plays { runner, script, .. } = opening.stage else { return };
         let tale = Tale::of(&script, &runner);
@@ -283,8 +281,8 @@ impl EngineHost {
         }
     }
 
-    /// Has what the script tells be told. One that was written by hand begins with its first beat,
-    /// a document where whoever wrote it stood.
+    /// Installs the script's lesson. A handwritten lesson starts at its first step; a saved session
+    /// restores its selection.
     fn tell(&mut self, tale: Option<Tale>, selected: Option<Subject>, is_kept: bool) {
         let begins = tale.is_some() && !is_kept;
         self.inspector.tale = tale;
@@ -295,7 +293,7 @@ impl EngineHost {
         }
     }
 
-    /// Shows another session. A person's own cluster is kept while members of etcd alone are shown.
+    /// Switches to `session`, stashing the user's cluster if the new one is standalone etcd.
     fn show(&mut self, session: Session) {
         let goes_on_bench = is_bench(session.cluster());
         let before = std::mem::replace(&mut self.session, session);
@@ -310,14 +308,13 @@ impl EngineHost {
         self.forget();
     }
 
-    /// What a session that has just been put in its place is busy with: it may not have come up
-    /// yet.
+    /// Returns the initial state for a session just swapped in, which may still need to boot.
     pub(super) fn first_work(&self) -> Work {
         let is_new = self.session.commands().is_empty() && self.session.is_at_head();
         if is_new && !is_up(self.session.cluster()) { Work::Boot } else { Work::Rest }
     }
 
-    /// The document of the person's own cluster, while others are on the bench.
+    /// Returns the script of the stashed cluster, or an empty string.
     pub(super) fn kept_aside(&self) -> String {
         match &self.aside {
             Some(Aside::Session(session)) => {
@@ -333,7 +330,7 @@ fn is_bench(cluster: &Cluster) -> bool {
     cluster.config().style == Style::Etcd
 }
 
-/// A script that applies a manifest to a teaching cluster.
+/// Returns a script that applies a manifest to a teaching cluster.
 fn applied(name: &str, manifest: &str, seed: u64) -> String {
     scenario::cluster(&Config::teaching(seed)) + &scenario::applied(name, manifest)
 }
@@ -347,7 +344,8 @@ fn imported(import: &Import) -> Imported {
     }
 }
 
-/// The files that were open, some of them as they are `known`; where nothing is said, all of those.
+/// Returns the files to open in the editor: the script's drafts, with omitted texts taken from
+/// `session_files`, or all of `session_files` if there are no drafts.
 fn open_files(script: &Script, known: Vec<FileView>) -> Vec<FileView> {
     if script.desk.drafts.is_empty() {
         return known;
@@ -361,13 +359,13 @@ fn open_files(script: &Script, known: Vec<FileView>) -> Vec<FileView> {
     once_each(files)
 }
 
-/// The texts on the desk of whoever wrote a script.
+/// Returns the editor drafts saved in a script.
 fn drafts(script: &Script) -> impl Iterator<Item = (SmolStr, String)> {
     let drafts = script.desk.drafts.iter();
     drafts.filter_map(|(name, text)| Some((name.into(), text.clone()?)))
 }
 
-/// The texts of a script: those on the desk, then those that it writes, as they are last.
+/// Returns a script's drafts, then the last version of each file that it writes.
 fn texts(script: &Script) -> Vec<FileView> {
     let of_steps = script.steps.iter().rev().filter_map(|step| match &step.action {
         Action::Do(Command::Write { name, text })
@@ -379,7 +377,7 @@ fn texts(script: &Script) -> Vec<FileView> {
     once_each(drafts(script).chain(of_steps))
 }
 
-/// The first text of each name.
+/// Keeps the first text for each name.
 fn once_each(texts: impl Iterator<Item = (SmolStr, String)>) -> Vec<FileView> {
     let mut known = VecSet::new();
     let first = texts.filter(|(name, _)| known.insert(name.clone()));
@@ -402,14 +400,14 @@ mod tests {
     use orrery_view::relay::Relay;
     use orrery_view::subject::{ObjectId, Subject};
 
-    /// A page with the cluster that it begins with, still coming up.
+    /// Returns a relay connected to a default cluster that has not booted yet.
     fn page() -> Relay {
         let mut relay = Relay::new(7);
         relay.connect(Box::new(EngineHost::with_library(Config::teaching(7), library())));
         relay
     }
 
-    /// Lets it work until it has nothing to do; what was opened meanwhile.
+    /// Runs until idle and returns the last load result.
     fn work(relay: &mut Relay) -> Option<Opened> {
         let mut opened = None;
         while relay.run(Duration::ZERO).busy {
@@ -429,7 +427,7 @@ mod tests {
     fn open(text: &str) -> (Relay, Opened) {
         let mut relay = page();
         relay.send(Intent::Open(text.to_owned()));
-        let opened = work(&mut relay).expect("an answer");
+        let opened = work(&mut relay).expect("a load result");
         (relay, opened)
     }
 
@@ -477,7 +475,7 @@ mod tests {
         let own = kept(&relay);
         relay.send(Intent::Troupe(Troupe::Alone(3)));
         work(&mut relay);
-        assert!(!kept(&relay).script.contains("namespace"), "it is no part of what is shared");
+        assert!(!kept(&relay).script.contains("namespace"), "the stash is not shared");
         let all = relay.keep(&Desk::default(), Stand::Back);
         let (mut relay, _) = open(&all.hash);
         assert_eq!(relay.keep(&Desk::default(), Stand::Back), all);
@@ -509,7 +507,7 @@ mod tests {
         let many = "$ x\n".repeat(STEPS_MAX + 1);
         let check = |text: &str, expected: fn(&Trouble) -> bool| {
             let (relay, opened) = open(text);
-            let trouble = opened.trouble.expect("trouble");
+            let trouble = opened.trouble.expect("an error");
             assert!(!opened.is_there && expected(&trouble), "{text:.40}: {trouble:?}");
             assert_eq!(kept(&relay), untouched, "{text:.40}");
             opened.files
@@ -538,9 +536,9 @@ mod tests {
             assert!(relay.run(Duration::ZERO).busy);
         }
         relay.send(Intent::Interrupt);
-        let opened = work(&mut relay).expect("an answer");
+        let opened = work(&mut relay).expect("a load result");
         assert_eq!(opened.trouble, Some(Trouble::Stopped));
-        assert!(kept(&relay).script.contains("$ kubectl get pods"), "what was asked is done then");
+        assert!(kept(&relay).script.contains("$ kubectl get pods"), "the queued command runs");
     }
 
     #[test]
@@ -555,6 +553,6 @@ mod tests {
         relay.send(Intent::Begin(Make { workers: 501, ..Make::default() }));
         let trouble = work(&mut relay).and_then(|opened| opened.trouble);
         assert!(matches!(trouble, Some(Trouble::NoSuchCluster(_))), "{trouble:?}");
-        assert!(kept(&relay).script.contains(cluster), "it is still there");
+        assert!(kept(&relay).script.contains(cluster), "the old cluster remains");
     }
 }

@@ -1,11 +1,11 @@
-//! The picture of the cluster, kept by what changed in the store since it was last looked at.
+//! Maintains the page's `Picture` of the cluster incrementally, by diffing the etcd store.
 //!
-//! The store is a persistent map, so what changed between two moments is found by walking only
-//! what they do not share: a frame costs as much as happened in it, whether time ran, stepped or
-//! jumped. Machines are few and looked at every time.
+//! The store is a persistent map, so a diff visits only the parts that two versions do not share: a
+//! frame's cost is proportional to what changed, whether by playing, stepping or seeking. Hosts are
+//! few and are rechecked on every update.
 //!
-//! Invariant: the picture depends on the cluster alone, not on the way it was reached (but for the
-//! colours of workloads, which stay as they were first given).
+//! Invariant: the picture depends only on the cluster state, not on how it was reached (except for
+//! workload colors, which keep their first assignment).
 
 use std::sync::Arc;
 
@@ -25,33 +25,32 @@ use orrery_view::subject::ObjectId;
 use super::names::{object_id, referred};
 use super::{nodes, objects, pods};
 
-/// The keys of the store.
+/// The key space of the etcd store.
 pub type Keys = Map<mvcc::Key, Arc<KeyValue<Stored>>>;
 
-/// The picture, and what it was made from.
+/// The current picture and the store version that it was built from.
 #[derive(Default)]
 pub struct Pictures {
     shown: Picture,
     keys: Keys,
     owners: Owners,
-    /// The pods of each node.
     pods_of: VecMap<SmolStr, VecSet<PodId>>,
-    /// The events about each object, by their place in the store.
+    /// The Events for each involved object, by Event key.
     events: VecMap<ObjectId, VecMap<mvcc::Key, Object>>,
 }
 
 impl Pictures {
-    /// Another picture, yet to be made, in which everything has the colour that it has here.
+    /// Returns an empty tracker with the same workload colors.
     pub fn beside(&self) -> Self {
         Self { owners: self.owners.clone(), ..Self::default() }
     }
 
-    /// The picture as it was last looked at.
+    /// Returns the picture as of the last update.
     pub fn shown(&self) -> &Picture {
         &self.shown
     }
 
-    /// The object `id` with its place in history, if the store holds it.
+    /// Returns the stored object `id` and its etcd entry, which has its revisions.
     pub fn stored(&self, id: &ObjectId) -> Option<(&Arc<KeyValue<Stored>>, Object)> {
         let kv = self.keys.get(&super::names::store_key(id)?)?;
         match &kv.value {
@@ -60,17 +59,17 @@ impl Pictures {
         }
     }
 
-    /// The events about an object.
+    /// Returns the Events that involve an object.
     pub fn events_of(&self, id: &ObjectId) -> impl Iterator<Item = &Object> {
         self.events.get(id).into_iter().flat_map(VecMap::values)
     }
 
-    /// The pods of a node.
+    /// Returns the number of pods on a node.
     pub fn pods_on(&self, node: &str) -> usize {
         self.pods_of.get(node).map_or(0, VecSet::len)
     }
 
-    /// Looks at the cluster, and says what is different.
+    /// Updates the picture from `cluster` and returns the changes.
     pub fn look(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
         let keys = cluster.store().map(|store| store.keys().clone()).unwrap_or_default();
         let before = std::mem::replace(&mut self.keys, keys.clone());
@@ -91,7 +90,7 @@ impl Pictures {
         changes.iter().for_each(|change| self.shown.apply(change.clone()));
     }
 
-    /// Takes in what became of one object. `touched` gathers the nodes whose load changed.
+    /// Handles a change to one object. `touched` collects the nodes whose load changed.
     fn follow(
         &mut self,
         was: Option<&Object>,
@@ -183,7 +182,7 @@ impl Pictures {
         }
     }
 
-    /// What is different about the machines, the load balancer and the cables.
+    /// Returns the changes to hosts, the load balancer and links.
     fn look_at_hosts(&self, cluster: &Cluster, touched: &VecSet<SmolStr>) -> Vec<PictureChange> {
         let mut out = Vec::new();
         let gone = |name: &&SmolStr| {
@@ -223,7 +222,7 @@ impl Pictures {
         out
     }
 
-    /// Fills the bars of a worker with what its pods ask for, by workload.
+    /// Fills a worker's resource bars with its pods' requests, grouped by workload.
     fn load(&self, view: &mut WorkerView) {
         let mut shares: VecMap<OwnerSlot, (u64, u64)> = VecMap::new();
         let ids = self.pods_of.get(&view.name).into_iter().flatten();

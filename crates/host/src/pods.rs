@@ -1,4 +1,4 @@
-//! Pods of the store as pods of the page.
+//! View models of pods.
 
 use smol_str::SmolStr;
 
@@ -12,17 +12,17 @@ use orrery_view::subject::ObjectId;
 
 use super::picture::Keys;
 
-/// How the page knows a pod.
+/// Returns the page's id for a pod: its UID.
 pub fn pod_id(object: &Object) -> PodId {
     PodId(object.uid().to_string().into())
 }
 
-/// A pod as the page shows it. Its colour is that of the workload on top of its owners.
+/// Returns the view of a pod, colored after its top-level owner.
 pub fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) -> PodView {
     let controller = object.meta().controller();
     let id = ObjectId::pod(object.namespace(), object.name());
     let owner = controller.map_or_else(|| id.clone(), |owner| top_of(object, owner, keys));
-    // The static pods of a host are its own; they wear no workload's colour.
+    // System and static pods get no workload color.
     let slot = if owner.namespace == "kube-system" || owner.kind == "Node" {
         0
     } else {
@@ -48,7 +48,7 @@ pub fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) ->
     }
 }
 
-/// What the row of `kubectl get pods` says.
+/// The fields of a `kubectl get pods` row.
 struct Line {
     status: SmolStr,
     ready: (u16, u16),
@@ -57,7 +57,7 @@ struct Line {
 
 impl Line {
     fn of(object: &Object) -> Self {
-        // The time would only matter for ages, which are not shown.
+        // The time affects only ages, which are not shown.
         let cells = printers::row(object, Time::default()).cells;
         let cell = |at: usize| cells.get(at).map_or("", |cell| cell.as_str());
         let (ready, all) = cell(1).split_once('/').unwrap_or_default();
@@ -70,14 +70,14 @@ impl Line {
     }
 }
 
-/// The object `owner` stands for, seen from what it owns.
+/// Returns the id of the owner that one of `object`'s owner references names.
 pub fn owned_by(object: &Object, owner: &OwnerReference) -> ObjectId {
     let cluster_wide = owner.kind == "Node";
     let namespace = if cluster_wide { "" } else { object.namespace() };
     ObjectId::new(&owner.kind, namespace, &owner.name)
 }
 
-/// The workload a person thinks of: the Deployment rather than its ReplicaSet.
+/// Returns the top-level workload: the Deployment rather than its ReplicaSet.
 fn top_of(object: &Object, owner: &OwnerReference, keys: &Keys) -> ObjectId {
     let own = owned_by(object, owner);
     if owner.kind != "ReplicaSet" {
@@ -92,7 +92,7 @@ fn top_of(object: &Object, owner: &OwnerReference, keys: &Keys) -> ObjectId {
     }
 }
 
-/// What the pod's containers ask for: millicores and bytes.
+/// Returns the summed requests of a pod's containers, in millicores and bytes.
 fn requests(pod: &Pod) -> (u64, u64) {
     let of = |name: &str| {
         let amounts = pod.spec.containers.iter().filter_map(|c| c.resources.requests.get(name));

@@ -1,7 +1,7 @@
-//! The Raft bench, worked out from the members of etcd.
+//! The Raft sandbox view, computed from the etcd members.
 //!
-//! It costs something, so it is worked out only while it is looked at. The rules that must hold are
-//! checked at every look, on members that run and on what stopped ones have stored.
+//! The view is costly, so it is computed only while open. Every update checks Raft's safety
+//! invariants against running members and the stored state of stopped ones.
 
 use std::sync::Arc;
 
@@ -26,39 +26,39 @@ use super::names::{resource_of, stored_at};
 use super::nodes;
 use super::sayings::Sayings;
 
-/// How many entries of the logs are shown.
+/// Number of log entries shown.
 const WINDOW: u64 = 12;
-/// How far back logs are compared at every look.
+/// Number of trailing log entries compared in each invariant check.
 const DEPTH: u64 = 64;
 
-/// What the entries in a window depend on: the window, the last entry, which names all before, and
-/// which was applied last.
+/// Cache key for a member's log cells: the window, the last entry (which identifies all earlier
+/// ones) and the applied index.
 type CellsKey = ((u64, u64), EntryId, u64);
 
-/// What is kept between two looks.
+/// Sandbox state kept between updates.
 #[derive(Default)]
 pub struct Bench {
-    /// Whether anyone looks.
+    /// True while the Raft view is open.
     pub open: bool,
-    /// Whether steps by message pass over heartbeats.
+    /// True if stepping by message skips heartbeats.
     pub folds: bool,
-    /// What was seen of the members, as far as time only went on since.
+    /// Member states observed since time last moved backward.
     history: History,
     seen: Moment,
-    /// How many clusters were founded: what was true of one need not be of the next.
+    /// Number of snapshot restores. Each starts a new cluster, which invalidates `history`.
     founded: usize,
     branch: BranchId,
-    /// How everyone stood when the rules were checked last: nothing else can break one.
+    /// Member fingerprints at the last invariant check; the check is skipped until they change.
     checked: Vec<[u64; 8]>,
     sayings: Sayings,
     crossings: Crossings,
-    /// By member: the entries in the window, and of which log and window.
+    /// Cached log cells, by member index.
     cells: VecMap<u8, (CellsKey, Arc<[LogCell]>)>,
     broken: VecSet<Lamp>,
 }
 
 impl Bench {
-    /// The bench as it is now, messages drawn as they are while time runs at `running` or is held.
+    /// Returns the current view. `running` is the playback speed, or `None` while paused.
     pub fn look(&mut self, session: &Session, running: Option<Speed>) -> RaftView {
         let cluster = session.cluster();
         self.check(session);
@@ -91,12 +91,13 @@ impl Bench {
         }
     }
 
-    /// Begins with another session.
+    /// Resets the state for a new session, keeping the view settings.
     pub fn forget(&mut self) {
         *self = Self { open: self.open, folds: self.folds, ..Self::default() };
     }
 
-    /// Checks what must hold. What was seen before counts only while time goes on.
+    /// Checks the safety invariants. A rewind, restore or branch switch discards earlier
+    /// observations.
     fn check(&mut self, session: &Session) {
         let cluster = session.cluster();
         let now = cluster.moment();
@@ -107,7 +108,7 @@ impl Bench {
             self.forget();
         }
         (self.seen, self.founded, self.branch) = (now, founded, branch);
-        // A member that is being founded takes the first entries for committed before anyone has
+        // A bootstrapping member treats its initial entries as committed before any member has
         // stored them.
         let views = cluster.raft_views();
         let founded = views.iter().filter(|view| view.storage().last_index() > 0).count();
@@ -119,7 +120,7 @@ impl Bench {
             return;
         }
         self.checked = standing;
-        // Members send what they append while they still store it.
+        // Members send new entries while still persisting them.
         let scope = Scope { depth: DEPTH, leaders_store_first: false };
         let found = invariants::check(&mut self.history, &views, scope);
         self.broken.extend(found.into_iter().map(|violation| lamp_of(violation.rule)));
@@ -175,7 +176,7 @@ impl Bench {
         }
     }
 
-    /// The entries of a member in the window; read again only when they are others.
+    /// Returns a member's log cells, calling `read` only if `key` has changed.
     fn cells_of(
         &mut self,
         at: u8,
@@ -193,7 +194,7 @@ impl Bench {
     }
 }
 
-/// What of a member the rules are about, in numbers that change whenever it does.
+/// Returns a fingerprint of the member state that the invariants depend on.
 fn standing(view: &View<'_, Proposal<Stored>>) -> [u64; 8] {
     let (storage, state) = (view.storage(), view.storage().hard_state());
     let Some(node) = view.node() else {
@@ -229,14 +230,14 @@ const fn lamp_of(rule: Rule) -> Lamp {
     }
 }
 
-/// How many masters have, or have had, a member of etcd, counted up to the last that has.
+/// Returns the number of member slots: up to the last master that has or had an etcd member.
 fn seats(cluster: &Cluster) -> u8 {
     let is_used = |at: &u8| cluster.etcd(*at).is_some() || cluster.etcd_disk(*at).is_some();
     let last = (0..cluster.places().masters()).rev().find(is_used).map_or(0, |at| at + 1);
     last.max(cluster.config().founders())
 }
 
-/// How many members vote, as far as the leader knows, or else any member.
+/// Returns the number of voters according to the leader, or else to any running member.
 fn voters(cluster: &Cluster, leader: Option<&Member<Stored>>) -> usize {
     let running = || (0..cluster.places().masters()).find_map(|at| cluster.etcd(at));
     match leader.or_else(running) {
@@ -250,14 +251,14 @@ fn timing(cluster: &Cluster) -> Timing {
     Timing { heartbeat_ms, election_ms, spread_ms }
 }
 
-/// The member that leads; of two that think so, the one of the later term.
+/// Returns the leader; if several members claim the role, the one with the highest term.
 fn leader(cluster: &Cluster) -> Option<&Member<Stored>> {
     let members = (0..cluster.places().masters()).filter_map(|at| cluster.etcd(at));
     let leaders = members.filter(|member| member.node().role() == Role::Leader);
     leaders.max_by_key(|member| member.node().term())
 }
 
-/// The host of the member with this id.
+/// Returns the host name of the member with `id`, or the id in hex.
 fn name_of(cluster: &Cluster, id: u64) -> SmolStr {
     let is_it = |at: &u8| match cluster.etcd(*at) {
         Some(member) => member.node().id() == id,
@@ -268,7 +269,7 @@ fn name_of(cluster: &Cluster, id: u64) -> SmolStr {
     at.map_or_else(|| format_smolstr!("{id:x}"), name)
 }
 
-/// What is left of a member that does not run: what it has stored.
+/// Returns the view of a stopped member, from its stored state.
 fn stopped(
     cluster: &Cluster,
     at: u8,
@@ -299,7 +300,7 @@ fn stopped(
     }
 }
 
-/// An entry, which made this revision if it is known to have changed a key.
+/// Returns the view of a log entry. `revision` is the revision it produced, if known.
 fn cell(entry: &Entry<Proposal<Stored>>, revision: Option<u64>) -> LogCell {
     let (label, tells) = match &entry.payload {
         EntryPayload::Empty => ("no-op".into(), "the first entry of a term".into()),
@@ -315,7 +316,7 @@ fn cell(entry: &Entry<Proposal<Stored>>, revision: Option<u64>) -> LogCell {
     LogCell { index: entry.index, term: entry.term, label, tells }
 }
 
-/// What a command is, in a word and in a line.
+/// Returns a short label and a one-line description of an etcd command.
 fn told(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
     let about = |verb: &str, key: &str| (cut(&kind_word(key)), format_smolstr!("{verb} {key}"));
     match command {
@@ -340,7 +341,7 @@ fn told(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
     }
 }
 
-/// As much of a word as an entry has room for.
+/// Truncates a label to fit a log cell.
 fn cut(word: &str) -> SmolStr {
     const LETTERS_MAX: usize = 6;
     match word.char_indices().nth(LETTERS_MAX) {
@@ -349,7 +350,7 @@ fn cut(word: &str) -> SmolStr {
     }
 }
 
-/// What kind of object a key holds, in a word short enough for an entry.
+/// Returns a short name for the kind of object at `key`.
 fn kind_word(key: &str) -> SmolStr {
     const LETTERS_MAX: usize = 6;
     let Some(id) = stored_at(key) else {
@@ -362,7 +363,7 @@ fn kind_word(key: &str) -> SmolStr {
     }
 }
 
-/// The ways on which nothing gets from one member to another.
+/// Returns the blocked directions between members, as `(from, to)` indexes.
 fn cuts(cluster: &Cluster) -> Vec<(usize, usize)> {
     let seats = u16::from(seats(cluster));
     let ways = cluster.places().master_pairs().flat_map(|(a, b)| [(a, b), (b, a)]);
@@ -371,13 +372,13 @@ fn cuts(cluster: &Cluster) -> Vec<(usize, usize)> {
     cut.map(|(from, to)| (usize::from(from.0), usize::from(to.0))).collect()
 }
 
-/// Whether nothing gets from one of two hosts to the other, at least one way.
+/// Returns whether the link between two hosts is blocked in either direction.
 pub fn is_cut(cluster: &Cluster, a: HostId, b: HostId) -> bool {
     let network = cluster.network();
     !network.passes(a, b) || !network.passes(b, a)
 }
 
-/// How bad the worst cable between members is that is not cut.
+/// Returns the worst delay, jitter and loss over the uncut links between masters.
 fn cables(cluster: &Cluster) -> Cables {
     let mut worst = Cables::default();
     for (a, b) in cluster.places().master_pairs().filter(|(a, b)| !is_cut(cluster, *a, *b)) {

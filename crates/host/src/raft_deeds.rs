@@ -1,4 +1,4 @@
-//! What a person does on the Raft bench, as commands.
+//! Converts user actions in the Raft sandbox into commands.
 
 use smol_str::SmolStr;
 
@@ -7,7 +7,6 @@ use orrery_view::raft::{Cables, MemberDeed, MessageDeed, RaftDeed, Timing};
 
 use super::raft::is_cut;
 
-/// What is done on the bench, as commands.
 pub fn commands(deed: &RaftDeed, cluster: &Cluster) -> Vec<Command> {
     match deed {
         RaftDeed::Message(number, deed) => {
@@ -56,7 +55,7 @@ pub fn commands(deed: &RaftDeed, cluster: &Cluster) -> Vec<Command> {
     }
 }
 
-/// Makes all cables between masters as bad as `cables`, but for those that are cut.
+/// Returns the commands that set every uncut link between masters to `quality`.
 fn worsen(cables: Cables, cluster: &Cluster) -> Vec<Command> {
     let pairs = cluster.places().master_pairs();
     let whole = pairs.filter(|(a, b)| !is_cut(cluster, *a, *b));

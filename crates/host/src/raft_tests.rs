@@ -1,4 +1,4 @@
-//! The Raft bench while lessons are told on it: what their words say must be there to see.
+//! Tests that the Raft sandbox shows what the Raft lessons describe.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,13 +17,13 @@ use orrery_view::picture::PictureChange;
 use orrery_view::raft::{RaftMember, RaftView, Troupe};
 use orrery_view::subject::Subject;
 
-/// A page that looks at the bench.
+/// A fake page with the Raft view open.
 struct Bench {
     host: EngineHost,
     raft: Arc<RaftView>,
     clock: ClockView,
     told: Option<Arc<InspectorView>>,
-    /// The masters that the picture shows.
+    /// The masters in the picture.
     masters: BTreeSet<smol_str::SmolStr>,
     said: Vec<String>,
 }
@@ -41,14 +41,14 @@ impl Bench {
         bench
     }
 
-    /// A lesson, at its first beat.
+    /// Opens a lesson at its first step.
     fn lesson(name: &str) -> Self {
         let mut bench = Self::of(Config::etcd(1, 3, 0));
         bench.send(Intent::Open(format!("example={name}")));
         bench
     }
 
-    /// Does something, and lets it run until time is held.
+    /// Sends an intent and runs until idle.
     fn send(&mut self, intent: Intent) {
         self.host.send(intent);
         self.drain();
@@ -81,29 +81,29 @@ impl Bench {
         assert!(broken.is_empty(), "{broken:?} at {:?}", self.clock);
     }
 
-    /// Goes to a beat, counted from 1, by the button.
+    /// Steps forward to lesson step `step`, counted from 1.
     fn come_to(&mut self, beat: usize) {
         while self.beat() < beat {
             self.send(Intent::Beat { back: false });
         }
     }
 
-    /// The beat at which one stands, counted from 1.
+    /// Returns the current lesson step, counted from 1.
     fn beat(&self) -> usize {
-        let steps = self.told.as_ref().expect("a lesson is told").steps();
+        let steps = self.told.as_ref().expect("a lesson is open").steps();
         orrery_view::telling::present(steps, self.clock.stand()).map_or(0, |at| at + 1)
     }
 
     fn beats(&self) -> usize {
-        self.told.as_ref().expect("a lesson is told").steps().len()
+        self.told.as_ref().expect("a lesson is open").steps().len()
     }
 
     fn member(&self, name: &str) -> &RaftMember {
-        self.raft.members.iter().find(|member| member.name == name).expect("it is on the bench")
+        self.raft.members.iter().find(|member| member.name == name).expect("the member exists")
     }
 
-    /// The terms of the entries in each log after the first `skipped`, as the paper counts them:
-    /// its first is the second here.
+    /// Returns the entry terms of each log after index `skipped`, numbered as in the Raft paper,
+    /// whose term 1 is term 2 here.
     fn terms(&self, skipped: u64) -> Vec<String> {
         let log = |member: &RaftMember| {
             let own = member.cells.iter().filter(|cell| cell.index > skipped);
@@ -116,7 +116,7 @@ impl Bench {
 #[test]
 fn every_lesson_is_told_to_its_end_and_back() {
     let groups = crate::library_tests::library().groups;
-    let lessons = groups.iter().find(|group| group.id == RAFT).expect("there are some");
+    let lessons = groups.iter().find(|group| group.id == RAFT).expect("Raft lessons exist");
     for lesson in &lessons.examples {
         let mut bench = Bench::lesson(&lesson.id);
         let beats = bench.beats();
@@ -187,11 +187,11 @@ fn figure_8_comes_about_both_ways() {
     check(&mut bench, 7, ["124", "135", "135", "135", "135"]);
     let other = bench.clock.branch;
     bench.come_to(8);
-    assert_ne!(bench.clock.branch, other, "the other future is still there");
+    assert_ne!(bench.clock.branch, other, "a second branch is used");
     let logs = bench.terms(skipped);
     assert!(logs[..3].iter().all(|log| *log == logs[0] && log.starts_with("124")), "{logs:?}");
     assert_eq!(logs[3..], ["1", "13"]);
-    assert!(committed(&bench) >= Some(skipped + 3), "with an entry of its own term it is");
+    assert!(committed(&bench) >= Some(skipped + 3), "a current-term entry commits it");
     bench.come_to(9);
     assert_ne!(bench.member("m5").role, RaftRole::Leader);
     bench.come_to(10);
@@ -241,7 +241,7 @@ fn the_cluster_waits_while_others_are_on_the_bench() {
     let lesson = bench.clock.clone();
     bench.send(Intent::Bench(true));
     bench.send(Intent::Bench(false));
-    assert_eq!(bench.clock.time, lesson.time, "a lesson goes on in every view");
+    assert_eq!(bench.clock.time, lesson.time, "a lesson survives a view change");
     bench.send(Intent::Select(None));
     assert_eq!(bench.told.as_ref().map(|view| view.subject.clone()), None::<Subject>);
     bench.send(Intent::Bench(true));

@@ -1,4 +1,4 @@
-//! The page's queue, with a real engine behind it.
+//! Tests of `Relay`, the page's intent queue, connected to a real engine.
 
 use orrery_cluster::Config;
 use orrery_sim::Duration;
@@ -11,7 +11,7 @@ use orrery_view::relay::Relay;
 
 use crate::{EngineHost, preview};
 
-/// What `relay` says of the clock, last.
+/// Returns the last clock change from `relay`.
 fn clock(relay: &mut Relay) -> ClockView {
     let clocks = relay.changes().into_iter().filter_map(|change| match change {
         Change::Clock(clock) => Some(clock),
@@ -20,13 +20,13 @@ fn clock(relay: &mut Relay) -> ClockView {
     clocks.last().expect("a clock")
 }
 
-/// One with an engine behind it.
+/// Connects an engine to `relay`.
 fn connected(mut relay: Relay) -> Relay {
     relay.connect(Box::new(EngineHost::new(Config::teaching(7))));
     relay
 }
 
-/// Lets the engine work until it rests.
+/// Runs the engine until idle.
 fn work(relay: &mut Relay) {
     while relay.run(Duration::ZERO).busy {}
 }
@@ -36,12 +36,12 @@ fn commands_of_the_first_moment_are_carried_out_when_the_cluster_is_up() {
     let mut relay = Relay::new(7);
     relay.send(Intent::Run("kubectl get nodes".into()));
     relay.send(Intent::Play);
-    assert!(clock(&mut relay).playing, "the button answers at once");
+    assert!(clock(&mut relay).playing, "the button responds immediately");
     assert!(!relay.run(Duration::ZERO).busy, "but there is nothing to do");
 
     let mut relay = connected(relay);
-    assert!(!relay.report().contains("kubectl"), "nobody would answer yet");
-    assert!(clock(&mut relay).playing, "the button stays as it was left");
+    assert!(!relay.report().contains("kubectl"), "the cluster is not up yet");
+    assert!(clock(&mut relay).playing, "the button keeps its state");
     work(&mut relay);
     assert!(relay.report().contains("kubectl get nodes"), "{}", relay.report());
     assert!(!clock(&mut relay).booting);

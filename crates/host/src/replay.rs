@@ -1,4 +1,4 @@
-//! Replays a link and summarises the result, so that two builds of the engine can be compared.
+//! Replays a link and summarizes the result, so that two builds of the engine can be compared.
 
 use orrery_scenario::{Desk, Place, Runner, Script, link, write};
 

@@ -1,4 +1,4 @@
-//! What the members said last, in etcd's own lines, with what each means.
+//! The latest Raft log messages of the etcd members, each with an explanation.
 
 use smol_str::ToSmolStr;
 
@@ -10,21 +10,22 @@ use orrery_sim::RecordId;
 use orrery_view::raft::{Meaning, Saying};
 use orrery_view::words::raft_terms;
 
-/// How many lines are shown, …
+/// Maximum number of lines shown.
 const SAID_MAX: usize = 6;
-/// … and among how many of the latest records they are looked for.
+/// Maximum number of recent records searched.
 const RECORDS_MAX: usize = 4000;
 
-/// What the members said last, as far as it has been looked for.
+/// The latest log lines found so far.
 #[derive(Default)]
 pub struct Sayings {
-    /// The first record that has not been read.
+    /// The first unread record.
     next: RecordId,
     latest: Vec<Saying>,
 }
 
 impl Sayings {
-    /// What the members said last, the latest first. Time has only gone on since the last look.
+    /// Returns the latest log lines, newest first. Time must not have moved back since the last
+    /// call.
     pub fn look(&mut self, cluster: &Cluster, records: &Records) -> Vec<Saying> {
         let next = cluster.next_record();
         let mut new = since(self.next, cluster, records);
@@ -35,7 +36,7 @@ impl Sayings {
     }
 }
 
-/// What was said since record `from`, the latest first.
+/// Returns the log lines since record `from`, newest first.
 fn since(from: RecordId, cluster: &Cluster, records: &Records) -> Vec<Saying> {
     let last = RecordId(cluster.next_record().0.saturating_sub(1));
     let recent = records.back_from(last).take(RECORDS_MAX).take_while(|(id, _)| *id >= from);

@@ -1,4 +1,4 @@
-//! The engine behind the protocol behaves like the engine called directly.
+//! Tests that the engine behaves the same through the protocol as when called directly.
 
 use std::sync::Mutex;
 
@@ -17,7 +17,7 @@ fn remote() -> Remote {
     Remote::start(move |request| server.lock().unwrap().handle(request), DEFAULT_SEED, bundle())
 }
 
-/// Applies a Deployment, looks at every view and opens a lesson. Returns all that the host said.
+/// Applies a Deployment, opens every view and a lesson, and returns all of the host's responses.
 fn visit(host: &mut dyn Host) -> Vec<String> {
     let FileView { name, text } = library().first().unwrap();
     let mut log = Vec::new();

@@ -1,4 +1,4 @@
-//! What the last step did: a sentence, who took part, and what it changed.
+//! Summarizes the last step: its caption, the components involved and the objects changed.
 
 use orrery_cluster::{Cluster, Record, Said};
 use orrery_etcd as etcd;
@@ -14,23 +14,23 @@ use orrery_view::subject::{Place, Subject};
 use super::deeds::{Records, kind, tell};
 use super::names::{place_at, stored_at};
 
-/// Records looked at for something worth telling while time runs.
+/// Maximum number of records searched for a caption while playing.
 const LATEST_MAX: usize = 200;
 
 type Entry = timeline::Record<Record>;
 
-/// What a step of `grain` did that began before record `from`.
+/// Summarizes a step of `step_size` whose first record is `from`.
 pub fn step(from: RecordId, grain: Grain, records: &Records, cluster: &Cluster) -> StepView {
     let made = || {
         let made = records.from(from).take_while(|(id, _)| *id < cluster.next_record());
         made.map(|(_, record)| record)
     };
-    // A step by message is one event; of a longer one, only its last event is what it led to.
+    // A step by message is one event; a longer step is summarized by its last event.
     let last = made().last().map(|record| record.position);
     let event = || made().filter(|record| Some(record.position) == last);
     let wakes = event().next().is_some_and(|record| matches!(record.payload, Record::Timer(..)));
     let wanted = |record: &&Entry| match grain {
-        // What came of a timer tells more than that it went off.
+        // A timer's effect is more informative than its firing.
         Grain::Message | Grain::Phase if wakes => is_outcome(&record.payload),
         Grain::Message | Grain::Tick | Grain::Phase => true,
         Grain::Term => matches!(record.payload, Record::Etcd(_, etcd::Record::Role { .. })),
@@ -73,7 +73,7 @@ fn sends_heartbeats(place: &Place, cluster: &Cluster) -> bool {
     })
 }
 
-/// Whether a record tells of an entry of etcd's log that was committed.
+/// Returns whether a record reports a committed etcd log entry.
 fn is_commit(record: &Record) -> bool {
     is_write(record) || matches!(record, Record::Etcd(_, etcd::Record::Committed { .. }))
 }
@@ -82,14 +82,14 @@ fn is_write(record: &Record) -> bool {
     matches!(record, Record::Etcd(_, etcd::Record::Written { .. }))
 }
 
-/// Whether a record is what an event came to: a commit, another role, something done.
+/// Returns whether a record is the result of an event: a commit, a role change or an action.
 fn is_outcome(record: &Record) -> bool {
     is_commit(record)
         || matches!(record, Record::Etcd(_, etcd::Record::Role { .. }))
         || record.is_action()
 }
 
-/// What the last event did.
+/// Summarizes the last event.
 pub fn last(records: &Records, cluster: &Cluster) -> StepView {
     match cluster.moment().position.checked_sub(1) {
         Some(position) => step(records.first_at(position), Grain::Message, records, cluster),
@@ -97,7 +97,7 @@ pub fn last(records: &Records, cluster: &Cluster) -> StepView {
     }
 }
 
-/// The latest thing worth telling while time runs.
+/// Summarizes the latest notable record, for use while playing.
 pub fn latest(records: &Records, cluster: &Cluster) -> StepView {
     let last = RecordId(cluster.next_record().0.saturating_sub(1));
     let recent = records.back_from(last).take(LATEST_MAX).map(|(_, record)| record);
@@ -110,7 +110,7 @@ pub fn latest(records: &Records, cluster: &Cluster) -> StepView {
     StepView { deed, ..StepView::default() }
 }
 
-/// What a record tells the changing of, as far as a person sees it.
+/// Returns the object or etcd member that a record visibly changes.
 fn changed(record: &Entry, records: &Records, cluster: &Cluster) -> Option<Subject> {
     match &record.payload {
         Record::Etcd(_, etcd::Record::Written { key, .. }) => {

@@ -1,8 +1,7 @@
-//! The record as a list: which records a filter lets through, and the part of them on screen.
+//! The Activity panel: filters the timeline's records and returns the visible window of rows.
 //!
-//! Invariant: `rows` are the numbers of the records that the filter lets through among those read
-//! so far, in order. Reading goes in slices, since a filter by text must put every record into
-//! words.
+//! Invariant: `retained` and `rows` hold, in order, the ids of the matching records among those
+//! read so far. Reading is sliced because a text filter must render every record.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -20,31 +19,31 @@ use super::names::instant;
 
 type Entry = timeline::Record<Record>;
 
-/// Records read in one slice.
+/// Maximum number of records read per slice.
 const SLICE: usize = 2000;
-/// Records read in one slice when each is put into words.
+/// Maximum number of records read per slice when the filter renders each one.
 const SLICE_WORDS: usize = 200;
 
-/// The list.
+/// The filtered list of records.
 #[derive(Default)]
 pub struct Stream {
     query: StreamQuery,
     branch: BranchId,
     next: RecordId,
-    /// The rows of kept records from before that, …
+    /// Matching records that survive in the pruned part of the timeline.
     kept: Vec<RecordId>,
-    /// … and those of records of which all are there.
+    /// Matching records in the unpruned part of the timeline.
     rows: VecDeque<RecordId>,
 }
 
 impl Stream {
-    /// Begins with another session.
+    /// Resets the list for a new session, keeping the query.
     pub fn forget(&mut self) {
         let query = std::mem::take(&mut self.query);
         *self = Self { query, ..Self::default() };
     }
 
-    /// Asks for another part, or another filter.
+    /// Sets the window and filter. A new filter restarts reading.
     pub fn ask(&mut self, query: StreamQuery) {
         if query.filter != self.query.filter {
             self.restart();
@@ -52,12 +51,12 @@ impl Stream {
         self.query = query;
     }
 
-    /// Whether there is something to read.
+    /// Returns whether unread records remain.
     pub fn is_behind(&self, session: &Session) -> bool {
         session.active() != self.branch || self.next < session.timeline().next_id()
     }
 
-    /// Reads on.
+    /// Reads one slice of records.
     pub fn follow(&mut self, session: &Session) {
         let records = session.timeline();
         if session.active() != self.branch {
@@ -74,7 +73,7 @@ impl Stream {
             let wanted = cheap
                 && (!needs_words(filter) || {
                     let told = tell(record, records, session.cluster());
-                    // Whoever searches writes in either language.
+                    // The search matches the text in either language.
                     let said = |lang: Lang| plain(&lang.deed(&told.deed));
                     let text = [said(Lang::En), said(Lang::Ko)].join("\n");
                     filter.admits(kind, told.place.as_ref(), &text)
@@ -85,14 +84,14 @@ impl Stream {
         }
     }
 
-    /// Lets go of the rows whose records have been forgotten since.
+    /// Drops the rows whose records the timeline has pruned.
     fn let_go(&mut self, records: &Records) {
         let forgotten = self.rows.partition_point(|id| *id < records.first_whole());
         let is_kept = |id: &RecordId| records.get(*id).is_some();
         self.kept.extend(self.rows.drain(..forgotten).filter(is_kept));
     }
 
-    /// The part that was asked for.
+    /// Returns the rows of the queried window.
     pub fn window(&self, session: &Session) -> StreamWindow {
         let records = session.timeline();
         let cluster = session.cluster();
@@ -133,7 +132,7 @@ impl Stream {
     }
 }
 
-/// The number of the command that a record is of.
+/// Returns the number of the command that `record` reports.
 fn command(record: &Entry, session: &Session) -> Option<u32> {
     let Record::Command(command) = &record.payload else { return None };
     let is_it = |given: &Given| Arc::ptr_eq(&given.command, command);

@@ -1,4 +1,4 @@
-//! What a script tells of its session: each beat at its moment.
+//! Lessons: the narrated steps of a script, each tied to a moment in the session.
 
 use orrery_cluster::{Branch, BranchId, Session};
 use orrery_scenario::{self as scenario, Beat, Runner, Script};
@@ -10,7 +10,7 @@ use orrery_view::telling::{Step, Told, Words};
 use super::document::subject;
 use super::names::instant;
 
-/// The beats of a script, and its title.
+/// The title and steps of a lesson.
 #[derive(Clone, Debug)]
 pub struct Tale {
     titles: [String; 2],
@@ -18,7 +18,7 @@ pub struct Tale {
 }
 
 impl Tale {
-    /// What a script tells that has been played; none if it tells nothing.
+    /// Returns the lesson of a replayed script; `None` if the script has no lesson steps.
     pub fn of(script: &Script, runner: &Runner) -> Option<Self> {
         let ends = runner.ends(script).into_iter();
         let beats = script.beats.iter().cloned().zip(ends);
@@ -26,19 +26,19 @@ impl Tale {
         (!beats.is_empty()).then(|| Self { titles: script.titles.clone(), beats })
     }
 
-    /// Where its first beat is seen.
+    /// Returns the seek target of the first step.
     pub fn beginning(&self) -> Option<SeekTo> {
         let (branch, at) = self.beats.first()?.at?;
         Some(SeekTo::On(clock::BranchId(branch as u32), at.position))
     }
 
-    /// Puts it into a document.
+    /// Copies the lesson into a workspace that is being saved.
     pub fn write(&self, desk: &mut scenario::Desk) {
         desk.titles.clone_from(&self.titles);
         desk.beats.clone_from(&self.beats);
     }
 
-    /// What it tells. Some of it may be seen on other branches than the one that is shown.
+    /// Returns the lesson as a walkthrough. Some steps may lie on other branches.
     pub fn view(&self, session: &Session) -> StoryView {
         let told = self.beats.iter().filter_map(|beat| Some((beat, beat.at?)));
         let steps = told.map(|(beat, (branch, at))| {
@@ -52,7 +52,7 @@ impl Tale {
     }
 }
 
-/// Whether a position of a branch lies on the way of the one that is shown.
+/// Returns whether `position` on `branch` is part of the displayed branch's history.
 fn is_behind(session: &Session, branch: BranchId, position: u64) -> bool {
     Branch::way(session.branches(), session.active())
         .any(|(on, until)| on == branch && position <= until.position)

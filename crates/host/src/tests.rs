@@ -1,4 +1,4 @@
-//! The whole way from an intent to what the page shows, on the teaching cluster.
+//! End-to-end tests from intents to view changes, on the teaching cluster.
 
 mod network;
 mod story;
@@ -21,7 +21,7 @@ use orrery_view::stream::{StreamQuery, StreamWindow};
 use orrery_view::subject::{ObjectId, Part, Place, Subject};
 use orrery_view::telling::Step;
 
-/// A page that only keeps what it is told.
+/// A fake page that stores the changes it receives.
 struct Page {
     host: EngineHost,
     picture: Picture,
@@ -34,7 +34,7 @@ struct Page {
     in_container: bool,
     flights: Vec<Flight>,
     step: StepView,
-    /// How often it was said that time is held.
+    /// Number of "simulation is paused" notices received.
     held: usize,
 }
 
@@ -63,7 +63,7 @@ impl Page {
         self.drain();
     }
 
-    /// Lets the host work until it has nothing to do but wait.
+    /// Runs the host until idle.
     fn work(&mut self) {
         while self.host.run(Duration::ZERO).goes_on() {
             self.drain();
@@ -148,7 +148,7 @@ fn a_deployment_is_applied_and_its_pods_are_placed() {
 fn what_is_applied_while_time_is_held_says_so_where_pods_are() {
     let mut page = Page::new();
     page.apply("deployment");
-    assert_eq!(page.held, 0, "the empty map says it");
+    assert_eq!(page.held, 0, "the empty view has its own hint");
     page.play(10);
     page.apply("pod");
     assert_eq!(page.held, 1);
@@ -199,7 +199,7 @@ fn a_line_that_opens_a_shell_runs_until_the_shell_is_there() {
     page.work();
     assert!(page.said.iter().any(|line| line == "in /"), "{:?}", page.said);
 
-    // What runs is stopped, and the shell stays until it is left.
+    // An interrupt stops the command but not the shell.
     for intent in [Intent::Run("sleep 10000".into()), Intent::Interrupt] {
         page.send(intent);
         page.work();
@@ -237,7 +237,7 @@ fn stepping_back_shows_what_was_before() {
         let before = (page.picture.clone(), page.clock.position);
         page.send(Intent::Step { grain, back: false });
         page.work();
-        // No other term is due: that step stays where it began, and leaves no future behind.
+        // No new term starts, so that step must not move or extend the timeline.
         let stays = grain == Grain::Term;
         assert_eq!(page.clock.position == before.1, stays, "{grain:?}");
         assert!(!page.clock.is_rewound());
@@ -275,7 +275,7 @@ fn a_message_is_told_of_when_it_has_arrived_and_while_it_is_under_way() {
 
     page.send(Intent::Select(Some(Subject::Message(waits.id))));
     let told = page.inspector.clone().unwrap();
-    // Behind it on the same wire may be more.
+    // The label may also count further messages on the same route.
     assert!(!told.gone && waits.label.starts_with(told.title.as_str()), "{told:?} {waits:?}");
 }
 
@@ -388,20 +388,20 @@ fn another_branch_follows_the_instant_that_is_shown() {
     page.play(8);
     page.send(Intent::Compare(Some(BranchId(0))));
     page.work();
-    let compared = page.comparison.clone().expect("two are compared");
+    let compared = page.comparison.clone().expect("a comparison");
     assert_eq!((compared.branches, compared.parted), ([BranchId(1), BranchId(0)], parted));
-    assert!(compared.at > end, "the old future goes on as it would have");
+    assert!(compared.at > end, "the old branch runs past its head");
     let node = Subject::node("node-2");
     let row = compared.rows.iter().find(|row| row.what == node).expect("the node differs");
     assert_eq!(row.states, [Some(State::Off), Some(State::Said("Ready".into()))]);
-    // Both go back to where they part, and are one there.
+    // Before the divergence the branches are identical.
     page.send(Intent::Seek(SeekTo::Time(parted - Duration::from_millis(1))));
     page.work();
-    let compared = page.comparison.clone().expect("two are compared");
+    let compared = page.comparison.clone().expect("a comparison");
     assert!(compared.rows.is_empty(), "{:?}", compared.rows);
     let [here, there] = compared.pictures.expect("both are shown");
     assert_eq!(here, there);
-    // Who changes to the other one still sees both.
+    // Switching to the compared branch keeps the comparison.
     page.send(Intent::Branch(BranchId(0)));
     page.work();
     let branches = page.comparison.as_ref().map(|compared| compared.branches);

@@ -1,7 +1,7 @@
-//! What is different about the picture, told a little at a time while time runs.
+//! Spreads picture changes over several frames while playing.
 //!
-//! Thirty pods that come at once would make one long frame; one after the other they are also
-//! easier to follow. What changes again while it waits is told once, as it is then.
+//! Thirty pods appearing at once would make one long frame, and are easier to follow one by one.
+//! Queued changes to the same item are coalesced into the latest.
 
 use smol_str::SmolStr;
 
@@ -10,12 +10,12 @@ use orrery_view::picture::PictureChange;
 use orrery_view::pod::PodId;
 use orrery_view::subject::ObjectId;
 
-/// How many changes a frame tells at least …
+/// Minimum number of changes emitted per frame, if that many are queued.
 const FRAME: usize = 2;
-/// … and in how many frames about two thirds of many are told.
+/// Number of frames in which about two thirds of a large backlog is emitted.
 const FRAMES: usize = 12;
 
-/// What a change is about.
+/// The item that a change applies to.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum About {
     Master(SmolStr),
@@ -26,17 +26,17 @@ enum About {
     Cuts,
 }
 
-/// Changes that wait for their turn.
+/// A coalescing FIFO queue of picture changes.
 #[derive(Default)]
 pub struct Trickle {
-    /// By their turn.
+    /// The changes, by sequence number.
     changes: VecMap<u64, (About, PictureChange)>,
     turns: VecMap<About, u64>,
     next: u64,
 }
 
 impl Trickle {
-    /// Takes in what is different. What waits already keeps its turn.
+    /// Queues changes. A change to an already queued item keeps its queue position.
     pub fn add(&mut self, changes: Vec<PictureChange>) {
         for change in changes {
             let about = About::of(&change);
@@ -46,12 +46,12 @@ impl Trickle {
         }
     }
 
-    /// What this frame tells.
+    /// Removes and returns this frame's changes.
     pub fn some(&mut self) -> Vec<PictureChange> {
         self.take(FRAME.max(self.changes.len() / FRAMES))
     }
 
-    /// Everything that waits.
+    /// Removes and returns all changes.
     pub fn all(&mut self) -> Vec<PictureChange> {
         self.take(usize::MAX)
     }

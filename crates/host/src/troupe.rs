@@ -1,7 +1,10 @@
-//! Who is on the Raft bench.
+//! Switches between the user's cluster and the Raft sandbox's standalone etcd, and creates new
+//! clusters.
 //!
-//! That may be members of etcd with nobody else around. The person's cluster is then put aside as
-//! it is, and comes back when the bench is left. Invariant: it is never lost.
+//! A standalone etcd cluster stashes the user's cluster, which returns unchanged when the user
+//! leaves the sandbox.
+//!
+//! Invariant: entering the sandbox never loses the user's cluster.
 
 use smol_str::{SmolStr, format_smolstr};
 
@@ -16,20 +19,20 @@ use super::history::History;
 use super::host::EngineHost;
 use super::open::Aside;
 
-/// The luck of members that are alone. With it, their first election is decided at once.
+/// The seed of standalone etcd clusters, chosen so that the first election succeeds immediately.
 const SEED: u64 = 1;
 
 impl EngineHost {
-    /// Someone looks at the bench, or no longer.
+    /// Handles the Raft view opening or closing.
     pub(super) fn open_bench(&mut self, open: bool) {
         self.bench.open = open;
-        // A lesson goes on in every view.
+        // A lesson keeps its cluster across views.
         if !open && !self.inspector.tells() {
             self.call(Troupe::Cluster);
         }
     }
 
-    /// Has these members on the bench.
+    /// Switches the sandbox to the user's cluster or to standalone members.
     pub(super) fn call(&mut self, troupe: Troupe) {
         match troupe {
             Troupe::Cluster => {
@@ -41,7 +44,7 @@ impl EngineHost {
                     self.work = self.first_work();
                     self.forget();
                 } else if self.session.cluster().config().style == Style::Etcd {
-                    // Whoever opened a document of members alone has no cluster yet.
+                    // The user opened a standalone etcd document and has no cluster yet.
                     self.begin(&Make::default());
                 }
             }
@@ -52,7 +55,7 @@ impl EngineHost {
         }
     }
 
-    /// Begins with another cluster.
+    /// Replaces the session with a new cluster.
     pub(super) fn begin(&mut self, make: &Make) {
         let seed = make.seed.unwrap_or(self.session.cluster().config().seed);
         match config(make, seed) {
@@ -76,7 +79,7 @@ impl EngineHost {
         }
     }
 
-    /// Puts members on the bench that are alone.
+    /// Starts a standalone etcd cluster, stashing the user's cluster.
     fn put_on(&mut self, founders: u8, spares: u8) {
         if let Some(opening) = &mut self.opening {
             opening.goes_aside = true;
@@ -90,7 +93,7 @@ impl EngineHost {
         self.forget();
     }
 
-    /// What was made of another session is made anew.
+    /// Resets all state derived from the previous session.
     pub(super) fn forget(&mut self) {
         self.history = History::default();
         self.stream.forget();
@@ -105,12 +108,12 @@ impl EngineHost {
     }
 }
 
-/// How many more machines a cloud rents out than a cluster begins with.
+/// Number of machines that a cloud cluster can provision beyond its initial ones.
 const SPARE_MACHINES: u16 = 5;
-/// What a cluster in a cloud is handed over with.
+/// The script that installs a cloud cluster's default add-ons.
 const CLOUD_ADDONS: &str = "wait 1s\naddon metrics-server\naddon csi-disk\nwait 60s\n$ clear\n";
 
-/// The cluster that is asked for, or what there is not.
+/// Builds the config for `options`, or returns why they are invalid.
 fn config(make: &Make, seed: u64) -> Result<Config, SmolStr> {
     let Make { masters, workers, cpu, memory, zones, has_network, machines, runtime, .. } = make;
     let kind = match machines {

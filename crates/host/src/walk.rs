@@ -1,7 +1,7 @@
-//! Walking through the story of a command, or what a script tells, step by step.
+//! Walkthroughs: stepping through a command trace, a request or a lesson.
 //!
-//! The next step may not have happened yet: then time runs until it has. A story that plays walks
-//! by itself, and each step is told for as long as the others, however close together they were.
+//! If the next step has not happened yet, the simulation plays until it does. Autoplay shows every
+//! step for the same duration, however close together the steps were.
 
 use orrery_sim::{Duration, Time};
 use orrery_view::clock::Grain;
@@ -14,42 +14,43 @@ use orrery_view::telling::{Stand, Step, Told, neighbour, present};
 use super::drive::Work;
 use super::host::EngineHost;
 
-/// How long time runs for a next step that may never come.
+/// Maximum simulated time to wait for a next step, which may never happen.
 const WAIT_MAX: Duration = Duration::from_secs(60);
-/// How long a step is told when a story plays at the speed of real time.
+/// Time that autoplay shows each step, at real-time speed.
 const TOLD_FOR: Duration = Duration::from_secs(4);
-/// Messages of a step that are drawn.
+/// Maximum number of messages drawn for a step.
 const FLIGHTS_MAX: usize = 6;
 
-/// Whoever walks by more than one press of a button.
+/// The position and playback state of the walkthrough.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Walk {
-    /// The step that one went to.
+    /// The step that the user went to.
     chosen: Option<usize>,
-    /// The next step, while it is waited for.
+    /// The step being waited for.
     awaited: Option<Awaited>,
-    /// How long the present step is still told, while a story plays.
+    /// Remaining display time of the current step; `None` unless autoplaying.
     told_for: Option<Duration>,
 }
 
-/// A next step that is waited for.
+/// A step that has not happened yet.
 #[derive(Clone, Copy, Debug)]
 struct Awaited {
-    /// How many steps there were.
+    /// The number of steps when the wait began.
     steps: usize,
-    /// Until when; none while a story plays.
+    /// The deadline; `None` during autoplay.
     until: Option<Time>,
 }
 
 impl EngineHost {
-    /// Goes on to the next step of the story, or back to the one before.
+    /// Moves to the next or previous step.
     pub(super) fn walk(&mut self, back: bool) {
         let Some(story) = self.inspector.story(&self.session) else { return };
         let mut stand = self.stand();
         if let Some(at) =
             present(&story.steps, stand).filter(|_| self.inspector.request().is_some())
         {
-            // A request is read as a whole: who goes back from its end wants the step before that.
+            // A request is shown complete, so going back from its end goes to the step before the
+            // last.
             stand = Stand { position: story.steps[at].position, step: Some(at) };
         }
         let Some(to) = neighbour(&story.steps, stand, back) else { return };
@@ -60,7 +61,7 @@ impl EngineHost {
         }
     }
 
-    /// Goes to a step of the story.
+    /// Seeks to step `to`.
     pub(super) fn go_to(&mut self, to: usize) {
         let Some(story) = self.inspector.story(&self.session) else { return };
         let Some(step) = story.steps.get(to) else { return };
@@ -71,18 +72,18 @@ impl EngineHost {
         self.walk.chosen = Some(to);
     }
 
-    /// Where one stands among the steps of the story.
+    /// Returns the current position among the steps.
     pub(super) fn stand(&self) -> Stand {
         Stand { position: self.session.cluster().moment().position, step: self.walk.chosen }
     }
 
-    /// One stands at no step in particular.
+    /// Clears the selected step.
     pub(super) fn leave_step(&mut self) {
         self.walk.chosen = None;
     }
 
-    /// Lets time run until there are more than so many steps. Whoever asks for the next one need
-    /// not see again what is known to hold none.
+    /// Plays until there are more than `steps` steps. Manual stepping first jumps to the head,
+    /// since the history before it holds no further step.
     fn wait_for_step(&mut self, steps: usize) {
         let until = (!self.is_telling()).then(|| {
             self.session.seek_head();
@@ -94,13 +95,12 @@ impl EngineHost {
         self.work = Work::Play;
     }
 
-    /// Holds time at the step that was waited for, once it has happened. Says whether it goes
-    /// there.
+    /// Pauses at the awaited step once it has happened. Returns whether it moved to that step.
     pub(super) fn arrive(&mut self) -> bool {
         let Some(Awaited { steps, until }) = self.walk.awaited else { return false };
         let story = match self.work {
             Work::Play => self.inspector.story(&self.session),
-            // Somebody wants something else.
+            // The user paused or started other work.
             _ => None,
         };
         let Some(story) = story else {
@@ -120,13 +120,12 @@ impl EngineHost {
         false
     }
 
-    /// Whether a story plays by itself.
     pub(super) fn is_telling(&self) -> bool {
         self.walk.told_for.is_some()
     }
 
-    /// Has a story play by itself, if one is walked through and there is more of it. Says whether
-    /// it does.
+    /// Starts autoplay if a walkthrough is active and has more steps. Returns whether it is
+    /// playing.
     pub(super) fn begin_telling(&mut self) -> bool {
         let begins = self.grain == Grain::Beat && self.is_more_to_tell();
         if begins && !self.is_telling() {
@@ -142,8 +141,8 @@ impl EngineHost {
         story.goes_on || next.is_some_and(|next| next < story.steps.len())
     }
 
-    /// Tells the present step of a story that plays for a while more, or goes on to the next one;
-    /// none when something else is to be done.
+    /// Advances autoplay by `budget`, moving on when the current step's time is up. Returns `None`
+    /// if autoplay is off or other work is under way.
     pub(super) fn tell_on(&mut self, owed: Duration) -> Option<Slice> {
         let left = self.walk.told_for.filter(|_| self.work == Work::Rest)?;
         if left > owed {
@@ -159,7 +158,8 @@ impl EngineHost {
         Some(Slice { simulated: left, busy: goes_on, ..Slice::default() })
     }
 
-    /// Whoever does something while a story plays takes over from it, and time runs on.
+    /// Ends autoplay on any intent that is not passive. The simulation plays on unless the intent
+    /// is a step or seek.
     pub(super) fn take_over(&mut self, intent: &Intent) {
         let only_looks = matches!(
             intent,
@@ -183,7 +183,7 @@ impl EngineHost {
         }
     }
 
-    /// The step of the story at which one stands, while time is held.
+    /// Returns the current step; `None` unless paused.
     pub(super) fn present_step(&mut self) -> Option<Step> {
         if self.work != Work::Rest {
             return None;
@@ -193,7 +193,7 @@ impl EngineHost {
         story.steps.get(at).cloned()
     }
 
-    /// What a step did, as the stage shows it.
+    /// Returns the diagram highlights for a step.
     pub(super) fn step_told(step: &Step) -> StepView {
         let changed = match &step.told {
             Told::Words(words) => words.marked.clone(),
@@ -202,10 +202,10 @@ impl EngineHost {
         StepView { deed: None, parts: step.places.clone(), changed }
     }
 
-    /// What is drawn of the messages under way: only those of the story.
+    /// Returns the messages to draw during a step: only those that belong to it.
     pub(super) fn told_flights(&self, step: &Step, others: Vec<Flight>) -> Vec<Flight> {
         if let Told::Words(words) = &step.told {
-            // Whoever reads what is on the map is not to look at whatever else goes on there.
+            // Outside the Raft view, unrelated traffic would distract from a lesson.
             return if words.view == "raft" { others } else { Vec::new() };
         }
         let is_there = self.session.cluster().moment().position == step.position;

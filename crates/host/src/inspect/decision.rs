@@ -1,4 +1,4 @@
-//! The scheduler's comparison of nodes for a pod, and what decided it.
+//! Explains a scheduling decision: the per-node filter and score results, and the deciding factor.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -7,7 +7,7 @@ use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
 use orrery_view::node::{bytes, cores};
 use orrery_view::story::{Answer, Deciding};
 
-/// A decision as a table. Plugins that gave all nodes the same are left out.
+/// Returns a decision as a table, with the plugins selected by `is_relevant`.
 pub fn table(decision: &explain::Decision) -> Decision {
     let chosen = match &decision.result {
         Decided::Chosen(node) => Some(node),
@@ -42,7 +42,7 @@ pub fn table(decision: &explain::Decision) -> Decision {
     }
 }
 
-/// The one sentence about a decision.
+/// Returns the one-sentence explanation of a decision.
 pub fn answer(decision: &explain::Decision) -> Answer {
     match &decision.result {
         Decided::Chosen(node) => {
@@ -54,8 +54,8 @@ pub fn answer(decision: &explain::Decision) -> Answer {
     }
 }
 
-/// What the pod needs and has nowhere, if that is all that keeps it from a node: told of the node
-/// that comes closest.
+/// Explains an unschedulable pod by the node that comes closest, among those short of exactly one
+/// resource.
 fn lacking(decision: &explain::Decision) -> Option<Answer> {
     let short = decision.verdicts.iter().filter_map(|verdict| match &verdict.verdict {
         OnNode::Refused(refused) => match &*refused.short_of {
@@ -71,7 +71,8 @@ fn lacking(decision: &explain::Decision) -> Option<Answer> {
     Some(Answer::Lacking(resource.clone(), needs, node.clone(), free))
 }
 
-/// Why a node was refused, in the plugin's words, and what is free of that.
+/// Returns the filter plugin's message for a rejected node, with the free amounts, in English and
+/// Korean.
 fn said(refused: &explain::Refused) -> [SmolStr; 2] {
     let message = refused.status.message();
     if refused.short_of.is_empty() {
@@ -85,7 +86,7 @@ fn said(refused: &explain::Refused) -> [SmolStr; 2] {
     [format_smolstr!("{message} ({free} free)"), format_smolstr!("{message} (여유 {free})")]
 }
 
-/// An amount of a resource, as manifests write it.
+/// Formats a resource quantity as in a manifest.
 fn amount(resource: &str, amount: i64) -> SmolStr {
     let amount = amount.max(0).cast_unsigned();
     match resource {
@@ -95,7 +96,7 @@ fn amount(resource: &str, amount: i64) -> SmolStr {
     }
 }
 
-/// What gave `chosen` its lead over the next best.
+/// Returns the factor that put `chosen` ahead of the runner-up.
 fn deciding(decision: &explain::Decision, chosen: &str) -> Deciding {
     if decision.feasible <= 1 {
         return Deciding::OnlyOne;
@@ -126,7 +127,8 @@ fn deciding(decision: &explain::Decision, chosen: &str) -> Deciding {
     }
 }
 
-/// Whether a plugin told nodes apart, or at least gave them something.
+/// Returns whether a score plugin is shown: its scores differ by node, or it is one of the three
+/// main plugins.
 fn tells(decision: &explain::Decision, plugin: usize) -> bool {
     let mut scores = decision.verdicts.iter().filter_map(|verdict| match &verdict.verdict {
         OnNode::Scored { scores, .. } => Some(scores[plugin].normalized),

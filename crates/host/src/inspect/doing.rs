@@ -1,4 +1,4 @@
-//! What a scheduler or a controller manager is at: its queues, and what it did last.
+//! The work queues and recent activity of a scheduler or controller manager.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -12,7 +12,7 @@ use orrery_view::subject::{Part, Place};
 
 use super::{Source, link};
 
-/// What the component `part` of `host` is at; nothing unless it leads.
+/// Returns the queues and recent activity of a component; `None` unless it is the leader.
 pub fn of(source: Source<'_>, host: &SmolStr, part: Part) -> Option<Doing> {
     let cluster = source.session.cluster();
     match component_at(&Place::Part(host.clone(), part), cluster.places())? {
@@ -41,7 +41,7 @@ pub fn of(source: Source<'_>, host: &SmolStr, part: Part) -> Option<Doing> {
     }
 }
 
-/// What was decided or done last, the latest first.
+/// Returns the latest decisions or actions, newest first.
 fn last(source: Source<'_>, of_scheduler: bool) -> Vec<Field> {
     let records = source.session.timeline();
     let told = |id| match &records.get(id)?.payload {

@@ -1,14 +1,14 @@
-//! What the containers of a pod have printed, as `kubectl logs` shows it.
+//! A pod's container logs, as `kubectl logs` prints them.
 
 use crate::picture::Pictures;
 use orrery_api::{Body, Key};
 use orrery_cluster::Cluster;
 use orrery_view::subject::{ObjectId, Subject};
 
-/// So many lines at the end of each container's log are shown.
+/// Number of trailing lines shown per container.
 const TAIL: i64 = 200;
 
-/// The end of the logs of a pod, under the names of its containers where there are several.
+/// Returns the tail of a pod's logs, with a header per container if there are several.
 pub fn of(pictures: &Pictures, cluster: &Cluster, subject: &Subject) -> String {
     let Subject::Object(id) = subject else { return String::new() };
     let stored = |id: &ObjectId| pictures.stored(id).map(|(_, object)| object);

@@ -1,4 +1,4 @@
-//! A message: under way, or what is known of it when it has arrived.
+//! The inspector view of an in-flight or delivered message.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -15,7 +15,6 @@ use orrery_view::words::raft_terms;
 
 use super::{Source, bare, field, summary, text, why};
 
-/// All about a message.
 pub fn view(source: Source<'_>, id: MessageId) -> InspectorView {
     let known = match id {
         MessageId::UnderWay(number) => under_way(source, number),
@@ -40,7 +39,8 @@ fn under_way(source: Source<'_>, number: u64) -> Option<InspectorView> {
     })
 }
 
-/// Its record says less than the message did, but knows when it arrived.
+/// Returns the view of a delivered or lost message. Its record has less detail than the packet, but
+/// has the arrival time.
 fn arrived(source: Source<'_>, id: RecordId) -> Option<InspectorView> {
     let cluster = source.session.cluster();
     let record = source.session.timeline().get(id)?;
@@ -55,7 +55,7 @@ fn arrived(source: Source<'_>, id: RecordId) -> Option<InspectorView> {
     Some(told(source, summary, fields, id))
 }
 
-/// From where to where, and what it says.
+/// Returns the sender, receiver and content fields.
 fn ends(cluster: &Cluster, summary: &Summary) -> Vec<Field> {
     let end = |address| {
         let place: Place = place_at(address, cluster.places());
@@ -86,7 +86,7 @@ fn told(
     }
 }
 
-/// The fields of a message between members, in the names of etcd.
+/// Returns the fields of a Raft message, under etcd's names.
 fn raft_message(
     cluster: &Cluster,
     packet: &Packet<Payload>,

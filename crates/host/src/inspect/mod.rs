@@ -1,4 +1,5 @@
-//! All about the selected thing, worked out when something about it has changed.
+//! The inspector (Details panel): builds the view of the selection, again only when its inputs
+//! change.
 
 mod decision;
 mod doing;
@@ -29,73 +30,69 @@ use super::picture::Pictures;
 use super::tale::Tale;
 use follow::Following;
 
-/// What is inspected, and as it was when it was last worked out.
+/// The selection and the cached state behind its view.
 #[derive(Default)]
 pub struct Inspector {
     subject: Option<Subject>,
     seen: Option<Seen>,
-    /// The story of the command that is selected.
+    /// The trace of the selected command.
     following: Option<Following>,
-    /// What programs asked of others, as far as somebody has looked.
+    /// The network calls, read lazily.
     calls: Calls,
-    /// What the script of the session tells, if it tells anything.
+    /// The session's lesson, if it has one.
     pub tale: Option<Tale>,
-    /// What is told step by step, as it was when it was last worked out.
+    /// The cached walkthrough and the key that it was built for.
     story: Option<(Seen, Arc<StoryView>)>,
-    /// The causes of what is selected as they were last known, and on which branch.
+    /// The last cause chain computed, with its subject and branch.
     causes: Option<(Subject, BranchId, Vec<Step>)>,
 }
 
-/// What the view of a subject depends on.
+/// The inputs of a view; the view is rebuilt when they change.
 #[derive(Clone, PartialEq)]
 enum Seen {
     /// Nothing is selected.
     Nothing,
-    /// An object: when it was written, and how many events there are about it.
+    /// An object, its mod revision and its number of Events.
     Object(ObjectId, u64, usize),
-    /// A component: how its host is, when its pod was written, how many events there are, and what
-    /// it is at.
+    /// A component, its host's state, its mirror pod's revision and Event count, and its queues.
     Place(Place, Option<MasterView>, u64, usize, Option<Doing>),
-    /// A message, and whether it is still where it was.
+    /// A message, and whether it can still be found.
     Message(MessageId, bool),
-    /// The story of a command on a branch, and how often something was added to it.
+    /// A command number, the branch and the version of its trace.
     Command(u32, BranchId, u64),
-    /// A request on a branch, and how many hops it has taken.
+    /// A request, the branch and its number of hops.
     Request(u64, BranchId, usize),
-    /// What the script tells of a branch.
+    /// The lesson, on this branch.
     Script(BranchId),
 }
 
-/// What a view is made from.
+/// The data that inspector views are built from.
 #[derive(Clone, Copy)]
 pub struct Source<'a> {
-    /// The cluster and its history.
     pub session: &'a Session,
-    /// The picture of it.
     pub pictures: &'a Pictures,
-    /// What is known of the branch.
     pub history: &'a History,
 }
 
 impl Inspector {
-    /// Selects something else.
+    /// Changes the selection and invalidates the cached views.
     pub fn select(&mut self, subject: Option<Subject>) {
         self.subject = subject;
         self.seen = None;
         self.story = None;
     }
 
-    /// Whether somebody is in a lesson.
+    /// Returns whether a lesson is open.
     pub fn tells(&self) -> bool {
         self.tale.is_some() && self.subject.is_some()
     }
 
-    /// Whether they look at something else meanwhile.
+    /// Returns whether something other than the open lesson is selected.
     pub fn looks_aside(&self) -> bool {
         self.tells() && self.subject != Some(Subject::Script)
     }
 
-    /// The view, if it is another one than when it was last looked at.
+    /// Returns the view if it has changed since the last call; `Some(None)` if nothing is selected.
     pub fn look(
         &mut self,
         session: &Session,
@@ -123,8 +120,8 @@ impl Inspector {
         Some(view.map(Arc::new))
     }
 
-    /// Whoever goes back along the causes of an object still has all of them, although it is not
-    /// there yet where they stand.
+    /// Keeps the full cause chain while the user rewinds along it, even to before the object
+    /// existed.
     fn keep_causes(&mut self, view: &mut InspectorView, session: &Session) {
         let (branch, here) = (session.active(), session.cluster().moment().position);
         match &self.causes {
@@ -138,13 +135,13 @@ impl Inspector {
         }
     }
 
-    /// What programs have asked of others.
+    /// Returns the network calls, reading any new records first.
     pub fn calls(&mut self, session: &Session) -> &Calls {
         self.calls.follow(session);
         &self.calls
     }
 
-    /// The record with which the request begins that is selected.
+    /// Returns the first record of the selected request.
     pub fn request(&self) -> Option<RecordId> {
         match self.subject {
             Some(Subject::Request(number)) => Some(RecordId(number)),
@@ -152,12 +149,12 @@ impl Inspector {
         }
     }
 
-    /// Begins with another session.
+    /// Resets the inspector for a new session.
     pub fn forget(&mut self) {
         *self = Self::default();
     }
 
-    /// Reads on in the story of a command or request, if one is selected.
+    /// Reads new records into the trace of the selected command or request.
     fn follow(&mut self, session: &Session) {
         if self.request().is_some() {
             self.calls.follow(session);
@@ -173,8 +170,8 @@ impl Inspector {
         self.following.iter_mut().for_each(|story| story.follow(session));
     }
 
-    /// What is told step by step, as far as it has come, if a command or a script is selected. It
-    /// is worked out anew only when there is more of it.
+    /// Returns the walkthrough of the selected command, request or lesson, rebuilding it only when
+    /// it has grown.
     pub fn story(&mut self, session: &Session) -> Option<Arc<StoryView>> {
         self.follow(session);
         let seen = self.story_now(session)?;
@@ -204,7 +201,7 @@ impl Inspector {
         InspectorView { gone: story.is_none(), story, ..bare(subject, &title, "", "") }
     }
 
-    /// What the story that is selected depends on.
+    /// Returns the cache key of the selected walkthrough.
     fn story_now(&self, session: &Session) -> Option<Seen> {
         match self.subject.as_ref()? {
             Subject::Script => Some(Seen::Script(session.active())),
@@ -254,7 +251,7 @@ impl Inspector {
     }
 }
 
-/// The line that was typed, or what else was done by the command of this number.
+/// Returns the typed line of command `number`, or the text form of any other command.
 fn line_of(session: &Session, number: u32) -> SmolStr {
     let given = session.commands().get(number as usize);
     given.map_or_else(SmolStr::default, |given| match &*given.command {
@@ -263,7 +260,7 @@ fn line_of(session: &Session, number: u32) -> SmolStr {
     })
 }
 
-/// A view with nothing in it but its head.
+/// Returns a view that has only a header.
 fn bare(subject: Subject, title: &str, kind: &str, namespace: &str) -> InspectorView {
     InspectorView {
         subject,

@@ -1,4 +1,4 @@
-//! All about one object of the API.
+//! The inspector view of an API object.
 
 use std::sync::Arc;
 
@@ -20,7 +20,6 @@ use orrery_view::telling::Step;
 
 use super::{Source, bare, decision, summary, why, write};
 
-/// All about `id`.
 pub fn view(source: Source<'_>, id: &ObjectId) -> InspectorView {
     let cluster = source.session.cluster();
     let Some((kv, object)) = source.pictures.stored(id) else { return gone(source, id) };
@@ -43,14 +42,14 @@ pub fn view(source: Source<'_>, id: &ObjectId) -> InspectorView {
     }
 }
 
-/// The object as kubectl prints it: without the notes on who manages which field.
+/// Returns the object's YAML as kubectl prints it, without `managedFields`.
 pub fn yaml(object: &Object) -> String {
     let mut value = object.to_value();
     value.entry("metadata").make_map().remove("managedFields");
     manifest::to_yaml(&value)
 }
 
-/// What is still known of an object that is gone: what led to its end, and its events.
+/// Returns the view of an absent object: the causes of its deletion, and its Events.
 fn gone(source: Source<'_>, id: &ObjectId) -> InspectorView {
     let view = bare(id.clone().into(), &id.name, &id.kind, &id.namespace);
     let now = source.session.cluster().next_record();
@@ -60,8 +59,8 @@ fn gone(source: Source<'_>, id: &ObjectId) -> InspectorView {
     InspectorView { gone: true, causes, events: events(source, id), ..view }
 }
 
-/// The write from which the chain of causes goes back: of pods the last, since what became of
-/// them matters; of others the first, since that is why they are there.
+/// Returns the write that the cause chain ends with: the latest for pods and NotReady nodes, whose
+/// current state matters, and the creation for other objects.
 fn start(
     source: Source<'_>,
     id: &ObjectId,
@@ -74,7 +73,7 @@ fn start(
     why::written_at(revision, id, source).unwrap_or(RecordId::NONE)
 }
 
-/// The scheduler's last decision about a pod, at the instant shown.
+/// Returns the last scheduling decision for a pod as of the displayed time.
 fn decided<'a>(source: Source<'a>, object: &Object) -> Option<&'a explain::Decision> {
     let session = source.session;
     let record = source.history.decision(session, object.uid())?;
@@ -132,7 +131,7 @@ fn answer(
     }
 }
 
-/// What a person did that made it, or who else made it.
+/// Explains an object by the user action behind it, or else by the component that created it.
 fn because(causes: &[Step]) -> Option<Answer> {
     let made = || {
         let made = causes.last().and_then(Step::deed);
@@ -142,7 +141,7 @@ fn because(causes: &[Step]) -> Option<Answer> {
     Some(Answer::Because(Box::new(deed.clone())))
 }
 
-/// The events about an object, the newest first.
+/// Returns the Events that involve an object, newest first.
 pub fn events(source: Source<'_>, id: &ObjectId) -> Vec<EventView> {
     let start = source.session.cluster().config().start;
     let since = |time: Time| time.since(start);
@@ -170,7 +169,7 @@ pub fn events(source: Source<'_>, id: &ObjectId) -> Vec<EventView> {
             Some((object.revision, view))
         })
         .collect();
-    // Their times are whole seconds mostly; the store knows better what came last.
+    // Most timestamps have one-second precision, so revisions give the better order.
     events.shared_sort_by_key(|(revision, _)| std::cmp::Reverse(*revision));
     events.into_iter().map(|(_, view)| view).collect()
 }

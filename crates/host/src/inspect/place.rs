@@ -1,4 +1,4 @@
-//! All about one component: what it is, how far it is, and what it went through.
+//! The inspector view of a component: its role, status and recent transitions.
 
 use smol_str::SmolStr;
 
@@ -15,7 +15,6 @@ use orrery_view::telling::Step;
 
 use super::{Source, bare, doing, field, object, summary, text};
 
-/// All about the component at `place`.
 pub fn view(source: Source<'_>, place: &Place) -> InspectorView {
     match place {
         Place::Part(host, part) => part_view(source, place, host, *part),
@@ -46,12 +45,12 @@ fn part_view(source: Source<'_>, place: &Place, host: &SmolStr, part: Part) -> I
     }
 }
 
-/// The pod by which the API knows a component of the control plane.
+/// Returns the id of a control plane component's mirror pod.
 pub fn mirror(host: &str, part: Part) -> ObjectId {
     ObjectId::new("Pod", "kube-system", &format!("{}-{host}", part.program()))
 }
 
-/// What a component went through, and what a person did to it, the oldest first.
+/// Returns a component's recent transitions and the commands that caused them, oldest first.
 fn past(source: Source<'_>, component: Component) -> Vec<Step> {
     let (session, records) = (source.session, source.session.timeline());
     let turns = source.history.turns(session, component);
@@ -67,7 +66,7 @@ fn past(source: Source<'_>, component: Component) -> Vec<Step> {
     past
 }
 
-/// The command by which a component was started or stopped, if it was.
+/// Returns the command that started or stopped a component, if any.
 fn command(turn: RecordId, records: &Records) -> Option<RecordId> {
     let mut at = turn;
     loop {
@@ -107,7 +106,7 @@ fn answer(source: Source<'_>, master: &MasterView, part: Part) -> Option<Answer>
     }
 }
 
-/// How many members voted for the leader on a master.
+/// Returns the number of votes that the etcd member on `master` was granted.
 fn votes(source: Source<'_>, master: &MasterView) -> u8 {
     let cluster = source.session.cluster();
     let at = cluster.places().host(&master.name).and_then(|host| u8::try_from(host.0).ok());

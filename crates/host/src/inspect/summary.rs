@@ -1,5 +1,5 @@
-//! The fields of an object, in groups: what `kubectl get -o wide` shows of every kind, and what
-//! `kubectl describe` adds for those a person looks at most.
+//! The field sections of an object: the `kubectl get -o wide` columns for every kind, plus details
+//! from `kubectl describe` for pods, nodes and Deployments.
 
 use smol_str::{SmolStr, format_smolstr};
 
@@ -14,12 +14,11 @@ use orrery_view::subject::{ObjectId, Subject};
 
 use super::{field, link, text};
 
-/// A group of fields.
 pub fn section(title: &str, fields: Vec<Field>) -> Section {
     Section { title: title.into(), fields }
 }
 
-/// The groups of an object.
+/// Returns the non-empty sections for an object.
 pub fn sections(object: &Object, now: Time) -> Vec<Section> {
     let mut sections = vec![section("", general(object, now))];
     match object.body() {
@@ -46,7 +45,7 @@ pub fn sections(object: &Object, now: Time) -> Vec<Section> {
     sections
 }
 
-/// The columns of `kubectl get -o wide`, owner and labels.
+/// Returns the `kubectl get -o wide` columns, controller, taints and labels.
 fn general(object: &Object, now: Time) -> Vec<Field> {
     let row = printers::row(object, now);
     let columns = printers::columns(object.resource());
@@ -104,7 +103,7 @@ fn container(container: &Container, pod: &Pod) -> Section {
     section(&format!("Container {}", container.name), fields)
 }
 
-/// The state of a container and its reason.
+/// Formats a container's state with its reason.
 fn state(status: &ContainerStatus) -> String {
     let state = &status.state;
     match (&state.running, &state.waiting, &state.terminated) {
@@ -133,7 +132,7 @@ fn conditions_of<'a>(
     section("Conditions", lines.map(line).collect())
 }
 
-/// A line that leads to a host.
+/// Returns a field that links to a host.
 pub fn host_line(name: &str) -> Field {
     field("Host", Value::Link(name.into(), Subject::node(name)))
 }

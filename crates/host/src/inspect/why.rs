@@ -1,9 +1,9 @@
-//! Why something is as it is: the chain of causes, back to what a person did.
+//! Cause chains: traces a record back to the user command behind it.
 //!
-//! Records know what set them off, message by message, and writes know for ever which part of the
-//! story led to them. What a kubelet does with a pod it does step by step, woken by timers: there
-//! the chain goes to the step before. A node that falls silent sends nothing that could be a cause;
-//! there the chain goes to what was done to its host.
+//! Each record has its trigger, message by message, and each write permanently keeps the notable
+//! record that led to it. Two cases need more. A kubelet advances a pod on timers, so the chain
+//! goes to its previous action on that pod. An unreachable node sends nothing that could be a
+//! cause, so the chain goes to the fault injected on its host.
 
 use crate::deeds::{self, tell};
 use crate::names::{instant, object_id, store_key, stored_at};
@@ -23,14 +23,14 @@ use super::Source;
 
 type Entry = timeline::Record<Record>;
 
-/// Hops from one record to its cause at most.
+/// Maximum number of cause links followed.
 const HOPS_MAX: usize = 600;
-/// Records searched for one write at most.
+/// Maximum number of records scanned in one search.
 const SEARCH_MAX: usize = 20_000;
-/// Causes shown at most; of a longer chain the middle is left out.
+/// Maximum number of causes shown; a longer chain loses its middle.
 const CAUSES_MAX: usize = 16;
 
-/// The chain that led to `end`, the first cause first.
+/// Returns the causes that led to `end`, oldest first.
 pub fn chain(source: Source<'_>, end: RecordId) -> Vec<Step> {
     let records = source.session.timeline();
     let mut causes = Vec::new();
@@ -57,13 +57,13 @@ pub fn chain(source: Source<'_>, end: RecordId) -> Vec<Step> {
     causes
 }
 
-/// What a person did at the start of a chain.
+/// Returns the user action that starts a chain, if there is one.
 pub fn first_deed(causes: &[Step]) -> Option<&Deed> {
     let first = causes.first().and_then(Step::deed);
     first.filter(|deed| matches!(deed, Deed::Applied(_) | Deed::Ran(_) | Deed::Fault(_)))
 }
 
-/// The record that led to `record`.
+/// Returns the record that led to `record`.
 fn before(id: RecordId, record: &Entry, source: Source<'_>) -> RecordId {
     let records = source.session.timeline();
     let found = match &record.payload {
@@ -74,7 +74,7 @@ fn before(id: RecordId, record: &Entry, source: Source<'_>) -> RecordId {
                 .or_else(|| from().map(|write| write.origin.after))
         }
         Record::Kubelet(_, record) => lived(id, record, source),
-        // What made the scheduler look at a pod is forgotten before the pod is.
+        // The trigger of a scheduling cycle can be pruned while the pod still exists.
         Record::Scheduler(_, scheduler::Record::Decided(decision))
             if records.get(record.causes.trigger).is_none() =>
         {
@@ -85,14 +85,14 @@ fn before(id: RecordId, record: &Entry, source: Source<'_>) -> RecordId {
     found.unwrap_or_else(|| led_to(record, records))
 }
 
-/// The last record before `id` of which `is` holds.
+/// Returns the last record before `id` that satisfies `predicate`.
 fn last(id: RecordId, source: Source<'_>, is: impl Fn(&Entry) -> bool) -> Option<RecordId> {
     let before = RecordId(id.0.saturating_sub(1));
     let earlier = source.session.timeline().back_from(before).take(SEARCH_MAX);
     { earlier }.find(|(_, record)| is(record)).map(|(id, _)| id)
 }
 
-/// The last write of an object before record `id`.
+/// Returns the last write of an object before record `id`.
 pub fn written(
     id: RecordId,
     resource: Resource,
@@ -104,7 +104,7 @@ pub fn written(
     records.writes_before(id).take(SEARCH_MAX).map(|write| write.record).find(is_it)
 }
 
-/// The record of the write that left an object as it was at `revision`.
+/// Returns the record of an object's write at `revision`.
 pub fn written_at(revision: u64, id: &ObjectId, source: Source<'_>) -> Option<RecordId> {
     let (records, key) = (source.session.timeline(), store_key(id)?);
     let is_it = |id: &RecordId| records.get(*id).is_some_and(|record| is_write_of(record, &key));
@@ -116,11 +116,12 @@ fn is_write_of(record: &Entry, wanted: &str) -> bool {
     key == wanted
 }
 
-/// What a kubelet did with the pod before: what wakes it, a timer mostly, tells nothing.
+/// Returns the kubelet's previous action on the same pod, or else the pod's last write. The actual
+/// trigger is usually an uninformative timer.
 fn lived(id: RecordId, record: &kubelet::Record, source: Source<'_>) -> Option<RecordId> {
     let (about, heard) = match record {
         kubelet::Record::Node(..) => return None,
-        // It heard of this because somebody had written it there.
+        // These come from a watch event, so the cause is the write.
         kubelet::Record::Pod(about, PodRecord::Added | PodRecord::Deleting) => (about, true),
         kubelet::Record::Pod(about, _) | kubelet::Record::Container(about, ..) => (about, false),
     };
@@ -135,7 +136,7 @@ fn lived(id: RecordId, record: &kubelet::Record, source: Source<'_>) -> Option<R
     earlier.or_else(|| written(id, Resource::PODS, &about.pod, source))
 }
 
-/// What a kubelet had done with a pod when it wrote the pod's status.
+/// Returns the kubelet action behind a pod status write.
 fn reported(id: RecordId, record: &Entry, key: &str, source: Source<'_>) -> Option<RecordId> {
     let pod = stored_at(key).filter(|id| id.kind == "Pod")?;
     let writer =
@@ -148,7 +149,7 @@ fn reported(id: RecordId, record: &Entry, key: &str, source: Source<'_>) -> Opti
     })
 }
 
-/// What was done to the host of a node that the control plane writes off.
+/// Returns the fault behind a Node write by the node lifecycle controller.
 fn silenced(id: RecordId, record: &Entry, key: &str, source: Source<'_>) -> Option<RecordId> {
     let node = stored_at(key).filter(|id| id.kind == "Node")?.name;
     let places = source.session.cluster().places();
@@ -163,7 +164,7 @@ fn silenced(id: RecordId, record: &Entry, key: &str, source: Source<'_>) -> Opti
     last(id, source, given)
 }
 
-/// Whether a node may have nothing more to say after a command.
+/// Returns whether `command` can stop the heartbeats of `node`.
 pub fn silences(command: &Command, node: &str, places: &Places) -> bool {
     match command {
         Command::PowerOff { host } | Command::Isolate { host } => host == node,
@@ -174,7 +175,7 @@ pub fn silences(command: &Command, node: &str, places: &Places) -> bool {
     }
 }
 
-/// A record as one step of a chain; `None` for what only carries it on.
+/// Returns the event to show for a record; `None` for an intermediate record.
 fn worth_telling(record: &Entry, source: Source<'_>) -> Option<Deed> {
     let is_role = matches!(&record.payload, Record::Etcd(_, etcd::Record::Role { .. }));
     let carries_on = matches!(&record.payload, Record::Kubelet(_, kubelet::Record::Pod(..)));
@@ -182,7 +183,7 @@ fn worth_telling(record: &Entry, source: Source<'_>) -> Option<Deed> {
         return None;
     }
     match tell(record, source.session.timeline(), source.session.cluster()).deed {
-        // What they decided or did has been told already.
+        // The chain already has the decision or action that this write stores.
         Deed::Updated(Actor::Scheduler | Actor::Kubelet(_), _) => None,
         deed => Some(deed),
     }

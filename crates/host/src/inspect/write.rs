@@ -1,4 +1,4 @@
-//! How an object came into the store: who asked, and what the stages of the request did to it.
+//! The create request of an object: its user, and the admission plugins that mutated it.
 
 use std::sync::Arc;
 
@@ -11,10 +11,10 @@ use orrery_view::inspector::WriteView;
 
 use super::Source;
 
-/// Records looked through after the write at most: the answer follows it closely.
+/// Maximum number of records scanned after the write; the response follows it closely.
 const SEARCH_MAX: u64 = 2_000;
 
-/// The request that created `object`, while the record remembers it.
+/// Returns the request that created `object`, if the timeline still has its records.
 pub fn of(source: Source<'_>, kv: &Arc<KeyValue<Stored>>, object: &Object) -> Option<WriteView> {
     let records = source.session.timeline();
     let RecordId(written) = records.writes(kv.create_revision).next()?.record;
@@ -25,7 +25,7 @@ pub fn of(source: Source<'_>, kv: &Arc<KeyValue<Stored>>, object: &Object) -> Op
         let apiserver::Answered { user, what, code: 201, stages, .. } = &**answered else {
             continue;
         };
-        // A name that the server makes up is not known when it is asked.
+        // With `generateName`, the request has no name.
         let is_named = what.key.name().is_empty() || what.key == object.key();
         let is_it = what.resource.stored() == object.resource()
             && what.key.namespace() == object.namespace();

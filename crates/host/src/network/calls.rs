@@ -1,7 +1,8 @@
-//! What programs have asked of each other: the hops of the record, put together to calls.
+//! Groups the timeline's packet hops into network calls.
 //!
-//! The record names no caller: who it is follows from what led to the first hop. Invariant: nothing
-//! is read unless somebody looks, and no record twice.
+//! Records do not name the caller; it is inferred from the triggers of the first hop.
+//!
+//! Invariant: records are read only while a view needs them, and each only once.
 
 use std::sync::Arc;
 
@@ -15,63 +16,61 @@ use orrery_timeline as timeline;
 
 type Entry = timeline::Record<Record>;
 
-/// How far back it is looked for what led to a hop.
+/// Maximum number of triggers followed back from a hop.
 const CAUSES_MAX: usize = 60;
-/// How many calls are remembered.
+/// Maximum number of calls kept.
 const CALLS_MAX: usize = 2000;
 
-/// The calls of a branch.
+/// The calls on one branch.
 #[derive(Debug, Default)]
 pub struct Calls {
     branch: BranchId,
-    /// The first record that has not been read.
+    /// The first unread record.
     next: RecordId,
-    /// By the record of their first hop.
+    /// The calls, by the record of their first hop.
     all: VecMap<RecordId, Call>,
-    /// By the record of their last hop.
+    /// The first hop of each call, by the record of its last hop.
     ends: VecMap<RecordId, RecordId>,
-    /// The pod on each node in which somebody has started a program last: what is typed goes there.
+    /// The pod of the latest exec or attach on each node, which receives typed input.
     entered: VecMap<HostId, Key>,
-    /// The names of pods: timers know them by their uids.
+    /// Pod keys by UID, since kubelet timers carry only the UID.
     names: VecMap<Uid, Key>,
 }
 
-/// One call.
+/// A network call and its hops.
 #[derive(Clone, Debug)]
 pub struct Call {
-    /// The host that it leaves from.
+    /// The source host.
     pub host: HostId,
-    /// The pod whose program it is; none for the person's own machine.
+    /// The calling pod; `None` for the user's machine.
     pub caller: Option<Key>,
-    /// What it is a part of: all calls of one run of a program have the same.
+    /// An id shared by all calls from one run of a program.
     pub errand: RecordId,
-    /// Its hops.
     pub hops: Vec<Told>,
-    /// The record of the last of them.
+    /// The record of the last hop.
     last: RecordId,
 }
 
-/// A hop of a call.
+/// A hop with its place on the timeline.
 #[derive(Clone, Debug)]
 pub struct Told {
-    /// When.
+    /// Time since the simulation started.
     pub at: Duration,
-    /// The position from which it is seen.
+    /// The first timeline position at which the hop is visible.
     pub position: u64,
-    /// What it was.
     pub hop: Arc<Hop>,
 }
 
-/// What led to a hop.
+/// The cause of a hop.
 enum Cause {
-    /// The hop before, of this call.
+    /// The previous hop of the call with this id.
     Hop(RecordId),
-    /// A program, perhaps with what it asked before.
+    /// A program starting a new call; `before` is its previous call, if any.
     Program { pod: Option<Key>, before: Option<RecordId>, errand: RecordId },
 }
 
 impl Call {
-    /// Whether it has come to an end.
+    /// Returns whether the call has received a response or failed.
     pub fn is_over(&self) -> bool {
         let last = self.hops.last().map(|told| &*told.hop);
         matches!(last, Some(Hop::Answered(..) | Hop::Failed(_)))
@@ -79,7 +78,7 @@ impl Call {
 }
 
 impl Calls {
-    /// Reads what has been recorded since.
+    /// Reads the new records.
     pub fn follow(&mut self, session: &Session) {
         let records = session.timeline();
         if self.branch != session.active() || self.next > records.next_id() {
@@ -107,12 +106,12 @@ impl Calls {
         self.next = self.next.max(records.next_id());
     }
 
-    /// All calls, the first one first.
+    /// Returns all calls, oldest first.
     pub fn all(&self) -> impl DoubleEndedIterator<Item = (RecordId, &Call)> {
         self.all.iter().map(|(id, call)| (*id, call))
     }
 
-    /// The call that begins with this record.
+    /// Returns the call whose first hop is record `id`.
     pub fn get(&self, id: RecordId) -> Option<&Call> {
         self.all.get(&id)
     }
@@ -148,7 +147,7 @@ impl Calls {
         }
     }
 
-    /// Walks back from a hop to the one before, or to the program that has made the call.
+    /// Follows triggers back from a hop to the previous hop or to the calling program.
     fn cause(&self, from: RecordId, host: HostId, hop: &Hop, session: &Session) -> Cause {
         let is_end = matches!(hop, Hop::Answered(..) | Hop::Failed(_));
         let (mut at, mut pod, mut is_awake) = (from, None, false);
@@ -160,14 +159,14 @@ impl Calls {
                 if at == from || (is_end && !is_awake && !call.is_over()) {
                     return Cause::Hop(*begun);
                 }
-                // Whoever is asked may ask others by that.
+                // A pod that serves one call may make calls of its own.
                 let is_same = pod.is_none() || pod == call.caller;
                 let before = is_same.then_some(*begun);
                 return Cause::Program { pod, before, errand };
             }
             let Some(record) = session.timeline().get(at) else { break };
             match &record.payload {
-                // A program has heard what came of an earlier call, and goes on.
+                // The program resumed with the result of an earlier call.
                 Record::Timer(_, Timer::Kubelet(kubelet::Timer::Heard(_)) | Timer::Terminal(_)) => {
                     is_awake = true;
                 }
@@ -179,7 +178,7 @@ impl Calls {
                         (pod, errand) = (pod.or(Some(spoken_to)), at);
                     }
                 }
-                // Whoever waits for an answer from there has none.
+                // The connection broke, so the failure ends the host's pending call.
                 Record::Broken { .. } if matches!(hop, Hop::Failed(Trouble::Silent(_))) => {
                     let waits = |it: &(&RecordId, &Call)| it.1.host == host && !it.1.is_over();
                     if let Some((begun, _)) = self.all.iter().find(waits) {
@@ -193,7 +192,7 @@ impl Calls {
         Cause::Program { pod, before: None, errand }
     }
 
-    /// The pod whose program hears a message.
+    /// Returns the pod whose process receives `message`.
     fn spoken_to(&self, message: &Summary, session: &Session) -> Option<Key> {
         match &message.said {
             Said::Request(what) if is_kubelet(session, message.to) => Some(what.key.clone()),

@@ -1,5 +1,4 @@
-//! The grid and what passes through it: pods in their cells, requests in a list, one of them with
-//! its way.
+//! Lays out the Network view: the grid of pods, the request list and the selected request's path.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -22,16 +21,16 @@ use super::rules::{self, Met};
 use super::services::{Pod, Served};
 use super::told::Target;
 
-/// How many pods of a Service are drawn on a node.
+/// Maximum number of pods drawn per cell.
 const PODS_MAX: usize = 3;
-/// So many Services are seen at once.
+/// Number of Service rows visible without scrolling.
 const ROWS_MAX: usize = 3;
-/// How many rows of requests are listed.
+/// Maximum number of request rows.
 const REQUESTS_MAX: usize = 30;
-/// How many Services the rules of a node are read for.
+/// Maximum number of Services whose rules are listed for a node.
 const READ_MAX: usize = 12;
 
-/// What a view is made from.
+/// The inputs of the Network view.
 #[derive(Clone, Copy)]
 pub struct Drawing<'a> {
     pub session: &'a Session,
@@ -42,21 +41,21 @@ pub struct Drawing<'a> {
     pub idle: &'a [Pod],
 }
 
-/// Calls that one run of a program made to the same place.
+/// The calls that one run of a program made to the same target.
 struct Burst<'a> {
     target: Target,
     calls: Vec<(RecordId, &'a Call)>,
 }
 
 impl<'a> Drawing<'a> {
-    /// All of it, with the rules of a node that somebody reads.
+    /// Builds the view, including the rules of the node `rules_of`.
     pub fn view(self, rules_of: Option<&SmolStr>) -> NetworkView {
         let bursts = self.bursts();
         let callers = self.callers(&bursts);
         let columns = self.columns(&callers);
         let mut served: Vec<&Served> = self.served.iter().collect();
         if served.len() > ROWS_MAX {
-            // What is drawn is to be seen without looking for it.
+            // The selected call's Service goes first, so it is visible without scrolling.
             let cluster = self.session.cluster();
             let chosen = self.chosen.and_then(|(_, call)| call.target(cluster).service);
             served.shared_sort_by_key(|served| Some(&served.id) != chosen.as_ref());
@@ -75,7 +74,7 @@ impl<'a> Drawing<'a> {
         view
     }
 
-    /// The name of the pod that sends the chosen request.
+    /// Returns the name of the pod that sent the selected request.
     fn caller(self) -> Option<SmolStr> {
         self.chosen.and_then(|(_, call)| Some(call.caller.as_ref()?.name().into()))
     }
@@ -84,7 +83,7 @@ impl<'a> Drawing<'a> {
         self.session.cluster().moment().position
     }
 
-    /// What was asked, the latest first.
+    /// Groups the calls into bursts, newest first.
     fn bursts(self) -> Vec<Burst<'a>> {
         let mut places = VecMap::new();
         let mut bursts: Vec<Burst<'a>> = Vec::new();
@@ -101,7 +100,7 @@ impl<'a> Drawing<'a> {
         bursts
     }
 
-    /// Pods that have asked others, and those that could.
+    /// Returns the idle client pods, and the backend pods that have made calls.
     fn callers(self, bursts: &[Burst<'_>]) -> Vec<Pod> {
         let mut callers = self.idle.to_vec();
         let known: VecSet<&Key> = bursts
@@ -115,7 +114,7 @@ impl<'a> Drawing<'a> {
                 callers.push(pod.clone());
             }
         }
-        // The way leaves below the last one.
+        // The selected caller goes last because the path leaves from below it.
         let chosen = self.caller();
         callers.shared_sort_by_key(|(pod, _)| Some(&pod.name) == chosen.as_ref());
         callers
@@ -145,7 +144,7 @@ impl<'a> Drawing<'a> {
         all
     }
 
-    /// The nodes that a call has to do with.
+    /// Returns the source and destination nodes of a call.
     fn nodes_of(self, call: &Call) -> Vec<SmolStr> {
         let from = self.session.cluster().places().name(call.host).clone();
         let name = goal(call);
@@ -154,8 +153,8 @@ impl<'a> Drawing<'a> {
         [from].into_iter().chain(to.filter_map(|(pod, _)| pod.node.clone())).collect()
     }
 
-    /// Puts pods into their cells, the one that is wanted in any case. `got` says how many requests
-    /// came to each, and whom a policy turned away from it.
+    /// Distributes pods over cells, always including `wanted`. `received` has each pod's request
+    /// count and the client that a NetworkPolicy blocked.
     fn cells(
         self,
         pods: &[Pod],
@@ -193,7 +192,7 @@ impl<'a> Drawing<'a> {
         let shown = own().find(is_chosen).or_else(|| own().find(has_begun));
         let got = shown.map(|burst| self.spread(burst)).unwrap_or_default();
         let caller = self.sender(bursts);
-        // The way comes in at the first one.
+        // The destination pod goes first because the path enters there.
         let goal = self.chosen.and_then(|(_, call)| goal(call));
         let mut pods = served.pods.clone();
         pods.shared_sort_by_key(|(pod, _)| Some(&pod.name) != goal.as_ref());
@@ -215,7 +214,8 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// How many of some calls came to each pod by now, and from which one policies kept whom.
+    /// Returns each pod's request count so far in `burst`, and the client that a NetworkPolicy
+    /// blocked.
     fn spread(self, burst: &Burst<'_>) -> VecMap<SmolStr, (u32, Option<SmolStr>)> {
         let mut got: VecMap<SmolStr, (u32, Option<SmolStr>)> = VecMap::new();
         for (_, call) in &burst.calls {
@@ -232,7 +232,7 @@ impl<'a> Drawing<'a> {
         got
     }
 
-    /// The pod that would send requests: the one that did last, if it still can.
+    /// Returns the idle pod to send requests from, preferring the one that called last.
     fn sender(self, bursts: &[Burst<'_>]) -> Option<ObjectId> {
         let is_it = |pod: &ObjectId, key: &Key| {
             (pod.namespace.as_str(), pod.name.as_str()) == (key.namespace(), key.name())
@@ -267,7 +267,7 @@ impl<'a> Drawing<'a> {
         bursts.iter().filter_map(row).take(REQUESTS_MAX).collect()
     }
 
-    /// The way of a call through the grid.
+    /// Returns the path of a call through the grid.
     fn way(self, call: &Call, view: &NetworkView) -> Way {
         let cluster = self.session.cluster();
         let host = cluster.places().name(call.host);
@@ -313,7 +313,7 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// The rules that the chosen call met, and those of the node that somebody reads.
+    /// Returns the rules on the selected call's source node and on the node `rules_of`.
     fn rules(self, rules_of: Option<&SmolStr>, way: Option<&Way>) -> Vec<NodeRules> {
         let cluster = self.session.cluster();
         let agent = |node: &str| cluster.places().host(node).and_then(|host| cluster.proxy(host));
@@ -336,7 +336,7 @@ impl<'a> Drawing<'a> {
     }
 }
 
-/// The name of the pod to which a call goes, as far as it is known.
+/// Returns the name of a call's destination pod, if known.
 fn goal(call: &Call) -> Option<SmolStr> {
     call.hops.iter().rev().find_map(|told| match &*told.hop {
         Hop::Reached(pod, _) => Some(pod.clone()),
@@ -360,7 +360,7 @@ fn spot(pod: &PodView, ip: &SmolStr, got: u32, refused: Option<SmolStr>) -> Spot
     }
 }
 
-/// A name without what is neither its owner's nor its own: `web-…-m8d2q`.
+/// Elides the template hash from a pod name: `web-…-m8d2q`.
 fn short(pod: &PodView) -> SmolStr {
     let (name, owner) = (&pod.name, &pod.owner.id.name);
     match name.strip_prefix(owner.as_str()).and_then(|rest| rest.rsplit_once('-')) {

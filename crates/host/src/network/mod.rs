@@ -1,8 +1,10 @@
-//! The view of the network, worked out from what the cluster stores and from what was recorded.
+//! The Network view, computed from the stored objects and the timeline.
 //!
-//! `services` reads who serves, `calls` who asked whom, `told` says it hop by hop, `rules` what
-//! nodes do with packets, `drawn` puts pods and ways into the grid. Invariant: it costs nothing
-//! while nobody looks.
+//! `services` finds Services and their backends, `calls` groups hops into calls, `call_view`
+//! describes a call, `rules` summarizes kube-proxy's rules, and `grid` lays out pods and request
+//! paths.
+//!
+//! Invariant: it costs nothing while the view is closed.
 
 pub mod calls;
 mod drawn;
@@ -27,15 +29,15 @@ use calls::Calls;
 use drawn::Drawing;
 use services::{Pod, Seen, Served};
 
-/// Writes among which the first is looked for that a node has not heard of.
+/// Maximum number of writes scanned for the oldest one that a node's kube-proxy has missed.
 const WRITES_MAX: usize = 2000;
 
-/// What is kept between two looks.
+/// Network view state kept between updates.
 #[derive(Default)]
 pub struct Net {
-    /// Whether anyone looks.
+    /// True while the Network view is open.
     pub open: bool,
-    /// The node whose rules are read.
+    /// The node whose rules are displayed.
     pub rules_of: Option<SmolStr>,
     seen: Seen,
     served: Vec<Served>,
@@ -43,12 +45,12 @@ pub struct Net {
 }
 
 impl Net {
-    /// The network for somebody who begins to look, or no longer does.
+    /// Returns fresh state for a view that has just been opened or closed.
     pub fn new(open: bool) -> Self {
         Self { open, ..Self::default() }
     }
 
-    /// The network as it is now, with the way of the call that begins with the record `chosen`.
+    /// Returns the current view, with the path of the call whose first record is `selected`.
     pub fn look(
         &mut self,
         session: &Session,
@@ -58,7 +60,7 @@ impl Net {
     ) -> NetworkView {
         let cluster = session.cluster();
         let seen = services::seen(cluster);
-        // While no apiserver runs, what it said last stands.
+        // While no apiserver is running, the last known Services stay.
         if seen != self.seen && seen != Seen::default() {
             self.seen = seen;
             self.served = services::all(cluster, picture);
@@ -77,7 +79,7 @@ impl Net {
 }
 
 impl EngineHost {
-    /// Tells the network, if somebody looks.
+    /// Emits the Network view if it is open and due.
     pub(super) fn look_at_network(&mut self) {
         if self.network.open && self.is_turn(Turn::Network) {
             let (session, chosen) = (&self.session, self.inspector.request());
@@ -88,7 +90,7 @@ impl EngineHost {
     }
 }
 
-/// A column for this node.
+/// Returns the grid column for a node.
 fn column(session: &Session, picture: &Picture, name: &SmolStr) -> Column {
     let is_ready = match picture.workers.get(name) {
         Some(worker) => worker.condition == NodeCondition::Ready,
@@ -97,7 +99,7 @@ fn column(session: &Session, picture: &Picture, name: &SmolStr) -> Column {
     Column { name: name.clone(), nodes: 1, is_ready, rules: freshness(session, name) }
 }
 
-/// How old the rules of a node are.
+/// Returns how stale a node's kube-proxy rules are.
 fn freshness(session: &Session, node: &str) -> Freshness {
     let cluster = session.cluster();
     let agent = cluster.places().host(node).and_then(|host| cluster.proxy(host));

@@ -1,7 +1,8 @@
-//! The rules of a node in few words: which packets, by what chance, and to whom.
+//! Summarizes a node's kube-proxy rules: match, probability and destination.
 //!
-//! They are read off the very rules that packets walk. Invariant: a rule says it was hit only if
-//! the record has it, word for word.
+//! The summary is read from the same rules that packets traverse.
+//!
+//! Invariant: a rule is marked as matched only if a recorded hop has its exact text.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -11,19 +12,19 @@ use orrery_proxy::{Agent, Rules, nftables};
 use orrery_view::network::{Chain, NodeRules, Rule, When};
 use orrery_view::subject::ObjectId;
 
-/// The chain that every packet to a Service meets first.
+/// The entry chain for all Service traffic.
 const SERVICES: &str = "KUBE-SERVICES";
 
-/// What the chosen request met on a node.
+/// The rules that the selected request matched on a node.
 #[derive(Clone, Copy, Default)]
 pub struct Met<'a> {
-    /// The rules, as they are printed.
+    /// The rules, in printed form.
     pub rules: &'a [SmolStr],
-    /// The address that they chose.
+    /// The IP of the endpoint that they selected.
     pub picks: &'a str,
 }
 
-/// What the rules of a node say of these Services.
+/// Summarizes a node's rules for `services`.
 pub fn read(agent: &Agent, services: &[&ObjectId], met: Met<'_>) -> NodeRules {
     let keys = services.iter().map(|id| Key::new(&id.namespace, &id.name));
     let mut chains = match agent.rules_of(&keys.collect::<Vec<_>>()) {
@@ -34,7 +35,7 @@ pub fn read(agent: &Agent, services: &[&ObjectId], met: Met<'_>) -> NodeRules {
     NodeRules { node: agent.node().name.clone(), chains }
 }
 
-/// The rules that lead to Services, and the chains in which one of their endpoints is chosen.
+/// Summarizes iptables mode: `KUBE-SERVICES` and the `KUBE-SVC-*` chains that select an endpoint.
 fn of_tables(nat: &Table, met: Met<'_>) -> Vec<Chain> {
     let rule = |chain: &str, rule: &Written, when, to: SmolStr| {
         let printed = format_smolstr!("-A {chain}{rule}");
@@ -60,7 +61,7 @@ fn of_tables(nat: &Table, met: Met<'_>) -> Vec<Chain> {
     [portals].into_iter().chain(choices).collect()
 }
 
-/// The Service to which a rule leads, by its comment: `default/web:http cluster IP`.
+/// Returns the Service name from a rule's comment, such as `default/web:http cluster IP`.
 fn service(portal: &Written) -> Option<SmolStr> {
     let comment = portal.matches.iter().find_map(|one| match one {
         Match::Comment(comment) => Some(comment),
@@ -70,7 +71,7 @@ fn service(portal: &Written) -> Option<SmolStr> {
     name.split([':', ' ']).next().map(SmolStr::from)
 }
 
-/// The address of the endpoint that a rule chooses, if it chooses one.
+/// Returns the endpoint IP that a rule jumps to, if any.
 fn endpoint(nat: &Table, choice: &Written) -> Option<SmolStr> {
     let Target::Chain(next) = &choice.target else { return None };
     nat.rules(next).iter().find_map(|rule| match &rule.target {
@@ -79,7 +80,7 @@ fn endpoint(nat: &Table, choice: &Written) -> Option<SmolStr> {
     })
 }
 
-/// For how many of the packets that come to it a choice is made.
+/// Returns the share of the packets reaching a rule that it matches.
 fn chance(choice: &Written, is_first: bool) -> When {
     let chances = choice.matches.iter().find_map(|one| match one {
         Match::Chance(chances) => Some(f64::from(1_u32 << 31) / f64::from((*chances).max(1))),
@@ -93,7 +94,7 @@ fn chance(choice: &Written, is_first: bool) -> When {
     }
 }
 
-/// The same of nftables, where one rule chooses among all endpoints of a Service.
+/// Summarizes nftables mode, where one rule selects among all endpoints of a Service.
 fn of_table(table: &nftables::Table, met: Met<'_>) -> Vec<Chain> {
     let (text, mut name) = (table.to_string(), SmolStr::default());
     let mut chains = Vec::new();
@@ -106,7 +107,7 @@ fn of_table(table: &nftables::Table, met: Met<'_>) -> Vec<Chain> {
             continue;
         };
         let endpoints = map.trim_end_matches([' ', '}']).split(", ");
-        // `0 : 10.244.3.8 . 80`
+        // An element has the form `0 : 10.244.3.8 . 80`.
         let ips = endpoints.map(|endpoint| endpoint.split(' ').nth(2).unwrap_or_default());
         let ips: Vec<&str> = ips.collect();
         let is_met = met.rules.iter().any(|hit| hit == line);

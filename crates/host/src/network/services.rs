@@ -1,4 +1,4 @@
-//! The Services that people made, the pods behind them, and whom policies let in.
+//! Finds the user's Services, their backend pods and the NetworkPolicies that apply to them.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -14,27 +14,26 @@ use orrery_view::picture::Picture;
 use orrery_view::pod::{PodId, PodLook, PodView};
 use orrery_view::subject::ObjectId;
 
-/// A Service and who is behind it.
+/// A Service with its backends.
 #[derive(Clone, Debug)]
 pub struct Served {
-    /// Which.
     pub id: ObjectId,
-    /// Its address in the cluster, or what stands in its place.
+    /// The cluster IP (the string "None" for a headless Service), or the external name.
     pub ip: SmolStr,
-    /// Its first port.
+    /// The first port.
     pub port: u16,
-    /// Its pods with their addresses, in the order of their names.
+    /// The backend pods, sorted by name.
     pub pods: Vec<Pod>,
-    /// Why there are none.
+    /// The reason that there are no backends.
     pub deserted: Option<Deserted>,
-    /// Who may ask them.
+    /// The NetworkPolicies that restrict ingress to the first backend.
     pub guards: Vec<Guard>,
 }
 
-/// A pod with its address.
+/// A pod and its IP.
 pub type Pod = (PodView, SmolStr);
 
-/// What the Services depend on, by what is in each collection.
+/// The versions of the `INPUT_RESOURCES` collections.
 pub type Seen = [u64; 5];
 
 const READ: [Resource; 5] = [
@@ -45,12 +44,12 @@ const READ: [Resource; 5] = [
     Resource::NAMESPACES,
 ];
 
-/// Another value when the Services may be others.
+/// Returns a value that changes whenever the result of `all` may change.
 pub fn seen(cluster: &Cluster) -> Seen {
     READ.map(|resource| cluster.collection(resource).map_or(0, Collection::version))
 }
 
-/// All Services but those that every cluster has.
+/// Returns all Services except `default/kubernetes` and those in `kube-system`.
 pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<Served> {
     let none = Collection::default();
     let of = |resource| cluster.collection(resource).unwrap_or(&none);
@@ -96,8 +95,7 @@ pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<Served> {
     served.collect()
 }
 
-/// Pods that can ask others and have nothing else to do: no Service leads to them, and they have
-/// the programs of busybox, `wget` among them.
+/// Returns the ready user pods that back no Service and have busybox's programs, including `wget`.
 pub fn idle(cluster: &Cluster, picture: &Picture, served: &[Served]) -> Vec<Pod> {
     let is_served = |pod: &PodView| {
         served.iter().flat_map(|service| &service.pods).any(|(other, _)| other.id == pod.id)
@@ -110,7 +108,7 @@ pub fn idle(cluster: &Cluster, picture: &Picture, served: &[Served]) -> Vec<Pod>
     idle
 }
 
-/// A pod with its address, if a program in it can ask for a page.
+/// Returns a pod with its IP if its first container has `wget`.
 fn with_wget(cluster: &Cluster, pod: &PodView) -> Option<Pod> {
     let object = cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name))?;
     let known = object.get::<types::Pod>()?;
@@ -119,7 +117,7 @@ fn with_wget(cluster: &Cluster, pod: &PodView) -> Option<Pod> {
     has_wget.then(|| (pod.clone(), known.status.pod_ip.clone()))
 }
 
-/// The pods in a slice, with their addresses.
+/// Returns the pods of an EndpointSlice with their IPs.
 fn pods_of(slice: &Object, picture: &Picture) -> Vec<Pod> {
     let Some(slice) = slice.get::<EndpointSlice>() else { return Vec::new() };
     let pods = slice.body.endpoints.iter().filter_map(|endpoint| {
@@ -144,7 +142,7 @@ fn why_deserted(object: &Object, service: &Service, pods: &Collection) -> Desert
     }
 }
 
-/// The policies that guard a pod, and whom each lets in.
+/// Returns the NetworkPolicies that isolate a pod for ingress, with the peers that each allows.
 fn guards(view: &View<'_>, pod: &Object) -> Vec<Guard> {
     let guard = |policy: &Object| {
         let rules = policy.part("spec").at("ingress").items();
@@ -158,7 +156,7 @@ fn guards(view: &View<'_>, pod: &Object) -> Vec<Guard> {
     view.closing(Way::Into, pod).map(guard).collect()
 }
 
-/// Whom a rule of a policy means: `app=web`, `team=a/app=web`, `10.0.0.0/8`.
+/// Formats a NetworkPolicy peer: `app=web`, `team=a/app=web` or `10.0.0.0/8`.
 fn peer(peer: &Value) -> SmolStr {
     let labels = |name: &str| match peer.at(name) {
         Value::Null => None,

@@ -1,4 +1,4 @@
-//! A call as a person reads it: whom it is for, its steps, and what became of it.
+//! Describes a network call for display: its target, steps and outcome.
 
 use std::net::Ipv4Addr;
 
@@ -17,30 +17,30 @@ use orrery_view::words::Lang;
 
 use super::calls::Call;
 
-/// How the names of Services end.
+/// The DNS suffix of Service names.
 const SUFFIX: &str = ".svc.cluster.local";
 
-/// Whom a call is for.
+/// The destination of a call.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Target {
-    /// As its caller would say it.
+    /// The name as the caller would write it.
     pub name: SmolStr,
-    /// The Service, if it is one.
+    /// The Service, if the target is one.
     pub service: Option<ObjectId>,
 }
 
 impl Call {
-    /// The namespace that it leaves from.
+    /// Returns the caller's namespace.
     fn namespace(&self) -> &str {
         self.caller.as_ref().map_or("default", Key::namespace)
     }
 
-    /// Who calls, in a word: a pod, or the person's machine.
+    /// Returns the calling pod's name; empty for the user's machine.
     pub fn from(&self) -> SmolStr {
         self.caller.as_ref().map(|pod| pod.name().into()).unwrap_or_default()
     }
 
-    /// Whom it is for.
+    /// Returns the target given by the first hop that names one.
     pub fn target(&self, cluster: &Cluster) -> Target {
         let hops = self.hops.iter().map(|told| &*told.hop);
         let found = hops.filter_map(|hop| match hop {
@@ -70,7 +70,7 @@ impl Call {
         Target { name, service: Some(id) }
     }
 
-    /// Whom a failure is about.
+    /// Returns the target that an error names.
     fn blamed(&self, why: &Trouble) -> Option<Target> {
         let address = |ip: &Ipv4Addr| Some(Target { name: ip.to_smolstr(), service: None });
         match why {
@@ -105,7 +105,6 @@ impl Call {
         }
     }
 
-    /// What became of it.
     pub fn outcome(&self) -> Outcome {
         let (Some(first), Some(last)) = (self.hops.first(), self.hops.last()) else {
             return Outcome::UnderWay;
@@ -121,7 +120,7 @@ impl Call {
         }
     }
 
-    /// Its steps: one for each hop, but for the rules, which are one together.
+    /// Returns the call as a walkthrough: one step per hop, with consecutive rules merged.
     pub fn story(&self, cluster: &Cluster) -> StoryView {
         let (places, target) = (cluster.places(), self.target(cluster));
         let host = places.name(self.host);
@@ -133,7 +132,7 @@ impl Call {
                 (Some(Told::Beat(Beat::Routes(_, rules))), Beat::Routes(_, more)) => {
                     rules.extend(more.iter().cloned());
                 }
-                // Each ending of a name is asked for, and fails alike.
+                // A lookup tries each search domain and fails the same way for each.
                 (Some(Told::Beat(last)), beat) if last == beat => {}
                 _ => {
                     let step = Step::new(told.at, told.position, Told::Beat(beat));
@@ -146,13 +145,13 @@ impl Call {
     }
 }
 
-/// The address for which a rule of iptables is, if it is for one.
+/// Returns the `-d` address of an iptables rule.
 fn portal(rule: &str) -> Option<&str> {
     let (_, to) = rule.split_once(" -d ")?;
     to.split(['/', ' ']).next()
 }
 
-/// The Service that has an address.
+/// Returns the Service with cluster IP `ip`.
 fn service_at(ip: &str, cluster: &Cluster) -> Option<ObjectId> {
     let has_it = |service: &Service| service.spec.cluster_ip == ip;
     let mut all = cluster.collection(Resource::SERVICES)?.iter();

@@ -1,4 +1,5 @@
-//! What to do about a pod, a claim or a Service that waits for storage or for the cloud.
+//! Troubleshooting advice for a Pod, PersistentVolumeClaim or Service stuck on storage or the
+//! cloud.
 
 use orrery_api::types::{Event, Pod};
 use orrery_api::{Key, Object, Resource};
@@ -8,7 +9,7 @@ use orrery_view::sheet::{Block, Head};
 use orrery_view::subject::Subject;
 use orrery_view::words::Lang;
 
-/// The reason of an event, a part of its message, and what helps. The first that fits counts.
+/// An Event reason, a substring of its message, and the advice. The first match wins.
 type Advice = (&'static str, &'static str, fn(Lang) -> &'static str);
 
 const ADVICE: [Advice; 11] = [
@@ -25,7 +26,7 @@ const ADVICE: [Advice; 11] = [
     ("SyncLoadBalancerFailed", "", Lang::advice_no_balancer),
 ];
 
-/// The event that says why an object waits, with what helps; nothing for one that does not wait.
+/// Returns the Event that explains a stuck object, with advice; `None` if the object is not stuck.
 pub fn block(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Block> {
     let Subject::Object(id) = subject else { return None };
     let resource = Resource::of_kind("v1", &id.kind)?;

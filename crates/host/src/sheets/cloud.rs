@@ -1,4 +1,4 @@
-//! What a cluster has in its cloud, what that costs, and what can be done to it.
+//! The cloud panel: the cluster's cloud resources, their cost and their actions.
 
 use orrery_cloud::tool::{AUTOSCALER, MANAGER};
 use orrery_cloud::{Balancer, Calls, Cloud};
@@ -12,7 +12,7 @@ use orrery_view::words::Lang;
 
 const ROWS_MAX: usize = 100;
 
-/// The whole sheet.
+/// Returns the blocks of the cloud panel.
 pub fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
     let Some(cloud) = cluster.cloud() else {
         let begin = Intent::Begin(Make { machines: Machines::Cloud, ..Make::default() });
@@ -55,7 +55,7 @@ pub fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
     ]
 }
 
-/// The state of something, and the verb and the word that switch it.
+/// Returns the state cell, and the verb and button label that toggle the state.
 fn switch(is_on: bool, lang: Lang) -> (Cell, &'static str, &'static str) {
     match is_on {
         true => (Cell::State(PodLook::Ready, "running".into()), "stop", lang.cloud_stop()),

@@ -1,6 +1,6 @@
-//! What containers and components have said, the latest first.
+//! The logs panel: container and component logs, newest first.
 //!
-//! Lines of containers come from the store and from the nodes, lines of components from the record.
+//! Container lines come from the log store and the nodes; component lines come from the timeline.
 
 use std::cmp::Reverse;
 
@@ -14,14 +14,14 @@ use orrery_view::subject::ObjectId;
 use orrery_view::words::Lang;
 
 const LINES_MAX: usize = 150;
-/// So many of the latest records are searched for what components have said.
+/// Maximum number of recent records searched for component lines.
 const RECORDS_MAX: usize = 200_000;
 const COLLECTOR: &str = include_str!("../../../../examples/logging.yaml");
 
-/// A line: when it was said, where that is in the record, who said it, and what.
+/// A log line: its time, seek target, source and text.
 type Found = (Time, SeekTo, Cell, String);
 
-/// The lines that a filter lets through.
+/// Returns the panel with the lines that match `filter`.
 pub fn sheet(session: &Session, filter: &Filter, lang: Lang) -> Sheet {
     let (cluster, [source, minutes]) = (session.cluster(), &filter.chosen);
     let period =

@@ -1,4 +1,4 @@
-//! A machine as somebody on it finds it, what is wrong with it, and the drill that broke it.
+//! The machine panels: a host's containers and services, its diagnosed faults, and drill status.
 
 use orrery_api::{Key, Resource};
 use orrery_cluster::{Cluster, Engine};
@@ -16,7 +16,7 @@ use orrery_view::words::Lang;
 const CONTAINERS_MAX: usize = 30;
 const JOURNAL_LINES: usize = 4;
 
-/// How the drill stands.
+/// Returns the status of the current drill.
 pub fn drill(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
     let exercise = cluster.exercise()?;
     let host = exercise.host;
@@ -53,8 +53,8 @@ pub fn drill(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
     })])
 }
 
-/// What is wrong with the machine of a node, of a component, or of a pod. A drill keeps its secret
-/// until the person asks for it.
+/// Returns the fault on the host of a node, component or pod. A drill's fault stays hidden until
+/// the user reveals it.
 pub fn beneath(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
     let (node, program) = match subject {
         Subject::Place(Place::Part(host, part)) => (host.clone(), Some(part.program())),
@@ -70,7 +70,7 @@ pub fn beneath(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<B
     if cluster.exercise().is_some_and(|it| it.host == host && !it.is_revealed) {
         return None;
     }
-    // What befalls the kubelet or the runtime befalls everything on the machine.
+    // A kubelet or runtime fault affects everything on the host.
     let matters = |it: &&Finding| {
         let is_one_program = it.program == "etcd" || it.program.starts_with("kube-");
         !is_one_program || program.is_none_or(|name| name.starts_with(it.program.as_str()))
@@ -80,7 +80,7 @@ pub fn beneath(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<B
     Some(vec![Block::Card(vec![Block::Head(told(cluster, host, first, lang))])])
 }
 
-/// A finding, with the way to its line.
+/// Returns the header for a finding, with a button that opens the offending line.
 fn told(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> Head {
     let machine = cluster.places().name(host);
     let (title, text) = lang.ailment(ailment_view(finding.ailment), &finding.program, machine);
@@ -101,7 +101,7 @@ fn told(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> Head 
     }
 }
 
-/// The machine that the person is logged in to.
+/// Returns the blocks for the host that the user is logged in to.
 pub fn visited(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
     let host = cluster.terminal().logged_in()?;
     let name = cluster.places().name(host);
@@ -174,13 +174,14 @@ fn services(look: &Look<'_>, lang: Lang) -> Vec<Block> {
     ]
 }
 
-/// The way from a kubelet to a container, lit as far as the call goes that is under way.
+/// Returns the call chain from kubelet to container, highlighted as far as the current CRI call
+/// goes.
 pub fn runtime(kubelet: &Kubelet, lang: Lang) -> Vec<Block> {
     let (engine, call) = (kubelet.runtime().engine, kubelet.runtime_call());
     let all: Vec<&str> = ["kubelet", "CRI"].iter().chain(engine.chain()).copied().collect();
     let lit = match call {
         None => 0,
-        // No process is started or signalled for these.
+        // These calls neither start nor signal a process.
         Some((_, "PullImage" | "CreateContainer")) => all.len() - 2,
         Some(_) => all.len(),
     };

@@ -1,4 +1,4 @@
-//! Sheets, worked out when the page asks for them: one file a topic.
+//! Dashboard panels, built on request, with one module per topic.
 
 mod advice;
 mod cloud;
@@ -13,21 +13,21 @@ use orrery_cluster::{Session, Time};
 use orrery_view::sheet::{Sheet, Topic};
 use orrery_view::words::Lang;
 
-/// While time runs, a sheet stands for so many frames.
+/// Number of frames that a panel stays cached while playing.
 const FRAMES: u64 = 45;
-/// The page shows no more sheets at a time.
+/// Maximum number of panels that the page shows at once.
 const KEPT_MAX: usize = 5;
 
-/// What is kept between two looks.
+/// The panel cache.
 #[derive(Default)]
 pub struct Sheets {
     made: Vec<Made>,
     samples: usage::Samples,
 }
 
-/// A sheet, and when it was made.
+/// A panel with the state and frame that it was built in.
 struct Made {
-    /// What was asked for, and how many commands had been given.
+    /// The topic, the language and the number of applied commands.
     asked: (Topic, Lang, usize),
     state: (u64, Time),
     frame: u64,
@@ -35,7 +35,7 @@ struct Made {
 }
 
 impl Sheets {
-    /// The sheet of a topic; `running` is the number of the frame if time runs.
+    /// Returns the panel for a topic. `running` is the frame number, or `None` while paused.
     pub fn look(
         &mut self,
         session: &Session,

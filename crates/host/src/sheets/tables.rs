@@ -1,4 +1,4 @@
-//! The objects of any kind, in the columns that the API server gives them.
+//! The objects panel: a table of any resource, with the apiserver's `Table` columns.
 
 use crate::names::object_id;
 use orrery_api::{Clock, Object, Resource};
@@ -10,7 +10,7 @@ use orrery_view::words::Lang;
 
 const ROWS_MAX: usize = 100;
 
-/// The table of the kind that is chosen, in the namespace that is.
+/// Returns the table for the selected resource and namespace.
 pub fn sheet(cluster: &Cluster, filter: &Filter, lang: Lang) -> Sheet {
     let Some(server) = cluster.furthest_apiserver() else {
         return Sheet { blocks: vec![Block::Note(lang.sheet_no_api().into())], ..Sheet::default() };

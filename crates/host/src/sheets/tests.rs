@@ -1,4 +1,4 @@
-//! What sheets say of clusters that scripts have brought about.
+//! Tests of the panels, on clusters set up by scripts.
 
 use super::*;
 use orrery_cluster::Command;
@@ -14,7 +14,7 @@ fn played(text: &str) -> Session {
     runner.into_session()
 }
 
-/// Asserts that a sheet has some texts, and not those that begin with `!`.
+/// Asserts that a panel contains each of `texts`, and none of those prefixed with `!`.
 #[track_caller]
 fn check(session: &Session, topic: &Topic, texts: &[&str]) {
     let sheet = format!("{:?}", Sheets::default().look(session, topic, Lang::En, None).blocks);

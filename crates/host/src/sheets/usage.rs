@@ -1,7 +1,7 @@
-//! What nodes have given out and what pods use, now and over time.
+//! The usage panel: requests, limits and CPU and memory usage of nodes and pods, now and over time.
 //!
-//! Nothing is measured while the cluster runs: the points of a chart are the session's checkpoints,
-//! whose kubelets are asked when somebody looks.
+//! Nothing is sampled while the cluster runs: chart points are the session's checkpoints, whose
+//! kubelets are queried on demand.
 
 use crate::names::instant;
 use orrery_api::resources::{pod_limits, pod_requests};
@@ -18,13 +18,13 @@ use orrery_view::words::Lang;
 
 const NODES_MAX: usize = 12;
 const POINTS_MAX: usize = 40;
-/// Points are at least so far apart.
+/// Minimum interval between chart points.
 const GAP: Duration = Duration::from_secs(3);
 
-/// Thousandths of a processor, and bytes.
+/// CPU in millicores and memory in bytes.
 type Amounts = [i64; 2];
 
-/// What the containers of hosts had used at checkpoints, by the hash of the record there.
+/// Cached container usage at checkpoints, by record hash and host.
 #[derive(Default)]
 pub struct Samples(VecMap<(u64, HostId), Vec<Used>>);
 
@@ -39,7 +39,7 @@ fn sum(all: impl Iterator<Item = Amounts>) -> Amounts {
     all.fold([0; 2], |sum, one| [0, 1].map(|at| sum[at].saturating_add(one[at])))
 }
 
-/// An amount as `kubectl top` writes it.
+/// Formats a quantity as `kubectl top` does: CPU if `at` is 0, otherwise memory.
 fn shown(at: usize, amount: i64) -> String {
     if at == 0 { format!("{amount}m") } else { format!("{}Mi", amount >> 20) }
 }
@@ -50,7 +50,7 @@ fn pods(cluster: &Cluster) -> impl Iterator<Item = Typed<Pod>> {
 }
 
 impl Samples {
-    /// A card for each node, the workers first.
+    /// Returns a card per node, workers first.
     pub fn of_nodes(&mut self, session: &Session, filter: &Filter, lang: Lang) -> Vec<Block> {
         let (cluster, mut search) = (session.cluster(), Search::new(&filter.words));
         let (places, Some(nodes)) = (cluster.places(), cluster.collection(Resource::NODES)) else {
@@ -71,7 +71,7 @@ impl Samples {
         blocks
     }
 
-    /// The same of one node, with its runtime, or of one pod.
+    /// Returns the usage of one node, with its runtime chain, or of one pod.
     pub fn of_subject(
         &mut self,
         session: &Session,
@@ -131,7 +131,7 @@ impl Samples {
         vec![Block::Head(head), gauges(cluster, Some(has), &own, &series.unwrap_or_default(), lang)]
     }
 
-    /// What the pods of a host, or one of them, have used over time, the latest first.
+    /// Returns the usage over time of a host's pods, or of `pod` alone, newest first.
     fn series(
         &mut self,
         session: &Session,
@@ -171,7 +171,7 @@ impl Samples {
     }
 }
 
-/// Processor and memory of some pods, against what their node `has` or else against each other.
+/// Returns CPU and memory gauges for `pods`, scaled to `allocatable` or else to the largest bar.
 fn gauges(
     cluster: &Cluster,
     has: Option<Amounts>,

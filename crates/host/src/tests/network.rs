@@ -1,4 +1,4 @@
-//! The network: what is sent, where it comes to, and why it does not.
+//! Tests of the Network view: requests, their destinations and their failures.
 
 use super::Page;
 use orrery_view::intent::Intent;
@@ -7,7 +7,7 @@ use orrery_view::story::plain;
 use orrery_view::subject::Subject;
 use orrery_view::words::Lang;
 
-/// A page that looks at the network, with an example applied and its pods running.
+/// Returns a page with the Network view open and an example's pods running.
 fn looking_at(example: &str) -> Page {
     let mut page = Page::new();
     page.send(Intent::Network(true));
@@ -16,13 +16,13 @@ fn looking_at(example: &str) -> Page {
     page
 }
 
-/// Sends a Service its requests, as its button does, and waits for what comes of them.
+/// Sends requests to a Service as its button does, and waits for the results.
 fn send(page: &mut Page, service: usize) {
     page.send(Intent::Run(page.network.services[service].line.clone()));
     page.work();
 }
 
-/// The steps of what is selected.
+/// Returns the English captions of the selected walkthrough.
 fn told(page: &Page) -> Vec<String> {
     let story = page.inspector.as_ref().and_then(|view| view.story.as_ref()).unwrap();
     story.steps.iter().map(|step| plain(&Lang::En.step(&step.told))).collect()
@@ -57,7 +57,7 @@ fn a_request_is_walked_hop_by_hop_and_its_rule_is_marked() {
     assert_eq!(steps.len(), 4, "{steps:#?}");
     assert!(steps[0].starts_with("CoreDNS resolves web.default"), "{steps:#?}");
     assert!(steps[3].ends_with("responds with 200 OK"), "{steps:#?}");
-    // Three of them are seen from one position, and yet they are four.
+    // Three of the four steps share one position, but each is visited separately.
     let mut stands = Vec::new();
     for back in [true, true, true, false, false, false] {
         page.send(Intent::Beat { back });

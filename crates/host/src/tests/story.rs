@@ -1,4 +1,4 @@
-//! Stories and causes, walked through step by step.
+//! Tests of stepping through command traces, lessons and cause chains.
 
 use super::Page;
 use orrery_sim::Duration;
@@ -16,7 +16,7 @@ fn a_command_is_followed_step_by_step() {
     page.work();
     page.send(Intent::Select(Some(Subject::Command(0))));
     assert_eq!(page.clock.grain, Grain::Beat);
-    // Three steps have happened; the others are waited for.
+    // Three steps have happened so far; the host plays until each of the others does.
     for expected in 4..=8 {
         page.send(Intent::Beat { back: false });
         for _ in 0..10_000 {
@@ -53,7 +53,7 @@ fn causes_stay_while_one_goes_back_along_them() {
     page.send(Intent::Seek(SeekTo::Position(causes[0].position)));
     page.work();
     let view = page.inspector.as_ref().unwrap();
-    assert!(view.gone, "it is not there yet");
+    assert!(view.gone, "the pod does not exist yet");
     assert_eq!(view.causes, causes);
 }
 
@@ -99,7 +99,7 @@ fn a_story_plays_at_an_even_pace_and_ends_with_its_last_step() {
         let frames = told.iter().filter(|position| **position == step.position).count();
         assert!((39..=42).contains(&frames), "{frames} frames of 0.1 s at {}", step.position);
     }
-    // After that time runs as it does.
+    // After the last step, Play runs the simulation normally.
     page.play(1);
     assert!(page.clock.position > story.steps.last().unwrap().position);
 }

@@ -1,8 +1,9 @@
-//! What came of a command: its story, read off the record as that grows.
+//! Command traces: the consequences of a command, read incrementally from the timeline.
 //!
-//! Records that are never forgotten know what led to them, so a record belongs to the story when
-//! what led to it does; what becomes of a pod does when its creation did. Invariant: nothing is
-//! read unless somebody follows, and no record twice.
+//! Permanent records keep their cause, so a record belongs to the trace if its cause does, and
+//! everything that happens to a pod belongs if the pod's creation did.
+//!
+//! Invariant: records are read only while a command is being traced, and each only once.
 
 mod steps;
 #[cfg(test)]
@@ -35,42 +36,43 @@ pub use traffic::beat;
 
 type Entry = timeline::Record<Record>;
 
-/// Records made by one event, or among which the message is that hands a write on, at most.
+/// Maximum number of records scanned for one event's output, or for the messages that replicate a
+/// write.
 const NEAR_MAX: usize = 24;
 
-/// The story of one command.
+/// The trace of one command.
 #[derive(Debug)]
 pub struct Following {
     branch: BranchId,
     number: usize,
-    /// The first record that has not been read.
+    /// The first unread record.
     next: RecordId,
     line: Line,
-    /// Its program, or of several the one that began last.
+    /// The program that the line started most recently.
     program: SmolStr,
-    /// Records that came of it, and may have led to others.
+    /// Records caused by the command, which may cause others.
     came: VecSet<RecordId>,
-    /// Pods that come or go because of it, …
+    /// Pods that the command creates, deletes or directly updates.
     pods: VecSet<Key>,
-    /// … those of them whose containers have been started, …
+    /// Pods whose containers have started.
     started: VecSet<Key>,
-    /// … about which that is known to everybody, …
+    /// Pods whose start the kubelet has reported to the apiserver.
     reported: VecSet<Key>,
-    /// … those of which one has ended by itself, …
+    /// Pods with a container that exited on its own.
     ended: VecSet<Key>,
-    /// … and those whose containers are to stop.
+    /// Pods whose containers are being killed.
     stopped: VecSet<Key>,
-    /// What was done, for some things silence a host.
+    /// The command, kept to check whether it disconnects a node.
     command: Arc<Command>,
-    /// Who refused last, and why.
+    /// The apiserver host and message of the last rejection.
     refused: Option<(SmolStr, SmolStr)>,
     steps: Steps,
 }
 
-/// How far a line of the terminal has come.
+/// The progress of a typed line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Line {
-    /// The command is another one.
+    /// The command is not a typed line.
     None,
     Waits,
     Runs,
@@ -78,7 +80,7 @@ enum Line {
 }
 
 impl Following {
-    /// Begins to follow the command of this number.
+    /// Starts tracing command `number`.
     pub fn new(session: &Session, number: usize) -> Option<Self> {
         let given = session.commands().get(number)?;
         let records = session.timeline();
@@ -117,13 +119,13 @@ impl Following {
         })
     }
 
-    /// Whether it is the story of this command, as things went on the branch that is shown.
+    /// Returns whether this trace is valid for command `number` on the displayed branch.
     pub fn is_of(&self, session: &Session, number: usize) -> bool {
         (self.branch, self.number) == (session.active(), number)
             && self.next <= session.timeline().next_id()
     }
 
-    /// Reads what has been recorded since.
+    /// Reads the new records.
     pub fn follow(&mut self, session: &Session) {
         let records = session.timeline();
         for (id, record) in records.from(self.next) {
@@ -132,12 +134,12 @@ impl Following {
         self.next = records.next_id();
     }
 
-    /// The story so far.
+    /// Returns the trace so far.
     pub fn view(&self) -> StoryView {
         self.steps.view()
     }
 
-    /// A number that is another one when there is more to tell.
+    /// Returns a counter that changes whenever the trace grows.
     pub const fn version(&self) -> u64 {
         self.steps.additions
     }
@@ -172,7 +174,7 @@ impl Following {
                 let place = place_of(Component::Kubelet(*host), places);
                 self.read_kubelet((id, record), said, place, session);
             }
-            // Who leads etcd after something broke.
+            // An etcd leader election right after a fault is attributed to the fault.
             Record::Etcd(_, etcd::Record::Role { role: raft::Role::Leader, .. })
                 if self.line == Line::None && self.steps.all.len() == 1 =>
             {
@@ -185,7 +187,7 @@ impl Following {
         }
     }
 
-    /// The line begins to run, or ends.
+    /// Handles the start or end of the typed line.
     fn read_line(&mut self, record: &Entry, said: &terminal::Record, session: &Session) {
         match (self.line, said) {
             (Line::Waits, terminal::Record::Started { words })
@@ -195,7 +197,7 @@ impl Following {
                 self.program = program_of(words);
             }
             (Line::Runs, terminal::Record::Started { words }) => self.program = program_of(words),
-            // What the shell does by itself never begins.
+            // Shell builtins have no `Started` record.
             (Line::Runs | Line::Waits, terminal::Record::Ended { code })
                 if self.line == Line::Runs || self.came.contains(&record.causes.trigger) =>
             {
@@ -216,7 +218,7 @@ impl Following {
         }
     }
 
-    /// A message arrives while the line runs: what it asks, or what it is answered.
+    /// Handles a request or response of the running line.
     fn read_message(&mut self, heard: Heard<'_>, session: &Session) {
         let Heard { record, message, .. } = heard;
         let (records, places) = (session.timeline(), session.cluster().places());
@@ -304,7 +306,7 @@ impl Following {
         self.came.insert(id);
         let mut position = record.position + 1;
         let beat = match said {
-            // It has heard of a pod for its node.
+            // The kubelet has seen a pod bound to its node.
             kubelet::Record::Pod(_, PodRecord::Added) => {
                 position = record.position;
                 Beat::Start(0)
@@ -336,7 +338,7 @@ impl Following {
     }
 }
 
-/// The program of a line such as `kubectl get pods`.
+/// Returns the program name of a line such as `kubectl get pods`.
 fn program_of(words: &str) -> SmolStr {
     words.split_whitespace().next().unwrap_or_default().into()
 }
@@ -345,7 +347,7 @@ fn heard_at(id: RecordId, records: &Records) -> Option<Heard<'_>> {
     Heard::of((id, records.get(id)?))
 }
 
-/// Whether a request is to change something.
+/// Returns whether a request is mutating.
 fn is_change(what: &What) -> bool {
     !matches!(what.verb, "get" | "list" | "watch")
 }

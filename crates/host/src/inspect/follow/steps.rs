@@ -1,4 +1,4 @@
-//! The steps of a story as they are put together: one for whoever contributed, however often.
+//! Builds the steps of a trace, merging the repeated actions of each actor into one step.
 
 use smol_str::{SmolStr, ToSmolStr};
 
@@ -13,33 +13,30 @@ use orrery_view::story::Actor;
 use orrery_view::subject::{MessageId, ObjectId, Place};
 use orrery_view::telling::{Beat, Made, Request, Step, Told, Verb, Work};
 
-/// Requests that are kept of a step.
+/// Maximum number of requests kept per step.
 const REQUESTS_MAX: usize = 12;
 
-/// The steps in the order in which they were told, and what objects have come of them.
+/// The steps in insertion order, and the objects that they created.
 #[derive(Debug, Default)]
 pub struct Steps {
     pub all: Vec<Step>,
     pub made: Vec<Made>,
-    /// Who has done what to which object.
+    /// The (actor, verb, object) triples already counted.
     done: VecSet<(Actor, Verb, ObjectId)>,
-    /// How often anything has been added.
+    /// The number of additions so far; the trace's version.
     pub additions: u64,
 }
 
-/// A message that arrived.
+/// A delivered message and its record.
 #[derive(Clone, Copy, Debug)]
 pub struct Heard<'a> {
-    /// The number of its record.
     pub id: RecordId,
-    /// Its record.
     pub record: &'a timeline::Record<Record>,
-    /// What it was.
     pub message: &'a Summary,
 }
 
 impl<'a> Heard<'a> {
-    /// The message of a record, if it is of one.
+    /// Returns the message of a `Record::Message`.
     pub fn of((id, record): (RecordId, &'a timeline::Record<Record>)) -> Option<Self> {
         match &record.payload {
             Record::Message(message) => Some(Self { id, record, message }),
@@ -49,8 +46,8 @@ impl<'a> Heard<'a> {
 }
 
 impl Steps {
-    /// Tells what somebody did: in the step they have, or in a new one, which is seen from
-    /// `position`. Returns its number.
+    /// Merges `content` into a matching step, or adds a step visible from `position`. Returns the
+    /// step's index.
     pub fn tell(
         &mut self,
         record: &timeline::Record<Record>,
@@ -74,13 +71,13 @@ impl Steps {
         number
     }
 
-    /// What somebody did to an object; done again, it counts no more.
+    /// Returns the work item for an action on an object; a repeated action has a count of zero.
     pub fn work(&mut self, actor: &Actor, verb: Verb, object: &ObjectId) -> Work {
         let is_new = self.done.insert((actor.clone(), verb, object.clone()));
         Work { verb, count: is_new.into(), first: object.clone() }
     }
 
-    /// The number of the step that tells such a thing.
+    /// Returns the index of the first step that satisfies `predicate`.
     pub fn find(&self, is_it: impl Fn(&Beat) -> bool) -> Option<usize> {
         self.all.iter().position(|step| match &step.told {
             Told::Beat(beat) => is_it(beat),
@@ -88,7 +85,6 @@ impl Steps {
         })
     }
 
-    /// Adds a request to a step.
     pub fn add(&mut self, step: usize, heard: Heard<'_>, session: &Session) {
         let Heard { id, record, message } = heard;
         self.additions += 1;
@@ -109,7 +105,7 @@ impl Steps {
         }
     }
 
-    /// Notes an object that a step made.
+    /// Records an object that a step created.
     pub fn make(&mut self, step: usize, object: ObjectId) {
         let same = |made: &&mut Made| (made.step, &made.first.kind) == (step, &object.kind);
         match self.made.iter_mut().find(same) {
@@ -118,16 +114,16 @@ impl Steps {
         }
     }
 
-    /// All of it, in the order in which one walks through.
+    /// Returns the walkthrough, with steps ordered by position.
     pub fn view(&self) -> StoryView {
-        // Who changes something also asks how things are.
+        // A mutating command also reads, and those responses are noise.
         let changes = self.find(|beat| matches!(beat, Beat::Checks(..))).is_some();
         let is_told = |number: &usize| {
             !(changes && matches!(self.all[*number].told, Told::Beat(Beat::Answers(_))))
         };
         let mut order: Vec<usize> = (0..self.all.len()).filter(is_told).collect();
         order.shared_sort_by_key(|number| self.all[*number].position);
-        // Of what is refused, or needs nobody, nothing else comes.
+        // Nothing follows a rejected or purely local command.
         let is_end =
             |step: &Step| matches!(step.told, Told::Beat(Beat::Refuses(..) | Beat::NeedsNobody(_)));
         let place = |step: usize| order.iter().position(|number| *number == step).unwrap_or(step);
@@ -144,7 +140,8 @@ impl Steps {
     }
 }
 
-/// Takes in what else was done, if the same one did it.
+/// Merges `other` into `content` if both are the same action by the same actor. Returns whether it
+/// did.
 fn join(beat: &mut Beat, other: &Beat) -> bool {
     match (beat, other) {
         (Beat::Asks(program), Beat::Asks(other)) if program == other => {}

@@ -1,4 +1,4 @@
-//! Stories of commands, word for word.
+//! Tests of the exact text of command traces.
 
 use super::*;
 use orrery_cluster::Config;
@@ -6,8 +6,7 @@ use orrery_sim::Duration;
 use orrery_view::story::plain;
 use orrery_view::words::Lang;
 
-/// What comes of some lines, each given so many seconds, on a cluster that has come up: the steps
-/// of the last one.
+/// Runs each line for its number of seconds on a booted cluster, and returns the last one's trace.
 fn story(lines: &[(&str, u64)]) -> StoryView {
     let mut session = Session::new(Config::teaching(7));
     let play = |session: &mut Session, seconds| {
@@ -28,7 +27,7 @@ fn story(lines: &[(&str, u64)]) -> StoryView {
     story.view()
 }
 
-/// What its steps say, a line each.
+/// Returns the English captions of the steps, one per line.
 fn told(story: &StoryView) -> String {
     let told = |step: &Step| plain(&Lang::En.step(&step.told));
     story.steps.iter().map(told).collect::<Vec<_>>().join("\n")

@@ -1,4 +1,4 @@
-//! The way of what pods ask of each other, as part of a story.
+//! Adds the network hops of a command's requests to its trace.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -13,13 +13,13 @@ use orrery_view::telling::Beat;
 use orrery_view::words::Lang;
 use orrery_view::words::josa::Josa;
 
-/// How far back it is looked whether a hop came of the command.
+/// Maximum number of triggers followed to attribute a hop to the command.
 const CAUSES_MAX: usize = 60;
-/// How many steps of packets a story has at most.
+/// Number of steps after which a trace accepts no more hops.
 const STEPS_MAX: usize = 60;
 
 impl Following {
-    /// A packet goes one step further, perhaps one that the command has sent.
+    /// Adds a packet hop, if the command caused it.
     pub(super) fn read_hop(
         &mut self,
         (id, record): (RecordId, &Entry),
@@ -40,7 +40,7 @@ impl Following {
         self.steps.tell(record, record.position + 1, Some(place), beat, session);
     }
 
-    /// A program to which a request has come decides what becomes of it.
+    /// Adds an add-on's routing decision for a request, if the command caused it.
     pub(super) fn read_verdict(
         &mut self,
         (id, record): (RecordId, &Entry),
@@ -70,7 +70,7 @@ impl Following {
     }
 }
 
-/// What a program decides about a request, in Korean. The English words are the record's own.
+/// Translates a routing decision into Korean. The English text is its `Display` output.
 fn chosen(verdict: &Verdict) -> SmolStr {
     match verdict {
         Verdict::Leads(rule, service, to) => {
@@ -98,7 +98,7 @@ fn chosen(verdict: &Verdict) -> SmolStr {
     }
 }
 
-/// What a packet did that a host has sent.
+/// Returns the step content for a hop of a packet sent by `host`.
 pub fn beat(host: &SmolStr, hop: &Hop) -> Beat {
     match hop {
         Hop::Found(name, ip) => Beat::Finds(name.as_str().into(), ip.to_smolstr()),
@@ -109,8 +109,8 @@ pub fn beat(host: &SmolStr, hop: &Hop) -> Beat {
     }
 }
 
-/// Why a call failed, in Korean. The English words are the record's own.
-// long: one sentence a kind of trouble.
+/// Returns why a call failed, in Korean.
+// long: one message per kind of error.
 fn korean(why: &Trouble) -> SmolStr {
     let subject = |word: &str| Josa::Subject.join(word);
     let topic = |word: &str| Josa::Topic.join(word);
@@ -178,7 +178,7 @@ fn korean(why: &Trouble) -> SmolStr {
     }
 }
 
-/// Why a call failed, in English.
+/// Returns why a call failed, in English.
 fn english(why: &Trouble) -> SmolStr {
     match why {
         Trouble::Policy(refusal) => policy(refusal, Lang::En),

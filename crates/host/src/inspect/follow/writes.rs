@@ -1,4 +1,4 @@
-//! Writes as a part of the story: whose they were, and what they came to.
+//! Adds etcd writes to a command trace, attributed to their writers.
 
 use crate::deeds::{Records, controller_actor, speaker};
 use crate::names::{place_at, place_of};
@@ -15,11 +15,11 @@ use super::super::why::silences;
 use super::steps::Heard;
 use super::{Entry, Following, Line, NEAR_MAX, heard_at};
 
-/// A request, and what it asked for.
+/// A delivered request message and the API request in it.
 type Asked<'a> = (Heard<'a>, &'a What);
 
 impl Following {
-    /// Something has been written.
+    /// Adds a write, if the command caused it.
     pub(super) fn read_write(
         &mut self,
         (id, record): (RecordId, &Entry),
@@ -36,10 +36,10 @@ impl Following {
         let by_hand = matches!(writer, Some(Actor::Client(_)));
         let is_own = by_hand && self.line == Line::Runs;
         let is_kept = !by_hand && pod.as_ref().is_some_and(|pod| self.pods.contains(pod));
-        // A node that falls silent says nothing that could have led to this.
+        // An unreachable node sends nothing that could link this write to the command.
         let is_silent = object.kind == "Node" && silences(&self.command, &object.name, places);
         if !(is_own || is_kept || is_silent || self.came.contains(&origin.after)) {
-            // Whatever becomes of it now is another command's doing.
+            // From here on, changes to this pod belong to another command.
             pod.iter().for_each(|pod| _ = self.pods.remove(pod));
             return;
         }
@@ -47,7 +47,7 @@ impl Following {
         let asked = asked_for(record, session.timeline());
         let verb = verb_of(change, &object, asked.map(|(_, what)| what));
         self.pods.extend(pod.clone().filter(|_| is_own || verb != Verb::Changes));
-        // An apiserver also writes what nobody asked for, such as the address of a Service.
+        // The apiserver also makes side writes, such as the IP allocation for a Service.
         let is_wanted = asked.is_none_or(|(_, what)| what.resource.info().kind == object.kind);
         match writer {
             _ if is_own && is_wanted => self.tell_agreement(record, (verb, object), session),
@@ -55,7 +55,7 @@ impl Following {
                 self.tell_work(record, Actor::Controller(name), (verb, object), asked, session);
             }
             Some(Actor::Scheduler) => {
-                // The name of the node, which has been told.
+                // This is the binding; the scheduling decision already has a step.
                 let placed = self.steps.find(|beat| matches!(beat, Beat::Places(..)));
                 if let (Some(step), Some((heard, _))) = (placed, asked) {
                     self.steps.add(step, heard, session);
@@ -71,12 +71,12 @@ impl Following {
         }
     }
 
-    /// Whether the containers of a pod have been started and none has ended by itself.
+    /// Returns whether a pod's containers have started and none has exited on its own.
     fn runs(&self, pod: &Key) -> bool {
         self.started.contains(pod) && !self.ended.contains(pod)
     }
 
-    /// Tells what a controller did.
+    /// Adds a controller's write.
     fn tell_work(
         &mut self,
         record: &Entry,
@@ -92,7 +92,7 @@ impl Following {
         }
     }
 
-    /// Tells what somebody did with a request, which is seen while that is under way.
+    /// Adds a step for a request, positioned while the request is in flight.
     fn tell_asked(
         &mut self,
         record: &Entry,
@@ -108,7 +108,7 @@ impl Following {
         step
     }
 
-    /// Tells that members of etcd agree on a write, and by which messages.
+    /// Adds the etcd consensus step for a write, with its `MsgApp` messages.
     fn tell_agreement(
         &mut self,
         write: &Entry,
@@ -134,12 +134,11 @@ impl Following {
     }
 }
 
-/// What a write was, as whoever asked for it meant it: most objects are only marked at first when
-/// they are to be deleted.
+/// Returns the verb of a write as its client meant it: a graceful deletion starts as an update.
 fn verb_of(change: KeyChange, object: &ObjectId, asked: Option<&What>) -> Verb {
     let deletes = match asked {
         Some(what) => what.verb.starts_with("delete"),
-        // That has been forgotten. Pods are hardly ever changed otherwise.
+        // The request has been pruned. A pod update is most likely a deletion.
         None => object.kind == "Pod",
     };
     match change {
@@ -149,22 +148,23 @@ fn verb_of(change: KeyChange, object: &ObjectId, asked: Option<&What>) -> Verb {
     }
 }
 
-/// Whether a controller did more than to note how things are. Of a node, that is what matters.
+/// Returns whether a controller's write is more than a status update. Node status always counts.
 fn is_work(controller: &str, verb: Verb, object: &ObjectId, asked: Option<Asked<'_>>) -> bool {
     let is_note = match asked {
         Some((_, what)) => what.part == rpc::Part::Status,
-        // That has been forgotten: they note it in the objects they are named after.
+        // The request has been pruned. Controllers update the status of the kind they are named
+        // after.
         None => object.kind.eq_ignore_ascii_case(controller),
     };
     verb != Verb::Changes || !is_note || object.kind == "Node"
 }
 
-/// Whether a message hands an entry of the log on to another member.
+/// Returns whether a message replicates log entries to another member.
 fn is_entry(said: &Said) -> bool {
     matches!(said, Said::Raft { kind: raft::MessageType::MsgApp, entries: 1.., .. })
 }
 
-/// The request that led to a write, while it is remembered.
+/// Returns the request that led to a write, if the timeline still has it.
 fn asked_for<'a>(write: &Entry, records: &'a Records) -> Option<Asked<'a>> {
     let heard = heard_at(request_for(write, records)?, records)?;
     match &heard.message.said {
