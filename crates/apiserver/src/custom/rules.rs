@@ -1,7 +1,7 @@
-//! Rules in schemas: expressions that must hold.
+//! CRD validation rules: compiles and evaluates the CEL in `x-kubernetes-validations`.
 //!
-//! Models apiextensions-apiserver/pkg/apiserver/schema/cel/validation.go. A rule that looks at what
-//! was there before holds for what was not.
+//! Models apiextensions-apiserver/pkg/apiserver/schema/cel/validation.go. A transition rule (one
+//! that uses `oldSelf`) is skipped when there is no old value, unless it sets `optionalOldSelf`.
 
 use super::costs::{self, Costs};
 use super::schema::{DEPTH_MAX, prune};
@@ -13,8 +13,8 @@ use orrery_validation::{Errors, Field, Json, schemas, shown_rule};
 const RULES: &str = "x-kubernetes-validations";
 const VARIABLES: [&str; 2] = ["self", "oldSelf"];
 
-/// Which rules of a schema an object breaks, which is to take the place of `old` if there is one.
-/// What was broken before and has not been touched is only warned of.
+/// Evaluates a schema's rules against `object`, which replaces `old` on update. Failures on
+/// unchanged values are ratcheted: they go to `warnings` instead.
 pub fn broken(
     schema: &Value,
     object: &Value,
@@ -26,7 +26,7 @@ pub fn broken(
     judge.errors.into_causes()
 }
 
-/// Whether there is any rule in a schema that is `depth` others deep.
+/// Returns whether a schema at nesting level `depth`, or any schema below it, has rules.
 pub fn are_any(schema: &Value, depth: usize) -> bool {
     let mut parts = schema.at("properties").as_map().into_iter().flat_map(Fields::iter);
     depth <= DEPTH_MAX
@@ -43,8 +43,8 @@ struct Judge<'w> {
 }
 
 impl Judge<'_> {
-    /// Holds a value against its rules, and what is in it. Beside what it takes the place of there
-    /// is said whether the nearest value that had a place before is what it was.
+    /// Evaluates the rules of a value and its children. `old` is the correlated old value;
+    /// `parent_unchanged` is whether the nearest correlated ancestor equals its old value.
     fn check(
         &mut self,
         schema: &Value,
@@ -99,7 +99,7 @@ impl Judge<'_> {
         let run = |text: &str, scope: &mut Scope<'_>| {
             Program::compile(text, &VARIABLES).and_then(|program| program.evaluate(scope))
         };
-        // A rule is called by its message, if it has one.
+        // Errors identify a rule by its message, if it has one.
         let (kind, message) = (schema.at("type").text(), rule.at("message").text().trim());
         let shown = if message.is_empty() { text.trim() } else { message };
         match run(text, &mut scope) {
@@ -130,14 +130,14 @@ impl Judge<'_> {
     }
 }
 
-/// A message that an expression makes up is a short line.
+/// Returns whether a `messageExpression` result is usable: one short, non-empty line.
 fn is_message(text: &str) -> bool {
     !text.is_empty() && text.len() <= MESSAGE_MAX && !text.contains('\n')
 }
 
 const MESSAGE_MAX: usize = 5 * 1024;
 
-/// What is said of a rule that comes to nothing.
+/// Formats the error for a rule that failed to evaluate.
 fn unsettled(why: &str, shown: &str) -> String {
     if why.starts_with("no such overload") {
         let what = "call arguments did not match a supported operator, function or macro \
@@ -152,7 +152,7 @@ fn unsettled(why: &str, shown: &str) -> String {
     format!("{why} evaluating rule: {shown}")
 }
 
-/// Complains of the value `whole`, at the place below it that the rule names.
+/// Reports a failed rule on `subject`, at the rule's `fieldPath` below it.
 fn complain(
     rule: &Value,
     whole: &Field,
@@ -169,7 +169,7 @@ fn complain(
         let rule = Value::map([("reason", rule.at("reason").clone()), ("fieldPath", path.into())]);
         return complain(&rule, whole, &inner, kind, message, errors);
     }
-    // Lists and objects are not shown.
+    // Errors omit list and object values.
     let is_large = matches!(kind, "object" | "array");
     match rule.at("reason").text() {
         "FieldValueForbidden" => errors.forbidden(field, message),
@@ -181,7 +181,7 @@ fn complain(
     }
 }
 
-/// What is wrong with the defaults and rules of a definition that is to be stored.
+/// Validates the defaults and rules of a CRD before it is stored.
 pub fn mistakes(definition: &Value) -> Vec<Cause> {
     let mut causes = Vec::new();
     let root = Field::root(definition);
@@ -193,8 +193,9 @@ pub fn mistakes(definition: &Value) -> Vec<Cause> {
     causes
 }
 
-/// Reads what is in a schema that is `depth` others deep and holds for `count` values at most, if
-/// there is a limit. Within `apart` nobody can tell which old value a new one takes the place of.
+/// Validates the defaults and rules of a schema at nesting level `depth` that applies to at most
+/// `cardinality` values (`None` if unbounded). Below `uncorrelatable`, new values cannot be matched
+/// with old ones.
 fn read(
     schema: &Field,
     (depth, apart, count): (usize, Option<&Field>, Option<u64>),
@@ -238,7 +239,7 @@ fn read(
     }
 }
 
-/// What is wrong with a rule over values of the type `own`, and with the message it makes up.
+/// Type-checks a rule and its `messageExpression`, with `self` of type `self_type`.
 fn rule_mistakes(rule: &Field, own: &Type, apart: Option<&Field>, errors: &mut Errors) {
     let (field, message) = (rule.at("rule"), rule.at("messageExpression"));
     let may_be_new = rule.at("optionalOldSelf");
@@ -280,8 +281,8 @@ fn rule_mistakes(rule: &Field, own: &Type, apart: Option<&Field>, errors: &mut E
     }
 }
 
-/// A default is what the schema wants, and has no fields that it does not know.
-/// Models schema/defaulting/validation.go ValidateDefaults.
+/// Checks that a default matches its schema and has no unknown fields. Models
+/// schema/defaulting/validation.go ValidateDefaults.
 fn default_mistakes(schema: &Field, causes: &mut Vec<Cause>) {
     let default = schema.at("default");
     if !default.is_set() {

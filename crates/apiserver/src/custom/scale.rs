@@ -1,22 +1,22 @@
-//! Where a custom resource keeps what its `scale` shows, and whether that can be shown.
+//! The `scale` subresource of custom resources: its field paths and their validation.
 
 use orrery_api::rpc::Part;
 use orrery_api::{Cause, Str, Value};
 use orrery_validation::{Errors, Field};
 
-/// Where a custom resource keeps what its `scale` shows.
+/// The field paths that back a custom resource's `scale` subresource.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ScalePaths {
-    /// How many replicas there are to be.
+    /// `specReplicasPath`: the desired replica count.
     pub wanted: Vec<Str>,
-    /// How many there are.
+    /// `statusReplicasPath`: the observed replica count.
     pub actual: Vec<Str>,
-    /// Which they are, as a text; empty where that is not said.
+    /// `labelSelectorPath`: the serialized label selector. Empty if not configured.
     pub selector: Vec<Str>,
 }
 
-/// What is wrong with the numbers of replicas in `part` of an object. Models ValidateScaleSpec and
-/// ValidateScaleStatus of registry/customresource/validator.go.
+/// Validates the replica counts and selector in a write to `part` of an object. Models
+/// ValidateScaleSpec and ValidateScaleStatus of registry/customresource/validator.go.
 pub fn mistakes(paths: &ScalePaths, object: &Value, part: Part) -> Vec<Cause> {
     let mut errors = Errors::default();
     if part != Part::Status {
@@ -49,7 +49,7 @@ fn count(path: &[Str], object: &Value, errors: &mut Errors) {
     }
 }
 
-/// A path with a dot before each step, and what is there.
+/// Returns `path` in `.a.b` notation, and the value at that path.
 fn found<'a>(path: &[Str], object: &'a Value) -> (String, &'a Value) {
     let steps: Vec<&str> = path.iter().map(Str::as_str).collect();
     (format!(".{}", steps.join(".")), object.at_path(&steps))

@@ -1,16 +1,16 @@
-//! What a structural schema drops and what it fills in.
+//! Pruning and defaulting of custom resources by their structural schema.
 //!
-//! Models apiextensions-apiserver/pkg/apiserver/schema/{pruning,defaulting}. Invariant: what is
-//! dropped once is dropped for good: both leave alone what they have already done.
+//! Models apiextensions-apiserver/pkg/apiserver/schema/{pruning,defaulting}. Invariant: pruning and
+//! defaulting are idempotent.
 
 use orrery_api::{Fields, Path, Resource, Step, Value, decode};
 
-/// Fields of every object, which are not the schema's business.
+/// Fields that every object has, whatever its schema declares.
 const OF_OBJECTS: [&str; 3] = ["apiVersion", "kind", "metadata"];
-/// What a list or map may hold is looked at no deeper than this.
+/// Maximum nesting depth to which lists and maps are traversed.
 pub const DEPTH_MAX: usize = 64;
 
-/// Drops the fields that the schema of a whole object does not know, and notes their paths.
+/// Removes the fields that an object's schema does not declare, and returns their paths.
 pub fn prune(schema: &Value, object: &mut Value) -> Vec<Path> {
     let mut unknown = Vec::new();
     prune_value(schema, object, true, &mut Path::default(), &mut unknown);
@@ -71,11 +71,11 @@ fn prune_value(
     });
 }
 
-/// The metadata of an object within another, without what no metadata have. Models
+/// Returns an embedded resource's metadata without the fields that ObjectMeta lacks. Models
 /// schema/objectmeta Coerce.
 fn metadata(value: &Value, path: &Path, unknown: &mut Vec<Path>) -> Value {
     let object = Value::map([("metadata", value.clone())]);
-    // All objects have the same metadata: this is the type of one of them.
+    // All kinds share ObjectMeta, so any kind's type will do for decoding.
     let decoded = decode::examine(Resource::CONFIGMAPS.ty(), &object);
     let below = |inner: Path| Path(path.0.iter().cloned().chain(inner.0).collect());
     unknown.extend(decoded.unknown.into_iter().map(below));
@@ -86,8 +86,8 @@ fn metadata(value: &Value, path: &Path, unknown: &mut Vec<Path>) -> Value {
     metadata
 }
 
-/// Takes out nulls that cannot be any, once defaults have taken the place of others. Models
-/// PruneNonNullableNullsWithoutDefaults.
+/// Removes null fields that are not nullable. Runs after defaulting, which replaces those that have
+/// a default. Models PruneNonNullableNullsWithoutDefaults.
 pub fn drop_nulls(schema: &Value, value: &mut Value) {
     drop_nulls_below(schema, value, 0);
 }
@@ -116,7 +116,7 @@ fn drop_nulls_below(schema: &Value, value: &mut Value, depth: usize) {
     }
 }
 
-/// Fills in what is missing and has a default.
+/// Applies the schema's defaults to missing fields.
 pub fn default(schema: &Value, value: &mut Value) {
     default_below(schema, value, 0);
 }
@@ -139,7 +139,7 @@ fn default_below(schema: &Value, value: &mut Value, depth: usize) {
     for (key, schema) in schema.at("properties").as_map().into_iter().flat_map(Fields::iter) {
         let default = schema.at("default");
         let is_nullable = is_true(schema, "nullable");
-        // A null that cannot be one is nothing, if something can take its place.
+        // A null in a non-nullable field counts as missing, so its default applies.
         let missing = match fields.get(key) {
             None => true,
             Some(Value::Null) => !is_nullable,

@@ -1,16 +1,15 @@
-//! Whether a custom resource is what its schema says, in the words of the real server.
+//! OpenAPI schema validation of custom resources, with upstream's error messages.
 //!
 //! Models apiextensions-apiserver/pkg/apiserver/validation over kube-openapi's
-//! pkg/validation/validate, and schema/listtype. What was wrong before an update and has not been
-//! touched by it is let be.
+//! pkg/validation/validate, and schema/listtype. Updates are ratcheted: an invalid value is
+//! accepted if it is unchanged.
 
 use super::formats;
 use super::schema::DEPTH_MAX;
 use orrery_api::{Cause, Fields, Value, quote};
 use orrery_validation::{Errors, Field, Json, embedded};
 
-/// What is wrong with a whole object that is to take the place of `old`, if there is one. Its
-/// metadata has rules of its own.
+/// Validates `object`, which replaces `old` on update. Metadata is validated separately.
 pub fn validate(schema: &Value, object: &Value, old: Option<&Value>) -> Vec<Cause> {
     if schema.is_null() {
         return Vec::new();
@@ -18,8 +17,8 @@ pub fn validate(schema: &Value, object: &Value, old: Option<&Value>) -> Vec<Caus
     check(schema, &Field::root(object), old, 0).errors.into_causes()
 }
 
-/// What is wrong with the lists and the objects in an object that is to take the place of `old`, if
-/// there is one. Lists that were wrong before may stay so.
+/// Validates the embedded resources and list types in `object`, which replaces `old` on update.
+/// List type errors are ignored if `old` already had any.
 pub fn validate_parts(schema: &Value, object: &Value, old: Option<&Value>) -> Vec<Cause> {
     let mut errors = Errors::default();
     check_embedded(schema, &Field::root(object), 0, &mut errors);
@@ -29,7 +28,7 @@ pub fn validate_parts(schema: &Value, object: &Value, old: Option<&Value>) -> Ve
     errors.into_causes()
 }
 
-/// Objects within objects say what they are. Models schema/objectmeta Validate.
+/// Validates the type and object metadata of embedded resources. Models schema/objectmeta Validate.
 fn check_embedded(schema: &Value, field: &Field, depth: usize, errors: &mut Errors) {
     if depth > DEPTH_MAX || schema.as_map().is_none() {
         return;
@@ -50,15 +49,15 @@ fn check_embedded(schema: &Value, field: &Field, depth: usize, errors: &mut Erro
     }
 }
 
-/// What is wrong with a part of an object.
+/// Validates a value below the root of an object, such as a default.
 pub fn validate_part(schema: &Value, part: &Value) -> Vec<Cause> {
     let mut found = check(schema, &Field::root(part), None, 1).errors;
     found.append(lists(schema, part));
     found.into_causes()
 }
 
-/// What came of a check: what is wrong, and how much was found to be right. The latter tells which
-/// of several schemas was meant.
+/// The errors from a check and the number of checks that passed. The count picks the best match
+/// among alternative schemas.
 #[derive(Default)]
 struct Found {
     errors: Errors,
@@ -71,7 +70,7 @@ impl Found {
         self.matches += other.matches;
     }
 
-    /// Takes in what one of the validators of a schema found.
+    /// Merges the result of one of a schema's validators and counts it as a match.
     fn take(&mut self, other: Self) {
         self.merge(other);
         self.matches += 1;
@@ -82,7 +81,7 @@ impl Found {
     }
 }
 
-/// What JSON schema calls a kind of value.
+/// Returns the JSON Schema type name of a value.
 fn type_name(value: &Value) -> &'static str {
     match value {
         Value::Null => "null",
@@ -99,7 +98,7 @@ fn is_on(schema: &Value, key: &str) -> bool {
     schema.at(key).as_bool() == Some(true)
 }
 
-/// Checks a value, unless it is what it was. Models ratchetingValueValidator.
+/// Validates a value, dropping the errors if it is unchanged. Models ratchetingValueValidator.
 fn check(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
     let found = check_all(schema, field, old, depth);
     match old {
@@ -110,7 +109,7 @@ fn check(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Fo
     }
 }
 
-/// Models SchemaValidator Validate.
+/// Validates a value without ratcheting at this level. Models SchemaValidator Validate.
 fn check_all(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
     let mut found = Found::default();
     if depth > DEPTH_MAX || schema.as_map().is_none() {
@@ -147,13 +146,13 @@ fn check_type(schema: &Value, field: &Field) -> Found {
     let (given, format) = (type_name(field.value), formats::of(schema));
     let (is_right, own_format) = match field.value {
         Value::Null => (has("null") || is_on(schema, "nullable"), ""),
-        // Numbers without a fraction are whole, however they are written.
+        // A number with no fractional part is an integer, however it is written.
         Value::Float(number) => {
             let is_whole = *number == number.trunc() && number.abs() < WHOLE_MAX;
             (has("number") || is_whole && has("integer"), "float64")
         }
         Value::Int(_) => (has("integer") || has("number"), "int64"),
-        // Whoever looks at the formats of texts looks at what should be a text as well.
+        // With a format set, strings and lists pass unless the type is numeric.
         Value::Str(_) | Value::List(_) => {
             let is_numeric = has("integer") || has("number");
             (has(given) || !format.is_empty() && !is_numeric, "")
@@ -175,7 +174,7 @@ fn check_type(schema: &Value, field: &Field) -> Found {
     found
 }
 
-/// Numbers with more digits than these are whole by chance.
+/// 2^53. From here on, an `f64` no longer represents every integer exactly.
 const WHOLE_MAX: f64 = 9_007_199_254_740_992.0;
 
 fn check_enum(schema: &Value, field: &Field) -> Found {
@@ -193,7 +192,7 @@ fn check_enum(schema: &Value, field: &Field) -> Found {
     found
 }
 
-/// The length and the pattern of a text, of which the first mistake counts, and its format.
+/// Checks a string's length and pattern, reporting only the first error, and its format.
 fn check_text(schema: &Value, field: &Field, text: &str, found: &mut Found) {
     let mut own = Found::default();
     let length = text.chars().count() as i64;
@@ -219,14 +218,14 @@ fn check_text(schema: &Value, field: &Field, text: &str, found: &mut Found) {
     }
 }
 
-/// Whether a text matches a pattern somewhere. A pattern that cannot be read matches everything:
-/// its definition was refused.
+/// Returns whether `pattern` matches anywhere in `text`. An invalid pattern matches everything,
+/// because CRD validation has already rejected it.
 fn matches(pattern: &str, text: &str) -> bool {
     let compiled = regex_lite::RegexBuilder::new(pattern).size_limit(PATTERN_BYTES_MAX).build();
     compiled.map_or(true, |pattern| pattern.is_match(text))
 }
 
-/// What a compiled pattern may take.
+/// Maximum size of a compiled pattern.
 const PATTERN_BYTES_MAX: usize = 256 * 1024;
 
 fn number(value: &Value) -> Option<f64> {
@@ -257,7 +256,7 @@ fn check_number(schema: &Value, field: &Field) -> Found {
         found.errors.invalid(field, field, format!("{field} in body should be {words} {shown}"));
     };
     if let Some(unit) = number(schema.at("multipleOf")) {
-        // A whole number is held against the whole part of the unit.
+        // For an integer value, the factor is truncated to an integer.
         let unit = if matches!(field.value, Value::Int(_)) { unit.trunc() } else { unit };
         if unit <= 0.0 {
             let why = format!("factor MultipleOf declared for {field} must be positive: {unit}");
@@ -306,7 +305,7 @@ fn check_items(schema: &Value, field: &Field, old: Option<&Value>, depth: usize)
     found
 }
 
-/// The item of a list that an item of the new one takes the place of: only keys tell.
+/// Returns the old list item that correlates with `item`. Only map lists correlate, by their keys.
 pub fn old_item<'a>(schema: &Value, old: &'a Value, item: &Value) -> Option<&'a Value> {
     let keys = schema.at("x-kubernetes-list-map-keys").items();
     if schema.at("x-kubernetes-list-type").text() != "map" || keys.is_empty() {
@@ -316,7 +315,7 @@ pub fn old_item<'a>(schema: &Value, old: &'a Value, item: &Value) -> Option<&'a 
     old.items().iter().find(is_it)
 }
 
-/// The fields of a map, then those that must be there. Models objectValidator Validate.
+/// Checks an object's properties, then its required fields. Models objectValidator Validate.
 fn check_fields(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
     let mut found = Found::default();
     let Some(fields) = field.value.as_map() else { return found };
@@ -335,7 +334,7 @@ fn check_fields(schema: &Value, field: &Field, old: Option<&Value>, depth: usize
             Value::Null => continue,
             below => below,
         };
-        // What was there under another version is no measure for what says which version it is.
+        // `apiVersion` and `kind` are not ratcheted: the old object may be of another version.
         let is_told = depth == 0 && matches!(name.as_str(), "apiVersion" | "kind");
         let before = old.and_then(Value::as_map).and_then(|old| old.get(name));
         found.merge(check(below, &field.at(name), before.filter(|_| !is_told), depth + 1));
@@ -348,8 +347,8 @@ fn check_fields(schema: &Value, field: &Field, old: Option<&Value>, depth: usize
     found
 }
 
-/// `anyOf`, `oneOf`, `allOf` and `not`. Of what fits none of several schemas, that is told which is
-/// wrong with the one it fits best. Models schemaPropsValidator Validate.
+/// Checks `anyOf`, `oneOf`, `allOf` and `not`. If no alternative is valid, reports the errors of
+/// the closest one. Models schemaPropsValidator Validate.
 fn check_compound(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
     let mut found = Found::default();
     let results = |name: &str| -> Vec<Found> {
@@ -398,7 +397,7 @@ fn check_compound(schema: &Value, field: &Field, old: Option<&Value>, depth: usi
     found
 }
 
-/// The first result without a mistake, or the first of those in which most was right.
+/// Returns the first valid result, or else the first with the most matches.
 fn best(mut results: Vec<Found>) -> Option<Found> {
     if let Some(at) = results.iter().position(Found::is_valid) {
         return Some(results.swap_remove(at));
@@ -408,7 +407,7 @@ fn best(mut results: Vec<Found>) -> Option<Found> {
     Some(results.swap_remove(at))
 }
 
-/// Lists that are sets or maps have each item once. Models ValidateListSetsAndMaps.
+/// Checks that set and map lists have no duplicates. Models ValidateListSetsAndMaps.
 fn lists(schema: &Value, object: &Value) -> Errors {
     let mut errors = Errors::default();
     check_lists(schema, &Field::root(object), 0, &mut errors);
@@ -435,7 +434,7 @@ fn check_lists(schema: &Value, field: &Field, depth: usize, errors: &mut Errors)
     }
 }
 
-/// Complains once of each item that is there several times.
+/// Reports each duplicated item once.
 fn unique(schema: &Value, field: &Field, items: &[Value], errors: &mut Errors) {
     let keys = schema.at("x-kubernetes-list-map-keys").items();
     let mark = |item: &Value| -> Value {

@@ -1,20 +1,20 @@
-//! After how many seconds those are to try again who were turned away.
+//! The dropped requests tracker: computes `Retry-After` for rejected requests.
 //!
 //! Models apiserver/pkg/util/flowcontrol/dropped_requests_tracker.go.
 
 use std::collections::VecDeque;
 
-/// The longest that anyone is told to wait.
+/// Maximum `Retry-After`, in seconds.
 const SECS_MAX: u64 = 32;
 
-/// How many were turned away lately.
+/// Recent rejections at one priority level.
 #[derive(Clone, Debug)]
 pub struct Dropped {
-    /// What those are told who come now.
+    /// The current `Retry-After`, in seconds.
     secs: u64,
-    /// When it was last doubled.
+    /// The second in which `secs` was last doubled.
     doubled: u64,
-    /// How many it were in each second, the newest last.
+    /// `(second, rejections)` pairs, newest last.
     history: VecDeque<(u64, u64)>,
 }
 
@@ -25,7 +25,7 @@ impl Default for Dropped {
 }
 
 impl Dropped {
-    /// Counts one more, in the second `now`; after how many seconds it is to try again.
+    /// Records a rejection in second `now` and returns its `Retry-After` in seconds.
     pub fn count(&mut self, now: u64) -> u32 {
         match self.history.back_mut() {
             Some((second, count)) if *second == now => *count += 1,
@@ -37,7 +37,8 @@ impl Dropped {
         u32::try_from(self.secs).unwrap_or(1)
     }
 
-    /// Doubles the time while many come, and lets it sink again one by one.
+    /// Doubles `Retry-After` while rejections are frequent, and lowers it by one when they are
+    /// rare.
     fn judge(&mut self, now: u64) {
         self.history.retain(|(second, _)| now - second <= (2 * self.secs).min(SECS_MAX));
         let lately = self.history.iter().filter(|(second, _)| now - second <= self.secs);

@@ -1,11 +1,10 @@
-//! Levels of priority: how many requests each may have under way, and who of those that wait is
-//! next.
+//! Priority levels: concurrency limits, seat borrowing and fair queuing.
 //!
 //! Models the limits of apiserver/pkg/util/flowcontrol/apf_controller.go, and the queues of
 //! fairqueuing/queueset and shufflesharding.
 //!
-//! Departures: every request takes one seat, however much it reads. What a level needs is the most
-//! it had at once since its limit was last set, not a smoothed average.
+//! Departures: every request takes one seat, however much it reads. A level's demand is its peak
+//! since its limit was last set, not a smoothed average.
 
 use std::collections::VecDeque;
 
@@ -13,26 +12,24 @@ use crate::cache::WatchCache;
 use orrery_api::{Object, Resource, Str, Value};
 use orrery_sim::VecMap;
 
-/// A level, and who waits on it.
+/// A priority level and its queues.
 #[derive(Clone, Debug)]
 pub struct Level<T> {
-    /// Its name.
     pub name: Str,
-    /// How many requests it may have under way; `None` for as many as come.
+    /// Maximum number of in-flight requests; `None` if the level is exempt.
     pub limit: Option<u32>,
-    /// The most it had under way and waiting since its limit was set.
+    /// Peak number of in-flight plus queued requests since the limit was last set.
     pub peak: u32,
     shares: Shares,
     queuing: Option<Queuing>,
-    /// Only queues in which somebody waits.
+    /// The non-empty queues, by index.
     queues: VecMap<u32, Queue<T>>,
-    /// How far the queues have come that were last served.
+    /// The virtual time of the last dispatch. New queues start from it.
     served: u64,
     dealt: usize,
 }
 
-/// How many requests a level may have under way: what is meant for it, what it always keeps, and
-/// what it can have while others need theirs less.
+/// A level's nominal concurrency limit, and its bounds after lending and borrowing.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Shares {
     nominal: u32,
@@ -49,13 +46,13 @@ struct Queuing {
 
 #[derive(Clone, Debug)]
 struct Queue<T> {
-    /// Who waits, each with the number it got when it came.
+    /// The queued requests, each with the ticket it got on arrival.
     waiting: VecDeque<(u32, T)>,
-    /// How much this queue has been served, by the clock of its level.
+    /// The virtual time of this queue's next dispatch.
     served: u64,
 }
 
-/// The levels that the cache holds, where `total` requests may be under way in all.
+/// Builds the priority levels from the cache, for a server concurrency limit of `total`.
 pub fn of<T>(cache: &WatchCache, total: u32) -> Vec<Level<T>> {
     let all = cache.collection(Resource::PRIORITYLEVELCONFIGURATIONS);
     let all: Vec<&Object> = all.into_iter().flat_map(|all| all.iter()).collect();
@@ -99,7 +96,7 @@ pub fn of<T>(cache: &WatchCache, total: u32) -> Vec<Level<T>> {
     levels
 }
 
-/// The most cards of a hand. Models shufflesharding.Deal.
+/// Maximum hand size. Models shufflesharding.Deal.
 const HAND_MAX: u32 = 15;
 
 fn number(value: &Value) -> u64 {
@@ -110,11 +107,11 @@ fn narrow(number: u64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
 
-/// Shares what may be under way out anew, by what each level has needed since the last time: every
-/// level gets the same part of what it needs, within its bounds. Models updateBorrowingLocked and
+/// Redistributes seats by each level's demand since the last adjustment: every level gets the same
+/// proportion of its demand, within its bounds. Models updateBorrowingLocked and
 /// computeConcurrencyAllocation.
 pub fn adjust<T>(levels: &mut [Level<T>]) {
-    /// Parts are counted in millionths.
+    /// Proportions are in millionths.
     const WHOLE: u64 = 1_000_000;
     let total: u64 = levels.iter().map(|level| u64::from(level.shares.nominal)).sum();
     let share = |level: &Level<T>, part: u64| {
@@ -141,18 +138,18 @@ pub fn adjust<T>(levels: &mut [Level<T>]) {
 }
 
 impl<T> Level<T> {
-    /// How many wait.
+    /// Returns the number of queued requests.
     pub fn waiting(&self) -> usize {
         self.queues.values().map(|queue| queue.waiting.len()).sum()
     }
 
-    /// Lets someone wait under a number, in one of the queues that `hash` is dealt; gives it back
-    /// if there is no room.
+    /// Queues `request` in the shortest queue of the hand dealt to `hash`. Returns it as the error
+    /// if that queue is full or the level does not queue.
     pub fn wait(&mut self, hash: u64, number: u32, who: T) -> Result<(), T> {
         let Some(queuing) = self.queuing else { return Err(who) };
         let hand = queuing.hand(hash);
         let length = |index: u32| self.queues.get(&index).map_or(0, |queue| queue.waiting.len());
-        // Of equally short ones another each time.
+        // The offset rotates so that ties between queues are broken differently each time.
         let offset = self.dealt % hand.len();
         let turned = hand[offset..].iter().chain(&hand[..offset]);
         let index = *turned.min_by_key(|index| length(**index)).expect("a hand has cards");
@@ -167,7 +164,7 @@ impl<T> Level<T> {
         Ok(())
     }
 
-    /// Whoever is next: the first of the queue that was served least.
+    /// Dequeues the head of the queue with the lowest virtual time.
     pub fn next(&mut self) -> Option<T> {
         let next = |queue: &Queue<T>| (queue.served, queue.waiting.front().map(|(n, _)| *n));
         let index = *self.queues.iter().min_by_key(|(_, queue)| next(queue))?.0;
@@ -179,7 +176,7 @@ impl<T> Level<T> {
         who.map(|(_, who)| who)
     }
 
-    /// Takes everyone out of the queues who is meant.
+    /// Removes and returns the queued requests that match `predicate`.
     pub fn leave(&mut self, is_it: impl Fn(u32, &T) -> bool) -> Vec<T> {
         let mut left = Vec::new();
         for queue in self.queues.values_mut() {
@@ -196,7 +193,7 @@ impl<T> Level<T> {
 }
 
 impl Queuing {
-    /// The queues that `hash` is dealt. Models shufflesharding.Deal.
+    /// Returns the queue indices dealt to `hash`. Models shufflesharding.Deal.
     fn hand(self, mut hash: u64) -> Vec<u32> {
         let mut dealt: Vec<u32> = Vec::with_capacity(self.hand as usize);
         for index in 0..self.hand.min(self.queues) {
@@ -234,7 +231,7 @@ mod tests {
     fn hands_are_dealt_as_upstream_does() {
         let queuing = |queues, hand| Queuing { queues, hand, length_max: 1 };
         assert_eq!(queuing(128, 4).hand(0), [0, 1, 2, 3]);
-        // 14 + 128 * (72 + 127 * (117 + 126 * 0)): the third card passes over the two before it.
+        // 14 + 128 * (72 + 127 * (117 + 126 * 0)): the third card skips the two dealt before it.
         assert_eq!(queuing(128, 3).hand(14 + 128 * (72 + 127 * 117)), [14, 73, 119]);
         assert_eq!(queuing(1, 1).hand(u64::MAX), [0]);
         for hash in 0..1000_u64 {
@@ -248,7 +245,7 @@ mod tests {
     #[test]
     fn queues_are_served_in_turn_and_have_an_end() {
         let mut level = level("a", [1, 1, 1]);
-        // Two queues a hand away from each other: one flow with much to ask, one with little.
+        // The two flows have different hands; one sends many requests, the other only one.
         let (busy, quiet) = (0, 100);
         let refused = (0..20).filter(|n| level.wait(busy, *n, *n).is_err()).count();
         assert_eq!((refused, level.waiting()), (8, 12), "six queues of two");
@@ -269,7 +266,7 @@ mod tests {
         all.iter().for_each(|object| cache.hold(object.clone()));
         let limits = of::<()>(&cache, 600).into_iter();
         let limits = limits.filter_map(|level| Some(format!("{} {}", level.name, level.limit?)));
-        // As apiserver_flowcontrol_current_limit_seats has them.
+        // These match apiserver_flowcontrol_current_limit_seats on a real server.
         assert_eq!(
             limits.collect::<Vec<_>>().join(", "),
             "catch-all 30, global-default 56, leader-election 58, node-high 170, system 117, \

@@ -1,11 +1,12 @@
-//! API priority and fairness: whose requests wait while there are too many, and who hears of it.
+//! API Priority and Fairness: queues or rejects requests when the server is overloaded.
 //!
 //! Models apiserver/pkg/server/filters/priority-and-fairness.go and apiserver/pkg/util/flowcontrol.
-//! A request belongs to a flow, the flow to a level of priority; each level has so many seats, and
-//! queues for those that find none. Watches take a seat only until they are open.
+//! Each request belongs to a flow, and each flow to a priority level. A level has a limited number
+//! of seats, and queues for requests that find none free. A watch holds a seat only until it is
+//! established.
 //!
-//! Invariant: while fewer requests are under way than any level may have, nobody asks whose they
-//! are, and nothing is kept of them.
+//! Invariant: while fewer requests are in flight than the smallest level's limit, requests are
+//! neither classified nor tracked.
 
 mod dropped;
 mod levels;
@@ -22,28 +23,28 @@ use orrery_api::{Change, HttpResponse, Reason, Resource, Status, Str};
 use orrery_sim::{Duration, Time, VecMap};
 use schemas::{CATCH_ALL, Flow, Schemas};
 
-/// How long a request waits: a quarter of the time that it may take in all.
+/// Maximum time a request stays queued: a quarter of the request timeout.
 const PATIENCE: Duration = Duration::from_secs(15);
-/// How often levels lend each other seats. Models borrowingAdjustmentPeriod.
+/// Interval at which seats are redistributed between levels. Models borrowingAdjustmentPeriod.
 const ADJUSTMENT: Duration = Duration::from_secs(10);
-/// What those hear that are turned away, over HTTP and as client-go makes of it.
+/// The 429 message, as the HTTP body and (below) as client-go reports it.
 const TOO_MANY: &str = "Too many requests, please try again later.\n";
 const TRY_AGAIN: &str =
     "the server has received too many requests and has asked us to try again later";
 
-/// Who waits for a turn, and how turns are given.
+/// The state of API Priority and Fairness.
 #[derive(Clone, Debug, Default)]
 pub struct Fairness {
-    /// What schemas and levels say, once somebody has looked.
+    /// Built from the watch cache on the first request; reset when the configuration changes.
     known: Option<Box<Known>>,
-    /// Whether anybody may be waiting.
+    /// Whether any request may be queued.
     pub is_waited_on: bool,
 }
 
-/// What schemas and levels say.
+/// The FlowSchemas, and the priority levels with their queues.
 #[derive(Clone, Debug)]
 struct Known {
-    /// Fewer requests than this are no burden to any level.
+    /// The smallest limit of any level. With fewer requests in flight, no level can be full.
     light: usize,
     schemas: Schemas,
     levels: Vec<Level<Job>>,
@@ -52,18 +53,19 @@ struct Known {
 }
 
 impl Fairness {
-    /// Whether a request may begin without a look at anything, when so many are under way.
+    /// Returns whether a request can start unclassified, given the number in flight.
     fn is_light(&self, under_way: usize) -> bool {
         !self.is_waited_on && self.known.as_ref().is_some_and(|known| under_way < known.light)
     }
 
-    /// Takes out who waits no longer, by the number it waits under and its job.
+    /// Removes and returns the queued requests that match `predicate`, which takes the queue ticket
+    /// and the job.
     fn leave(&mut self, is_it: impl Fn(u32, &Job) -> bool) -> Vec<Job> {
         let levels = self.known.iter_mut().flat_map(|known| known.levels.iter_mut());
         levels.flat_map(|level| level.leave(&is_it)).collect()
     }
 
-    /// Forgets whom a client has waiting: it is gone.
+    /// Drops the matching queued requests, when a client cancels or disconnects.
     pub fn forget(&mut self, is_it: impl Fn(&Job) -> bool) {
         self.leave(|_, job| is_it(job));
     }
@@ -79,7 +81,7 @@ impl Known {
         known
     }
 
-    /// Finds what the least of all levels may have under way.
+    /// Recomputes the smallest limit of any level.
     fn weigh(&mut self) {
         let limits = self.levels.iter().filter_map(|level| level.limit);
         self.light = limits.min().map_or(usize::MAX, |limit| limit as usize);
@@ -87,7 +89,7 @@ impl Known {
 
     fn flow(&self, job: &Job) -> Flow {
         let request = &job.request;
-        // What the server asks of itself nobody counts.
+        // Loopback, connect and userless requests are exempt.
         let is_counted = job.client.is_some() && !matches!(request.call, Call::Connect { .. });
         match is_counted && !request.user.is_empty() {
             true => {
@@ -100,7 +102,7 @@ impl Known {
 }
 
 impl Apiserver {
-    /// Lets a request begin, or wait for its turn, or hear that there are too many.
+    /// Starts a request, queues it, or rejects it with 429.
     pub(super) fn admit(&mut self, mut job: Job, out: &mut Out) {
         if self.fairness.known.is_none() {
             let (reads, writes) = self.settings.inflight_max;
@@ -141,7 +143,7 @@ impl Apiserver {
         }
     }
 
-    /// Lets those begin for whom there is a seat by now.
+    /// Starts queued requests for which a seat has become free.
     pub(super) fn give_turns(&mut self, out: &mut Out) {
         let levels = self.fairness.known.iter().flat_map(|known| known.levels.iter());
         let waited_on = levels.filter(|level| level.waiting() > 0);
@@ -159,14 +161,14 @@ impl Apiserver {
         }
     }
 
-    /// Whoever waits under a number has waited long enough.
+    /// Rejects the request queued under `ticket`, whose wait has timed out.
     pub(super) fn give_up_turn(&mut self, number: u32, out: &mut Out) {
         for job in self.fairness.leave(|other, _| other == number) {
             self.turn_away(job, out);
         }
     }
 
-    /// Hears whether schemas or levels have changed.
+    /// Reloads the configuration if a FlowSchema or PriorityLevelConfiguration changed.
     pub(super) fn follow_flows(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         const RULES: [Resource; 2] = [Resource::FLOWSCHEMAS, Resource::PRIORITYLEVELCONFIGURATIONS];
         if changes.iter().any(|change| RULES.contains(&change.object().resource())) {
@@ -174,14 +176,14 @@ impl Apiserver {
         }
     }
 
-    /// Forgets what schemas and levels said, and sorts everyone anew who waits.
+    /// Discards the cached configuration and reclassifies all queued requests.
     pub(super) fn sort_flows(&mut self, out: &mut Out) {
         let waiting = self.fairness.leave(|_, _| true);
         self.fairness = Fairness::default();
         waiting.into_iter().for_each(|job| self.admit(job, out));
     }
 
-    /// How many requests of a level are under way.
+    /// Returns the number of in-flight requests at a priority level.
     fn under_way(&mut self, level: &str) -> u32 {
         let Some(known) = &self.fairness.known else { return 0 };
         let mut count = 0;
@@ -200,7 +202,7 @@ impl Apiserver {
         let secs = dropped.map_or(1, |dropped| dropped.or_default().count(out.now().as_secs()));
         job.stages.reached = super::Stage::Fairness;
         let result = match job.form() {
-            // This is said before anybody knows in what form an answer is wanted.
+            // The filter runs before content negotiation, so the body is plain text.
             Some(_) => {
                 let text = HttpResponse::new(429, "text/plain; charset=utf-8", TOO_MANY);
                 Ok(Answer::Http(HttpResponse { retry_after_secs: secs, ..text }.into()))
@@ -244,14 +246,14 @@ mod tests {
             let mut flood = |user: &str, times| {
                 let request = Request { user: user.into(), ..request(call.clone()) };
                 let codes = server.flood(vec![request; times]);
-                assert_eq!(codes.len(), times, "everyone is answered");
+                assert_eq!(codes.len(), times, "every request gets a response");
                 (count(&codes, 404), count(&codes, 429))
             };
-            // There are 56 seats, and a hand of six queues with room for 50 each.
+            // The level has 56 seats, and a hand is six queues of 50 each.
             assert_eq!(flood("jane", 1000), (356, 644));
-            // Ten seconds later the others have lent what they did not need.
+            // Ten seconds later, the other levels have lent their unused seats.
             assert!(flood("jane", 1000).0 > 600);
-            // The administrator's level has no limit.
+            // The administrator's level is exempt.
             assert_eq!(flood("kubernetes-admin", 2000), (2000, 0));
         }
     }

@@ -1,4 +1,4 @@
-//! Flow schemas: which level of priority a request is on, and with whom it shares a queue.
+//! FlowSchemas: classify a request into a priority level and a flow.
 //!
 //! Models apiserver/pkg/util/flowcontrol/rule.go, and startRequest of apf_controller.go.
 
@@ -10,10 +10,10 @@ use orrery_api::rpc::{Access, Subject};
 use orrery_api::{Object, Str, Value};
 use orrery_sim::SharedSort;
 
-/// The level of whoever no schema is for.
+/// The priority level of requests that match no FlowSchema.
 pub const CATCH_ALL: &str = "catch-all";
 
-/// All schemas, the one that is asked first before the others.
+/// All FlowSchemas, in matching order.
 #[derive(Clone, Debug, Default)]
 pub struct Schemas(Vec<Schema>);
 
@@ -24,17 +24,17 @@ struct Schema {
     spec: Value,
 }
 
-/// Where a request belongs.
+/// The classification of a request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Flow {
-    /// The level of priority.
+    /// The name of the priority level.
     pub level: Str,
-    /// What its queue is chosen by.
+    /// The hash of the FlowSchema name and flow distinguisher, used for shuffle sharding.
     pub hash: u64,
 }
 
 impl Schemas {
-    /// Those that the cache holds, but for those of levels that are not there.
+    /// Loads the FlowSchemas from the cache, skipping those whose priority level does not exist.
     pub fn of(cache: &WatchCache, is_level: impl Fn(&str) -> bool) -> Self {
         let all = cache.collection(Resource::FLOWSCHEMAS);
         let schema = |object: &Object| {
@@ -48,7 +48,7 @@ impl Schemas {
         Self(all)
     }
 
-    /// Where a request belongs that `who` makes.
+    /// Classifies a request by the first matching FlowSchema.
     pub fn flow(&self, who: &Subject, access: &Access) -> Flow {
         let Some(schema) = self.0.iter().find(|schema| schema.matches(who, access)) else {
             return Flow { level: Str::new_static(CATCH_ALL), hash: 0 };
@@ -126,7 +126,7 @@ fn is_path(rule: &Value, access: &Access) -> bool {
     names(rule, "verbs", &access.verb) && paths.into_iter().any(|path| path == "*" || is_it(path))
 }
 
-/// Whether a list of a rule names something, or everything.
+/// Returns whether a rule's `list` contains `value` or `*`.
 fn names(rule: &Value, list: &str, what: &str) -> bool {
     rule.at(list).items().iter().any(|item| matches!(item.text(), "*") || item.text() == what)
 }

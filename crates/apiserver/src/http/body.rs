@@ -1,6 +1,6 @@
-//! Bodies of requests: text to values.
+//! Request body decoding: JSON, YAML and patches.
 //!
-//! Models apimachinery/pkg/runtime/serializer and the handlers that decode what they are given.
+//! Models apimachinery/pkg/runtime/serializer and the handlers that decode request bodies.
 
 use super::media::{self, Media};
 use super::path::Place;
@@ -8,7 +8,7 @@ use orrery_api::rpc::Patch;
 use orrery_api::{Fields, HttpRequest, Reason, Status, Value};
 use orrery_manifest as manifest;
 
-/// The body of a request, empty if there is none.
+/// Decodes a request body according to its `Content-Type`.
 pub fn of(http: &HttpRequest) -> Result<Value, Status> {
     read(media::of_body(http.header("content-type"))?, &http.body)
 }
@@ -20,8 +20,7 @@ fn read(media: Media, text: &str) -> Result<Value, Status> {
     }
 }
 
-/// The object that a request brings to `place`; what it does not say of its kind is that of the
-/// place.
+/// Decodes the object in a request body, defaulting `apiVersion` and `kind` from the path.
 pub fn object(http: &HttpRequest, place: &Place) -> Result<Value, Status> {
     let kind = match place.part.as_str() {
         "scale" => "Scale",
@@ -56,8 +55,8 @@ pub fn object(http: &HttpRequest, place: &Place) -> Result<Value, Status> {
     Ok(value)
 }
 
-/// The beginning of a body that cannot be read, as it is shown to whoever sent it: in hexadecimal
-/// unless it looks like an object. Models summarizeData.
+/// Returns the start of an undecodable body for an error message, in hexadecimal unless it looks
+/// like a JSON object. Models summarizeData.
 fn beginning(body: &str) -> String {
     const SHOWN: usize = 30;
     let bytes = &body.as_bytes()[..body.len().min(SHOWN)];
@@ -69,7 +68,7 @@ fn beginning(body: &str) -> String {
     if body.len() > SHOWN { shown + " ..." } else { shown }
 }
 
-/// The media types of patches.
+/// The patch media types.
 const JSON_PATCH: &str = "application/json-patch+json";
 const MERGE_PATCH: &str = "application/merge-patch+json";
 const STRATEGIC_PATCH: &str = "application/strategic-merge-patch+json";
@@ -79,12 +78,12 @@ fn patch_type(http: &HttpRequest) -> &str {
     http.header("content-type").split(';').next().unwrap_or_default().trim()
 }
 
-/// Whether the patch that a request brings is one that applies.
+/// Returns whether the patch is a server-side apply. Fails on an unknown patch type.
 pub fn applies(http: &HttpRequest) -> Result<bool, Status> {
     const PATCHES: [&str; 4] = [JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, APPLY_PATCH];
     match patch_type(http) {
         known if PATCHES.contains(&known) => Ok(known == APPLY_PATCH),
-        // So says whatever looks at requests before the API does.
+        // Upstream's router returns this message before the API handler runs.
         _ => {
             let text = "415: Unsupported Media Type";
             Err(Status::new(415, Reason::UnsupportedMediaType, text))
@@ -92,14 +91,14 @@ pub fn applies(http: &HttpRequest) -> Result<bool, Status> {
     }
 }
 
-/// The patch that a request brings, of a type that is known.
+/// Decodes the patch in a request body. The caller has already checked its media type.
 pub fn patch(http: &HttpRequest, force: bool) -> Result<Patch, Status> {
     const DECODING: &str = "error decoding patch: ";
     let patch = || {
         let said = |status: Status| Status::bad_request([DECODING, &status.message].concat());
         json(&http.body).map_err(said)
     };
-    // What is null changes nothing, but for one kind of patch it is none.
+    // A null patch is a no-op, except that a JSON merge patch rejects it.
     let nothing = |value| if value == Value::Null { Fields::new().into() } else { value };
     Ok(match patch_type(http) {
         JSON_PATCH => Patch::Json(patch()?),
@@ -116,7 +115,7 @@ pub fn patch(http: &HttpRequest, force: bool) -> Result<Patch, Status> {
     })
 }
 
-/// A patch that has to be an object; what it is refused with begins with `context`.
+/// Checks that a patch is an object. `context` prefixes the error message.
 fn map(value: Value, context: &str) -> Result<Value, Status> {
     match value.as_map() {
         Some(_) => Ok(value),

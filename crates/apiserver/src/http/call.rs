@@ -1,7 +1,7 @@
-//! Requests for resources: the call that each means.
+//! Resource request routing: maps a method and path to a typed call.
 //!
-//! Models the routes of apiserver/pkg/endpoints/installer.go and the handlers behind them, as far
-//! as they read requests.
+//! Models the routes of apiserver/pkg/endpoints/installer.go and the request parsing in their
+//! handlers.
 
 use super::form::{Form, Purpose};
 use super::options::{self, Beginning, Writing};
@@ -12,10 +12,10 @@ use orrery_api::rpc::{Call, FieldValidation, Part, Payload, Request, Selection, 
 use orrery_api::types::Uid;
 use orrery_api::{HttpRequest, Reason, Resource, Status, Str, Value, quote};
 
-/// A request as it came, what HTTP said, and its parameters.
+/// The enclosing request, its HTTP request, and the query parameters.
 type Came<'a> = (&'a Request, &'a HttpRequest, &'a Parameters);
 
-/// The call that a request for `place` means; what its answer is to be goes to `form`.
+/// Builds the typed request for the resource in `info`, and records in `format` how to respond.
 pub fn of(place: &Place, came: Came<'_>, form: &mut Form) -> Result<Request, Status> {
     let (request, http, parameters) = came;
     form.about(place);
@@ -54,13 +54,13 @@ pub fn of(place: &Place, came: Came<'_>, form: &mut Form) -> Result<Request, Sta
     Ok(asked.request)
 }
 
-/// The refusal of a method that a path does not know.
+/// Returns the 405 status for a method that the path does not support.
 pub fn not_allowed() -> Status {
     const TEXT: &str = "the server does not allow this method on the requested resource";
     Status::new(405, Reason::MethodNotAllowed, TEXT)
 }
 
-/// The part of an object that is read and written by itself.
+/// Parses the name of a subresource that supports get, update and patch.
 fn part_of(part: &str) -> Result<Part, Status> {
     match part {
         "" => Ok(Part::Main),
@@ -74,7 +74,7 @@ fn part_of(part: &str) -> Result<Part, Status> {
     }
 }
 
-/// A request on its way to what it means.
+/// A typed request under construction.
 struct Asked<'a> {
     request: Request,
     place: &'a Place,
@@ -83,7 +83,7 @@ struct Asked<'a> {
 }
 
 impl Asked<'_> {
-    /// Takes in what every write may say.
+    /// Validates and applies the options common to all writes.
     fn options(&mut self, kind: &str) -> Result<(), Status> {
         self.take_in(options::write(self.parameters, kind)?);
         Ok(())
@@ -112,7 +112,7 @@ impl Asked<'_> {
             Beginning::All(version) => (version, 0),
             Beginning::After(revision) => (Version::Any, revision.unwrap_or(0)),
         };
-        // A watch goes on with nothing: what it is told of continuing is not heard.
+        // Watches are not paginated, so `limit` and `continue` are ignored.
         let selection = Selection { version, limit: 0, continuation: Str::default(), ..selection };
         Ok(Call::Watch { selection, from, bookmarks })
     }
@@ -148,7 +148,7 @@ impl Asked<'_> {
         }
     }
 
-    /// What is asked and answered, and never stored.
+    /// Handles a POST to a resource that is never stored: a Binding or a review.
     fn unstored(&mut self, form: &mut Form) -> Result<Call, Status> {
         let (place, http) = (self.place, self.http);
         let body = body::object(http, place)?;
@@ -191,8 +191,8 @@ impl Asked<'_> {
     }
 }
 
-/// Binds the pod called `name` to the node that `body` names.
-/// Models BindingREST Create and ValidatePodBinding, whose complaints have no reason.
+/// Builds the call that binds pod `name` to the node in `body`. Models BindingREST Create and
+/// ValidatePodBinding, whose errors carry no status reason.
 fn bind(name: &Str, place: &Place, body: &Value) -> Result<Call, Status> {
     if name.is_empty() {
         return Err(Status::bad_request("Name parameter required."));

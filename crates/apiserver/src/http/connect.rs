@@ -1,6 +1,6 @@
-//! Requests that reach through to a node: what they ask, from their parameters.
+//! Connect subresources (`log`, `exec`, `attach`, `portforward`, `proxy`): parses their options.
 //!
-//! Models PodLogOptions, PodExecOptions, PodAttachOptions and the proxies of
+//! Models PodLogOptions, PodExecOptions, PodAttachOptions and the proxy options of
 //! staging/src/k8s.io/api/core/v1/types.go, and pkg/apis/core/validation ValidatePodLogOptions.
 
 use std::sync::Arc;
@@ -14,10 +14,10 @@ use orrery_api::{
     Resource, Status, Str, Timestamp, parse_rfc3339, quote,
 };
 
-/// How many ports a connection may reach: each has two channels, and there are 255.
+/// Maximum number of ports per connection: each takes two of the 255 channels.
 const PORTS_MAX: usize = 127;
 
-/// The call that a request means which reaches through to a node.
+/// Builds the call for a request that is proxied to a node.
 pub fn of(place: &Place, http: &HttpRequest, parameters: &Parameters) -> Result<Call, Status> {
     let resource = place.resource.ok_or_else(not_allowed)?;
     let method = http.method.as_str();
@@ -79,7 +79,7 @@ fn log(place: &Place, given: &Parameters) -> Result<LogOptions, Status> {
     }
 }
 
-/// What is wrong with the options of a log. Models ValidatePodLogOptions.
+/// Returns the first error in the log options. Models ValidatePodLogOptions.
 fn check(options: &LogOptions) -> Option<Cause> {
     let cause = |field: &str, reason: &str, message: String| {
         Some(Cause { reason: reason.into(), message: message.into(), field: field.into() })
@@ -110,7 +110,7 @@ fn invalid(name: &Str, cause: Cause) -> Status {
     Status { causes: [cause].into(), kind: "PodLogOptions".into(), name: name.clone(), ..status }
 }
 
-/// Programs talk both ways, which plain HTTP does not.
+/// Requires an `Upgrade` header, because plain HTTP cannot stream in both directions.
 fn upgrades(http: &HttpRequest) -> Result<(), Status> {
     match http.header("upgrade") {
         "" => Err(Status::bad_request("Upgrade request required")),
@@ -118,15 +118,15 @@ fn upgrades(http: &HttpRequest) -> Result<(), Status> {
     }
 }
 
-/// The protocol that a request wants to go on with, if it is not spoken here. Clients try SPDY once
-/// a WebSocket was refused, and only then read why: so it is refused last of all.
+/// Returns the requested upgrade protocol if it is unsupported. Clients fall back to SPDY when a
+/// WebSocket is rejected and report only that second error, so this check must come last.
 pub fn unspoken(http: &HttpRequest) -> Option<Str> {
     let protocol = http.header("upgrade").to_ascii_lowercase();
     (!matches!(protocol.as_str(), "" | "websocket")).then(|| protocol.into())
 }
 
-/// The ports that are to be reached. Models Convert_Slice_string_To_Slice_int32 and the kubelet's
-/// own look at them.
+/// Parses the ports to forward. Models Convert_Slice_string_To_Slice_int32 and the kubelet's own
+/// validation.
 fn ports(given: &Parameters) -> Result<List<u16>, Status> {
     let given = given.iter().filter(|(name, _)| name == "ports");
     let ports = given.flat_map(|(_, ports)| ports.split(',')).map(|port| {
@@ -134,7 +134,7 @@ fn ports(given: &Parameters) -> Result<List<u16>, Status> {
         match port.parse::<u16>() {
             Ok(0) => Err(wrong("must be > 0")),
             Ok(number) => Ok(number),
-            Err(_) => Err(wrong("is not a number of a port")),
+            Err(_) => Err(wrong("is not a valid port number")),
         }
     });
     let ports: List<u16> = ports.collect::<Result<_, _>>()?;
@@ -159,7 +159,7 @@ fn exec(http: &HttpRequest, given: &Parameters) -> ExecOptions {
     }
 }
 
-/// `NAME`, `NAME:PORT` or `SCHEME:NAME:PORT`. Models utilnet.SplitSchemeNamePort.
+/// Parses `NAME`, `NAME:PORT` or `SCHEME:NAME:PORT`. Models utilnet.SplitSchemeNamePort.
 fn name_and_port(resource: Resource, text: &str) -> Result<(&str, &str), Status> {
     let parts: Vec<&str> = text.split(':').collect();
     match parts[..] {
@@ -173,7 +173,7 @@ fn name_and_port(resource: Resource, text: &str) -> Result<(&str, &str), Status>
     }
 }
 
-/// The request as whoever listens gets it: what follows `proxy` is its path.
+/// Builds the request that the backend receives. Its path is what follows `proxy`.
 fn inner(place: &Place, http: &HttpRequest) -> HttpRequest {
     let mark = format!("/{}/proxy", place.name);
     let plain = http.path.replace("%3A", ":").replace("%3a", ":");
@@ -198,7 +198,7 @@ mod tests {
         let place = Place::of(&http.segments(), List::default).unwrap();
         match of(&place, http, &http.parameters()) {
             Ok(Call::Connect { how, .. }) => Ok((*how).clone()),
-            Ok(_) => panic!("it reaches through"),
+            Ok(_) => panic!("expected a connect call"),
             Err(status) => Err(format!("{} {}", status.code, status.message)),
         }
     }
@@ -249,7 +249,7 @@ mod tests {
         assert_eq!(with(""), Err("400 Upgrade request required".to_owned()));
         let headers = vec![("upgrade".into(), "SPDY/3.1".into())];
         let spdy = HttpRequest { headers, ..HttpRequest::get(path) };
-        assert!(meaning(&spdy).is_ok(), "what else is wrong is told first");
+        assert!(meaning(&spdy).is_ok(), "other errors are reported first");
         assert_eq!(unspoken(&spdy), Some("spdy/3.1".into()));
     }
 

@@ -1,7 +1,7 @@
-//! How objects are to be deleted, as the body or the query of a request says it.
+//! DeleteOptions: parsed from the request body or query.
 //!
-//! Models apiserver/pkg/endpoints/handlers/delete.go and apimachinery's ValidateDeleteOptions: a
-//! body counts, the query only where there is none.
+//! Models apiserver/pkg/endpoints/handlers/delete.go and apimachinery's ValidateDeleteOptions. The
+//! query is used only if there is no body.
 
 use super::parameters::{self, Parameters, text};
 use super::{body, options};
@@ -12,7 +12,7 @@ use orrery_validation::{Errors, Field};
 
 const KIND: &str = "DeleteOptions";
 
-/// The options of a request, and whether it is to be tried only.
+/// Returns a request's delete options and whether it is a dry run.
 pub fn options(
     http: &HttpRequest,
     parameters: &Parameters,
@@ -38,7 +38,7 @@ pub fn options(
     of(&value)
 }
 
-/// The options that `value` holds, a DeleteOptions, and whether it is to be tried only.
+/// Parses a DeleteOptions object. Also returns whether it requests a dry run.
 pub fn of(value: &Value) -> Result<(DeleteOptions, bool), Status> {
     let policy = value.at("propagationPolicy").text();
     let orphans = value.at("orphanDependents").as_bool();
@@ -50,7 +50,7 @@ pub fn of(value: &Value) -> Result<(DeleteOptions, bool), Status> {
     let options = DeleteOptions {
         grace_period_seconds: value.at("gracePeriodSeconds").as_int(),
         propagation,
-        // What no object can have as its identity is that of none.
+        // A precondition that no object can have matches none.
         uid: (!uid.is_empty()).then(|| Uid::of(uid)),
         revision: (!revision.is_empty()).then(|| revision.parse().unwrap_or(u64::MAX)),
         evicts: false,
@@ -58,8 +58,8 @@ pub fn of(value: &Value) -> Result<(DeleteOptions, bool), Status> {
     Ok((options, dry_run))
 }
 
-/// What becomes of dependents, by the field for it or by the older one, and whether nothing is to
-/// be stored. Models ValidateDeleteOptions.
+/// Returns the propagation policy, from `propagationPolicy` or the deprecated `orphanDependents`,
+/// and whether this is a dry run. Models ValidateDeleteOptions.
 fn check<'a>(
     policy: &str,
     orphans: Option<bool>,
@@ -87,7 +87,7 @@ fn check<'a>(
     options::refuse(KIND, errors).map(|()| (propagation, dry_run))
 }
 
-/// What an Eviction asks for: a deletion that heeds disruption budgets.
+/// Parses an Eviction into a deletion that respects PodDisruptionBudgets.
 pub fn eviction(value: &Value, name: &Str) -> Result<(DeleteOptions, bool), Status> {
     let meant = value.at_path(&["metadata", "name"]).text();
     if !meant.is_empty() && meant != name {

@@ -1,17 +1,16 @@
-//! Discovery: what the server serves, one document for each group version, or one for all.
+//! API discovery: the legacy per-group-version documents and aggregated discovery.
 //!
-//! Models apiserver/pkg/endpoints/discovery and its aggregated form, the fields in the order in
-//! which Go has them.
+//! Models apiserver/pkg/endpoints/discovery and its aggregated form. Fields are written in Go
+//! struct order.
 
 use super::media::Shape;
 use orrery_api::discovery::{self, Entry};
 use orrery_api::{Served, Str, Value};
 use orrery_sim::{Fingerprint, SharedSort};
 
-/// A group and one of its versions.
 type Api<'a> = (&'a str, &'a str);
 
-/// A resource as it is listed, whoever defines it.
+/// A discovery entry for a built-in or custom resource.
 struct Listed {
     group: &'static str,
     version: &'static str,
@@ -25,9 +24,9 @@ struct Listed {
     parts: Vec<Str>,
 }
 
-/// The JSON document at a path such as `/apis/apps/v1`; `None` where there is none. `custom`
-/// resources are served beside what every server serves, and `stale` group versions are listed
-/// although their servers do not answer.
+/// Returns the JSON document at a path such as `/apis/apps/v1`, if any. `custom` resources are
+/// listed with the built-in ones. `stale` group versions are listed although their aggregated
+/// servers do not respond.
 pub fn document(
     segments: &[&str],
     shape: Shape,
@@ -65,7 +64,7 @@ pub fn document(
     }
 }
 
-/// Every group version that is served, such as `apps/v1`, or `v1` for the core.
+/// Returns every built-in group version, such as `apps/v1`, or `v1` for the core group.
 pub fn group_versions() -> Vec<String> {
     let mut found: Vec<String> = discovery::all().iter().map(Entry::group_version).collect();
     found.shared_sort();
@@ -73,14 +72,14 @@ pub fn group_versions() -> Vec<String> {
     found
 }
 
-/// Whether a group is the server's own, whatever it has in it. Models the prefixes by which
-/// apiserver/pkg/server/handler.go finds who answers.
+/// Returns whether a group is built in. Models the prefixes by which
+/// apiserver/pkg/server/handler.go picks a handler.
 pub fn has_group(group: &str) -> bool {
     discovery::all().iter().any(|entry| entry.group == group)
 }
 
-/// The groups beside the core, in the order of the server. Those of what is not stored stand where
-/// the server has installed them.
+/// Returns the non-core groups in upstream's order. The groups without storage go where upstream
+/// installs them.
 fn groups<'a>(apis: &[Api<'a>]) -> Vec<&'a str> {
     const UNSTORED: [&str; 2] = ["authentication.k8s.io", "authorization.k8s.io"];
     let mut groups: Vec<&str> = Vec::new();
@@ -101,7 +100,7 @@ fn groups<'a>(apis: &[Api<'a>]) -> Vec<&'a str> {
     groups
 }
 
-/// The versions of a group, the preferred one first.
+/// Returns a group's versions, preferred first.
 fn versions<'a>(apis: &[Api<'a>], name: &str) -> Vec<&'a str> {
     let mut versions: Vec<&str> = Vec::new();
     for &(_, version) in apis.iter().filter(|(group, _)| *group == name) {
@@ -113,7 +112,7 @@ fn versions<'a>(apis: &[Api<'a>], name: &str) -> Vec<&'a str> {
     versions
 }
 
-/// How a version ranks: what is stable before betas before alphas, then by number. Models
+/// Returns a version's sort key: GA above beta above alpha, then by number. Models
 /// apimachinery/pkg/version CompareKubeAwareVersionStrings.
 fn rank(version: &str) -> (u8, u32, u32) {
     let number = |text: &str| text.parse().unwrap_or(0);
@@ -134,7 +133,7 @@ fn group(apis: &[Api<'_>], name: &str, head: &str) -> String {
     format!("{{{head}\"name\":\"{name}\",\"versions\":[{all}],\"preferredVersion\":{preferred}}}")
 }
 
-/// The entries of a group version, by name.
+/// Returns the entries of a group version, sorted by name.
 fn entries<'a>(all: &'a [Listed], group_version: &str) -> Vec<&'a Listed> {
     let mut entries: Vec<&Listed> =
         all.iter().filter(|entry| entry.group_version() == group_version).collect();
@@ -142,7 +141,7 @@ fn entries<'a>(all: &'a [Listed], group_version: &str) -> Vec<&'a Listed> {
     entries
 }
 
-/// An APIResourceList.
+/// Returns the APIResourceList of a group version, or `None` if it has no resources.
 fn resources(all: &[Listed], group_version: &str) -> Option<String> {
     let entries = entries(all, group_version);
     if entries.is_empty() {
@@ -161,7 +160,7 @@ fn texts<T: AsRef<str>>(texts: &[T]) -> String {
     texts.iter().map(|text| Value::from(text.as_ref())).collect::<Value>().to_json()
 }
 
-/// The lines of a resource and its parts.
+/// Returns the APIResource JSON for a resource and each of its subresources.
 fn lines(entry: &Listed) -> Vec<String> {
     let Listed { plural, singular, kind, namespaced, .. } = entry;
     let mut line = format!(
@@ -196,8 +195,7 @@ fn lines(entry: &Listed) -> Vec<String> {
     lines
 }
 
-/// The group version of what a part of a resource takes and gives, where that is another than its
-/// own, its kind, and what can be done with it.
+/// Returns a subresource's group version (empty if the same as its parent's), kind and verbs.
 fn part_of(entry: &Listed, part: &str) -> (&'static str, &'static str, &'static [&'static str]) {
     const PROXY: &[&str] = &["create", "delete", "get", "patch", "update"];
     match (entry.plural, part) {
@@ -217,10 +215,10 @@ fn part_of(entry: &Listed, part: &str) -> (&'static str, &'static str, &'static 
     }
 }
 
-/// What can be done with a part of an object.
+/// The default verbs of a subresource.
 const PART: &[&str] = &["get", "patch", "update"];
 
-/// An APIGroupDiscoveryList of `groups`. Models endpoints/discovery/aggregated.
+/// Returns the APIGroupDiscoveryList of `groups`. Models endpoints/discovery/aggregated.
 fn aggregate(all: &[Listed], apis: &[Api<'_>], groups: &[&str]) -> String {
     let group = |name: &&str| {
         let version = |version: &&str| {
@@ -332,14 +330,14 @@ impl From<&Served> for Listed {
     }
 }
 
-/// A name for what a document says, for those who keep it.
+/// Returns a content hash of a document, for client caches.
 pub fn hash(document: &str) -> String {
     let mut hash = Fingerprint::new();
     hash.str(document);
     format!("{:016X}", hash.finish())
 }
 
-/// What identifies the form in which each resource is stored.
+/// The `storageVersionHash` of each resource.
 const STORAGE_HASHES: &[(&str, &str)] = &[
     ("v1/configmaps", "qFsyl6wFWjQ="),
     ("v1/endpoints", "fWeeMqaN/OA="),

@@ -1,4 +1,4 @@
-//! The form in which an answer is wanted, and answers in it.
+//! Response encoding: writes results in the format that the client negotiated.
 //!
 //! Models apiserver/pkg/endpoints/handlers/response.go and responsewriters/writers.go.
 
@@ -14,58 +14,55 @@ use orrery_api::{
 };
 use orrery_sim::Duration;
 
-/// The form in which an answer is wanted.
+/// The negotiated encoding of a response.
 #[derive(Clone, Debug, Default)]
 pub struct Form {
-    /// How it is written.
+    /// The serialization.
     pub media: Media,
-    /// In what shape objects are.
+    /// The representation requested with `as=` in the `Accept` header.
     pub shape: Shape,
-    /// What the rows of a table hold beside their cells.
+    /// The content of each table row besides its cells.
     pub rows: Rows,
-    /// Whether it is written over several lines.
+    /// Whether JSON is indented.
     pub pretty: bool,
-    /// By which clock the client reads times.
+    /// The clock in which the client measures time.
     pub clock: Clock,
-    /// The resource that is asked for.
+    /// The requested resource.
     pub resource: Option<Resource>,
-    /// The kind of lists of it.
+    /// The list kind of that resource.
     pub list_kind: Str,
-    /// What the request is for.
     pub purpose: Purpose,
 }
 
-/// What a request is for, where that makes its answer another than what was asked for.
+/// The operation, where it affects the response's status code or body.
 #[derive(Clone, Debug, Default)]
 pub enum Purpose {
-    /// To read or change an object, or to read several.
+    /// A get, list, update or patch.
     #[default]
     Plain,
-    /// To create an object.
     Create,
-    /// To delete one, or several.
+    /// A delete of one object or a collection.
     Delete,
-    /// To bind a pod, through this part of it.
+    /// A pod binding, through the named subresource.
     Bind(Str),
-    /// To evict a pod.
+    /// A pod eviction.
     Evict,
-    /// To have a question about rights answered: the kind of the review, and the review.
+    /// An authentication or authorization review: its kind and the submitted object.
     Review(&'static str, Value),
-    /// To talk both ways, over a protocol that is not spoken here.
+    /// A connection upgrade to the named, unsupported protocol.
     Unspoken(Str),
-    /// To watch.
     Watch {
-        /// How long, if not as long as the server likes.
+        /// The client's timeout; `None` leaves it to the server.
         timeout: Option<Duration>,
-        /// Whether it begins with everything there is.
+        /// Whether the watch starts with events for all existing objects.
         initial: bool,
-        /// Whether to be told when everything there is has been told.
+        /// Whether a bookmark marks the end of the initial events.
         marked: bool,
     },
 }
 
 impl Form {
-    /// The form that the headers and parameters of a request ask for.
+    /// Negotiates the format from a request's headers and parameters.
     pub fn wanted(
         place: Option<&Place>,
         http: &HttpRequest,
@@ -75,7 +72,7 @@ impl Form {
         let watches = lists && parameters::is_on(parameters, "watch");
         let (media, shape) = media::negotiate(http.header("accept"), lists, watches)?;
         let agent = http.header("user-agent");
-        // People who look with such programs want lines. Models isPrettyPrint.
+        // These user agents get indented output by default. Models isPrettyPrint.
         let looks = ["curl", "Wget", "Mozilla/5.0"].iter().any(|start| agent.starts_with(start));
         let asked = parameters.iter().any(|(name, _)| name == "pretty");
         let pretty = if asked { parameters::is_on(parameters, "pretty") } else { looks };
@@ -87,7 +84,7 @@ impl Form {
         Ok(Self { media, shape, rows, pretty, clock: http.clock, ..Self::default() })
     }
 
-    /// The same for a request that made what it is answered with, as applying can.
+    /// Returns the format for a request that created its object, as server-side apply can.
     pub fn creating(&self) -> Self {
         match self.purpose {
             Purpose::Plain => Self { purpose: Purpose::Create, ..self.clone() },
@@ -95,16 +92,15 @@ impl Form {
         }
     }
 
-    /// Says what is asked for.
+    /// Records the requested resource.
     pub fn about(&mut self, place: &Place) {
         self.resource = place.resource;
         self.list_kind = place.list_kind.clone();
     }
 
-    /// Says that it is a watch, for how many seconds, and how it begins.
+    /// Records that the request is a watch, with its timeout in seconds and its starting point.
     pub fn watches(&mut self, secs: Option<i64>, beginning: Beginning, bookmarks: bool) {
-        // No server watches longer than a day, whoever asks; who asks for less than nothing gets
-        // nothing.
+        // The timeout is capped at a day. A negative timeout ends the watch at once.
         let timeout = secs.filter(|secs| *secs != 0).map(|secs| secs.clamp(0, 24 * 3600));
         let lasting = |secs: i64| self.clock.lasting(Duration::from_secs(secs.unsigned_abs()));
         let timeout = timeout.map(lasting);
@@ -112,7 +108,7 @@ impl Form {
         self.purpose = Purpose::Watch { timeout, initial, marked: initial && bookmarks };
     }
 
-    /// How long a watch is to be, if the client says so.
+    /// Returns the watch timeout, if the client set one.
     pub fn watch_time(&self) -> Option<Duration> {
         match &self.purpose {
             Purpose::Watch { timeout, .. } => *timeout,
@@ -120,29 +116,29 @@ impl Form {
         }
     }
 
-    /// Whether a watch is to be over before it begins.
+    /// Returns whether the watch times out immediately.
     pub fn is_over(&self) -> bool {
         self.watch_time() == Some(Duration::ZERO)
     }
 
-    /// Why nobody can talk to a program, though it could be reached.
+    /// Returns the error for an upgrade to an unsupported protocol, if one was requested.
     pub fn unspoken(&self) -> Option<Status> {
         let Purpose::Unspoken(protocol) = &self.purpose else { return None };
-        let text = format!("unable to upgrade: {protocol} is not spoken here, WebSockets are");
+        let text = format!("unable to upgrade: {protocol} is not supported, use WebSockets");
         Some(Status::bad_request(text))
     }
 
-    /// Whether a watch begins with everything there is.
+    /// Returns whether the watch starts with events for all existing objects.
     pub fn begins_with_all(&self) -> bool {
         matches!(self.purpose, Purpose::Watch { initial: true, .. })
     }
 
-    /// Whether a watch is to tell when everything there is has been told.
+    /// Returns whether the watch sends a bookmark after its initial events.
     pub fn marks_initial(&self) -> bool {
         matches!(self.purpose, Purpose::Watch { marked: true, .. })
     }
 
-    /// The answer to a request, in this form.
+    /// Encodes a response in this format.
     pub fn answer(&self, response: Response) -> HttpResponse {
         let Response { result, warnings } = response;
         let answered = match result {
@@ -160,7 +156,7 @@ impl Form {
         HttpResponse { warnings, ..answered }
     }
 
-    /// A document, which comes as JSON, in this form.
+    /// Builds a response in this format from a JSON document.
     pub fn written(&self, code: u16, json: String) -> HttpResponse {
         let body = match (self.media, self.pretty) {
             (Media::Yaml, _) => write::yaml(&json),
@@ -170,10 +166,10 @@ impl Form {
         HttpResponse::new(code, self.media_type(), body)
     }
 
-    /// A refusal in this form.
+    /// Encodes a failure `Status` in this format.
     pub fn refused(&self, mut status: Status) -> HttpResponse {
         if let (Purpose::Bind(part), true) = (&self.purpose, status.is_conflict()) {
-            // What cannot be bound is told as a part: `pods/binding "a"`.
+            // A binding conflict names the subresource: `pods/binding "a"`.
             status.message =
                 status.message.replacen("on pods ", &format!("on pods/{part} "), 1).into();
         }
@@ -182,7 +178,7 @@ impl Form {
         HttpResponse { retry_after_secs, ..response }
     }
 
-    /// One event of a watch, a line with its end: what it is about as `table`, if that is wanted.
+    /// Encodes a watch event as one newline-terminated line. Uses `table` for the object, if given.
     pub fn frame(&self, name: &str, object: &Object, table: Option<Table>) -> String {
         let asked = self.resource.unwrap_or(object.resource());
         let object = match table {
@@ -195,12 +191,12 @@ impl Form {
         format!("{{\"type\":\"{name}\",\"object\":{object}}}\n")
     }
 
-    /// Whether objects are wanted as a table.
+    /// Returns whether the client requested a Table.
     pub fn is_table(&self) -> bool {
         self.shape == Shape::Table
     }
 
-    /// The event that tells a watcher why it ends.
+    /// Encodes the `ERROR` event that ends a watch.
     pub fn error(&self, why: &Status) -> String {
         format!("{{\"type\":\"ERROR\",\"object\":{}}}\n", status::failure(why))
     }
@@ -212,7 +208,7 @@ impl Form {
         }
     }
 
-    /// The status code and the document of an answer.
+    /// Returns the status code and JSON body for a successful result.
     fn document(&self, answer: Answer) -> Result<(u16, String), Status> {
         Ok(match (&self.purpose, answer) {
             (Purpose::Bind(_) | Purpose::Evict, _) => (201, status::success(201, None)),
@@ -241,7 +237,7 @@ impl Form {
         })
     }
 
-    /// An object, in the shape that is wanted.
+    /// Encodes an object in the requested representation.
     fn object(&self, asked: Resource, object: &Object) -> String {
         let shown = objects::shown(asked, object);
         match self.shape {
@@ -262,8 +258,8 @@ impl Form {
     }
 }
 
-/// Whether a deletion is answered by a status: what is gone is, but for kinds whose last state
-/// clients want to see. Models ReturnDeletedObject.
+/// Returns whether a delete responds with a `Status`. It does once the object is gone, except for
+/// kinds that return their final state. Models ReturnDeletedObject.
 fn is_told_by_status(object: &Object) -> bool {
     const SHOWN: [Resource; 9] = [
         Resource::PODS,

@@ -1,15 +1,15 @@
-//! `/healthz`, `/livez` and `/readyz`: whether the server is well, check by check.
+//! The `/healthz`, `/livez` and `/readyz` endpoints.
 //!
-//! Models apiserver/pkg/server/healthz. What it checks is what can fail in the simulation: the
-//! store behind it, and the cache that has to be filled.
+//! Models apiserver/pkg/server/healthz. The checks cover what can fail in the simulation: etcd and
+//! the initial cache sync.
 
 use super::parameters::{self, Parameters};
 use orrery_api::HttpResponse;
 
-/// What is checked, and whether it holds.
+/// The name of each check and whether it passes.
 pub type Checks = [(&'static str, bool)];
 
-/// The page at `segments`, such as `readyz` or `livez/ping`; `None` if there is none.
+/// Serves a health path such as `readyz` or `livez/ping`. Returns `None` for any other path.
 pub fn page(segments: &[&str], checks: &Checks, parameters: &Parameters) -> Option<HttpResponse> {
     let (name, rest) = segments.split_first()?;
     if !matches!(*name, "healthz" | "livez" | "readyz") {

@@ -1,38 +1,36 @@
-//! Media types: what a client takes, and what it brings.
+//! Content negotiation: the `Accept` and `Content-Type` headers.
 //!
-//! Models apiserver/pkg/endpoints/handlers/negotiation. Protobuf and CBOR are not spoken: a client
-//! that takes JSON as well gets that.
+//! Models apiserver/pkg/endpoints/handlers/negotiation. Protobuf and CBOR are not supported; a
+//! client that also accepts JSON gets JSON.
 
 use orrery_api::{Reason, Status};
 use orrery_sim::SharedSort;
 
-/// How a document is written.
+/// A supported serialization.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Media {
-    /// JSON.
     #[default]
     Json,
-    /// YAML.
     Yaml,
 }
 
-/// In what shape objects are wanted.
+/// The representation requested with the `as=` media type parameter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Shape {
-    /// As they are.
+    /// The full object.
     #[default]
     Whole,
-    /// As a table for people.
+    /// A `Table`.
     Table,
-    /// Their metadata alone.
+    /// `PartialObjectMetadata`.
     Metadata,
-    /// Discovery of all groups in one document.
+    /// Aggregated discovery: all groups in one document.
     Discovery,
 }
 
 const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
 
-/// What a body may be called.
+/// The media types accepted for request bodies.
 const BODIES: [(&str, Media); 4] = [
     ("application/json", Media::Json),
     ("application/yaml", Media::Yaml),
@@ -40,14 +38,13 @@ const BODIES: [(&str, Media); 4] = [
     ("application/x-yaml", Media::Yaml),
 ];
 
-/// What a client takes of what the server has, by its `Accept` header, where it asks for several
-/// objects or watches them.
+/// Picks the best supported match for an `Accept` header. Watches support only JSON.
 pub fn negotiate(accept: &str, lists: bool, watches: bool) -> Result<(Media, Shape), Status> {
     if accept.trim().is_empty() {
         return Ok((Media::Json, Shape::Whole));
     }
     let mut clauses: Vec<(u32, Clause<'_>)> = accept.split(',').map(Clause::parse).collect();
-    // Equal weights keep the client's order.
+    // The sort is stable, so equal weights keep the client's order.
     clauses.shared_sort_by_key(|(weight, _)| std::cmp::Reverse(*weight));
     let taken = || clauses.iter().filter(|(weight, _)| *weight > 0).map(|(_, clause)| clause);
     let mut found = taken().filter_map(Clause::meaning);
@@ -58,7 +55,7 @@ pub fn negotiate(accept: &str, lists: bool, watches: bool) -> Result<(Media, Sha
     const STREAMS: &str =
         "application/json;stream=watch, application/vnd.kubernetes.protobuf;stream=watch";
     let text = if taken().all(|clause| !clause.is_known()) {
-        // So says whatever looks at requests before the API does.
+        // Upstream's router returns this message before the API handler runs.
         let streams = if lists { format!(", {STREAMS}") } else { String::new() };
         format!("406: Not Acceptable\n\nAvailable representations: {ALL}{streams}")
     } else if watches {
@@ -69,7 +66,7 @@ pub fn negotiate(accept: &str, lists: bool, watches: bool) -> Result<(Media, Sha
     Err(Status::new(406, Reason::NotAcceptable, text))
 }
 
-/// How a body is written, by its `Content-Type` header.
+/// Returns a body's serialization from its `Content-Type` header.
 pub fn of_body(content_type: &str) -> Result<Media, Status> {
     let name = content_type.split(';').next().unwrap_or_default().trim();
     if name.is_empty() {
@@ -77,13 +74,13 @@ pub fn of_body(content_type: &str) -> Result<Media, Status> {
     }
     let known = BODIES.iter().find(|(known, _)| name.eq_ignore_ascii_case(known));
     known.map(|(_, media)| *media).ok_or_else(|| match name {
-        // What is not spoken here is not recommended to who has just tried it.
+        // Protobuf is unsupported, so it is not suggested to a client that just sent it.
         PROTOBUF => unsupported("application/json, application/yaml"),
         _ => unsupported(&format!("application/json, application/yaml, {PROTOBUF}")),
     })
 }
 
-/// The refusal of a body of another type than one of `accepted`.
+/// Returns the 415 status for a body whose type is not in `accepted`.
 pub fn unsupported(accepted: &str) -> Status {
     let text = format!(
         "the body of the request was in an unknown format - accepted media types include: {accepted}"
@@ -91,14 +88,14 @@ pub fn unsupported(accepted: &str) -> Status {
     Status::new(415, Reason::UnsupportedMediaType, text)
 }
 
-/// One of the things a client takes.
+/// One media range of an `Accept` header.
 struct Clause<'a> {
     name: &'a str,
     parameters: Vec<(&'a str, &'a str)>,
 }
 
 impl<'a> Clause<'a> {
-    /// Reads one, with its weight in thousandths.
+    /// Parses a clause, returning it with its weight in thousandths.
     fn parse(text: &'a str) -> (u32, Self) {
         let mut parts = text.split(';').map(str::trim);
         let name = parts.next().unwrap_or_default();
@@ -111,7 +108,7 @@ impl<'a> Clause<'a> {
         self.parameters.iter().find(|(known, _)| *known == name).map_or("", |(_, value)| value)
     }
 
-    /// Whether a server has it, in whatever shape.
+    /// Returns whether a real server offers this media type, in any representation.
     fn is_known(&self) -> bool {
         self.name == PROTOBUF || self.name.contains('*') || of_body(self.name).is_ok()
     }
@@ -135,7 +132,7 @@ impl<'a> Clause<'a> {
     }
 }
 
-/// A weight such as `0.8`; what is none counts as 1.
+/// Parses a weight such as `0.8` into thousandths. An invalid weight counts as 1.
 fn thousandths(text: &str) -> u32 {
     let (whole, part) = text.split_once('.').unwrap_or((text, ""));
     let part: String = part.chars().chain("000".chars()).take(3).collect();

@@ -1,45 +1,45 @@
-//! `/metrics`: what the server counts, in Prometheus' text format.
+//! `/metrics`: the server's metrics in the Prometheus text format.
 //!
-//! Models apiserver/pkg/endpoints/metrics. Only what is really counted is shown. Times are
-//! simulated ones: what a request has waited for its turn, for webhooks and for the store.
+//! Models apiserver/pkg/endpoints/metrics. Only values that are really measured are exposed.
+//! Durations are in simulated time: the wait for a seat, for webhooks and for etcd.
 
 use crate::What;
 use orrery_api::Resource;
 use orrery_api::prometheus::{Histogram, Page};
 use orrery_sim::{Duration, Map};
 
-/// The bounds of `apiserver_request_duration_seconds`.
+/// The bucket bounds of `apiserver_request_duration_seconds`.
 const SECONDS: [f64; 23] = [
     0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1.0, 1.25, 1.5, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0,
     10.0, 15.0, 20.0, 30.0, 45.0, 60.0,
 ];
 
-/// How often each kind of request was answered with each code.
+/// Request counters and latency histograms.
 #[derive(Clone, Debug, Default)]
 pub struct Counts {
-    /// By verb, resource, part and code.
+    /// Resource requests by resource, verb, subresource and status code.
     answered: Map<(Kind, u16), u64>,
-    /// How long they took, whatever the code.
+    /// Latency of resource requests, across all status codes.
     took: Map<Kind, Histogram<23>>,
-    /// Requests for paths that are no resources, by verb and code.
+    /// Non-resource requests by verb and status code.
     pages: Map<(&'static str, u16), u64>,
 }
 
-/// What the server is doing at the moment.
+/// The server's current gauge values.
 #[derive(Clone, Copy, Debug)]
 pub struct Load {
-    /// Watches that are open.
+    /// The number of open watches.
     pub watches: usize,
-    /// Requests under way that read, and that write.
+    /// The number of in-flight requests: read-only, then mutating.
     pub inflight: (usize, usize),
-    /// The revision up to which the cache knows everything.
+    /// The revision that the watch cache has reached.
     pub revision: u64,
 }
 
-/// A kind of request: its resource, verb and part.
+/// A request's resource, verb and subresource.
 type Kind = (Resource, &'static str, &'static str);
 
-/// What a verb of the API is called here: mostly by its method of HTTP.
+/// Returns the `verb` label for an API verb: usually its HTTP method.
 fn method(verb: &'static str) -> &'static str {
     match verb {
         "create" => "post",
@@ -49,7 +49,7 @@ fn method(verb: &'static str) -> &'static str {
     }
 }
 
-/// The labels that tell kinds of requests apart, with the verb as it is written.
+/// Returns the labels for a request key, using `verb` as the verb label.
 fn labels((resource, _, part): Kind, verb: &str) -> [(&str, &str); 5] {
     let info = resource.info();
     [
@@ -62,7 +62,7 @@ fn labels((resource, _, part): Kind, verb: &str) -> [(&str, &str); 5] {
 }
 
 impl Counts {
-    /// Counts a request that was answered after so long.
+    /// Records a completed request and its duration.
     pub fn count(&mut self, what: &What, code: u16, took: Duration) {
         if what.path.is_some() {
             *self.pages.entry_or((what.verb, code), || 0) += 1;
@@ -74,10 +74,10 @@ impl Counts {
         histogram.observe(&SECONDS, took.as_secs_f64());
     }
 
-    /// The page, with how many objects there are of each resource.
+    /// Renders the metrics, including the object count of each resource.
     pub fn page(&self, load: Load, objects: impl Iterator<Item = (Resource, usize)>) -> Page {
         let mut page = Page::default();
-        let help = "Requests under way, by whether they write.";
+        let help = "In-flight requests, by request kind.";
         let mut inflight = page.gauge("apiserver_current_inflight_requests", help);
         inflight.add(&[("request_kind", "mutating")], load.inflight.1);
         inflight.add(&[("request_kind", "readOnly")], load.inflight.0);
@@ -88,7 +88,7 @@ impl Counts {
         for (kind, took) in &self.took {
             times.add_histogram(&labels(*kind, &kind.1.to_uppercase()), &SECONDS, took);
         }
-        let help = "Requests that were answered, by verb, resource and code.";
+        let help = "Completed requests, by verb, resource and code.";
         let mut requests = page.counter("apiserver_request_total", help);
         for ((kind, code), count) in &self.answered {
             let (code, verb) = (code.to_string(), kind.1.to_uppercase());
@@ -102,7 +102,7 @@ impl Counts {
             let info = resource.info();
             stored.add(&[("group", info.group), ("resource", info.plural)], count);
         }
-        let help = "The revision up to which the watch cache knows everything.";
+        let help = "Current resource version of the watch cache.";
         page.gauge("apiserver_watch_cache_resource_version", help).add(&[], load.revision);
         page
     }

@@ -1,13 +1,11 @@
-//! The API over HTTP: requests as HTTP carries them become typed calls, and answers become
-//! documents.
+//! The HTTP API: decodes HTTP requests into typed calls and encodes their responses.
 //!
-//! Models apiserver/pkg/endpoints with its handlers, negotiation and response writers. A request is
-//! read ([`read()`]) into what it means and the [`Form`] its answer is wanted in; what it means
-//! goes the way of every other request; what comes of it is written in that form
-//! ([`Form::answer`]).
+//! Models apiserver/pkg/endpoints with its handlers, negotiation and response writers. [`parse()`]
+//! turns a request into a [`Route`] and the negotiated [`ResponseFormat`]. The call then takes the
+//! same path as any other request, and [`ResponseFormat::reply`] encodes the result.
 //!
-//! Invariant: everything here is a function of its arguments. No request panics, and what cannot
-//! be answered is refused by a `Status`.
+//! Invariant: everything here is a function of its arguments. No request panics; one that cannot be
+//! served is rejected with a `Status`.
 
 mod body;
 mod call;
@@ -42,17 +40,17 @@ pub use metrics::Counts;
 pub use parameters::selectable;
 pub use status::failure;
 
-/// What a request over HTTP means.
+/// The destination of an HTTP request.
 #[derive(Clone, Debug)]
 pub enum Meant {
-    /// A call to the API.
+    /// A resource request.
     Call(Arc<Request>),
-    /// What is at a path of the server that is no resource.
+    /// A non-resource URL, such as `/healthz`.
     Page,
 }
 
-/// What `http` means, which comes as `request`, and the form its answer is wanted in. `custom`
-/// tells what definitions serve.
+/// Parses `http`, which arrived in `request`, into its route and response format. `custom` lists
+/// the resources that CRDs serve.
 pub fn read(
     request: &Request,
     http: &HttpRequest,

@@ -1,4 +1,4 @@
-//! Objects as documents: whole, as rows of a table, or by their metadata.
+//! Object serialization: full objects, lists, Tables and PartialObjectMetadata as JSON.
 //!
 //! Models apiserver/pkg/endpoints/handlers/response.go doTransformObject and apimachinery's
 //! metav1.Table.
@@ -7,38 +7,38 @@ use super::write;
 use orrery_api::rpc::{Column, ListMeta, Row, Table};
 use orrery_api::{Fields, Object, Resource, Value, convert};
 
-/// What the rows of a table hold beside their cells.
+/// The `includeObject` parameter: what each table row includes besides its cells.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Rows {
-    /// Nothing.
+    /// Nothing (`includeObject=None`).
     Bare,
-    /// The metadata of the object.
+    /// The object's metadata.
     #[default]
     Metadata,
-    /// The object.
+    /// The full object.
     Objects,
 }
 
-/// What stands first in a document.
+/// The fields written first in a document.
 const TYPE: [&str; 3] = ["kind", "apiVersion", "metadata"];
 
-/// An object in the form of the resource that is asked for.
+/// Converts a stored object to the requested resource's version.
 pub fn shown(asked: Resource, object: &Object) -> Value {
     let value = object.to_value();
     if asked == object.resource() { value } else { convert::from_stored(asked, value) }
 }
 
-/// An object that stands alone.
+/// Serializes a top-level object.
 pub fn value(value: &Value) -> String {
     fields(value, &[])
 }
 
-/// An object that stands in a list, which says of what kind it is.
+/// Serializes a list item, omitting `kind` and `apiVersion`, which the list implies.
 pub fn item(value: &Value) -> String {
     fields(value, &TYPE[..2])
 }
 
-/// The metadata of an object.
+/// Serializes an object as PartialObjectMetadata.
 pub fn metadata(value: &Value) -> String {
     let metadata = value.at("metadata").clone();
     let kind = ("kind", Value::from("PartialObjectMetadata"));
@@ -48,7 +48,7 @@ pub fn metadata(value: &Value) -> String {
     )
 }
 
-/// A list of items that are written already.
+/// Builds a list from already serialized items.
 pub fn list(kind: &str, version: &str, meta: &ListMeta, items: &[String]) -> String {
     format!(
         "{{\"kind\":\"{kind}\",\"apiVersion\":\"{version}\",\"metadata\":{},\"items\":[{}]}}",
@@ -57,7 +57,6 @@ pub fn list(kind: &str, version: &str, meta: &ListMeta, items: &[String]) -> Str
     )
 }
 
-/// What is said of several objects together.
 fn list_metadata(meta: &ListMeta) -> String {
     let mut out = format!("{{\"resourceVersion\":\"{}\"", meta.revision);
     if !meta.continuation.is_empty() {
@@ -69,7 +68,7 @@ fn list_metadata(meta: &ListMeta) -> String {
     out + "}"
 }
 
-/// A table for a client that asked for `asked`.
+/// Serializes a Table, converting embedded objects to `requested`.
 pub fn table(asked: Resource, table: &Table, rows: Rows) -> String {
     let resource = table.resource;
     let definitions: Vec<String> =
@@ -102,7 +101,7 @@ fn fields(value: &Value, without: &[&str]) -> String {
     out
 }
 
-/// The columns that hold numbers, of the kinds whose printers declare them so.
+/// Returns whether upstream's printer declares this column an integer.
 fn is_number(resource: Resource, column: &Column) -> bool {
     const COUNTED: [Resource; 3] =
         [Resource::REPLICASETS, Resource::REPLICATIONCONTROLLERS, Resource::DAEMONSETS];
@@ -113,7 +112,7 @@ fn is_number(resource: Resource, column: &Column) -> bool {
 fn definition(resource: Resource, column: &Column) -> String {
     let Column { name, priority } = column;
     let kind = if is_number(resource, column) { "integer" } else { "string" };
-    // By this kubectl finds the column that it puts the kind before.
+    // kubectl uses this format to find the column to prefix with the kind.
     let format = if name == "Name" { "name" } else { "" };
     format!(
         "{{\"name\":{},\"type\":\"{kind}\",\"format\":\"{format}\",\"description\":\"\",\

@@ -1,4 +1,4 @@
-//! Options of requests: what they may say, and what is refused.
+//! Request options: parsing and validation.
 //!
 //! Models the decoding of ListOptions, CreateOptions, PatchOptions and DeleteOptions of
 //! apimachinery/pkg/apis/meta, and their validation in meta/v1/validation and
@@ -9,30 +9,29 @@ use orrery_api::rpc::{FieldValidation, Version};
 use orrery_api::{Reason, Status, Value, parse_duration, quote};
 use orrery_validation::{Errors, Field};
 
-/// The longest name that a manager of fields may have.
+/// Maximum length of a field manager name, in bytes.
 const MANAGER_MAX: usize = 128;
-/// What `resourceVersionMatch` can be.
+/// The values of `resourceVersionMatch`.
 const EXACT: &str = "Exact";
 const NOT_OLDER_THAN: &str = "NotOlderThan";
 
-/// How a watch begins.
+/// The starting point of a watch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Beginning {
-    /// With everything there is as of then.
+    /// Initial events for all objects that exist at this version.
     All(Version),
-    /// With what changes after this revision; `None` for the newest.
+    /// Only changes after this revision; `None` means the latest.
     After(Option<u64>),
 }
 
-/// The options that every write has.
+/// The options common to all writes.
 pub struct Writing {
-    /// Whether nothing is to be stored.
     pub dry_run: bool,
-    /// What to do about unknown fields.
+    /// The handling of unknown fields.
     pub field_validation: FieldValidation,
 }
 
-/// Refuses a time for the request that is none. Models WithRequestDeadline.
+/// Rejects a `timeout` parameter that is not a duration. Models WithRequestDeadline.
 pub fn timeout(parameters: &Parameters) -> Result<(), Status> {
     let timeout = text(parameters, "timeout");
     if timeout.is_empty() || parse_duration(timeout).is_ok() {
@@ -42,7 +41,7 @@ pub fn timeout(parameters: &Parameters) -> Result<(), Status> {
     Err(Status::bad_request(format!("invalid timeout specified in the request URL - {why}")))
 }
 
-/// As of when a list is wanted: at most `limit` objects (0 for all).
+/// Returns the version at which to serve a list of at most `limit` objects (0 for no limit).
 pub fn list(parameters: &Parameters, limit: u64) -> Result<Version, Status> {
     let [version, matching, continuation] =
         ["resourceVersion", "resourceVersionMatch", "continue"].map(|name| text(parameters, name));
@@ -56,17 +55,17 @@ pub fn list(parameters: &Parameters, limit: u64) -> Result<Version, Status> {
             "specifying resource version is not allowed when using continue",
         )),
         _ if matching == EXACT => Ok(Version::Exact(number)),
-        // So it was before there was a choice.
+        // This is the legacy behavior from before `resourceVersionMatch`.
         _ if matching.is_empty() && limit > 0 => Ok(Version::Exact(number)),
         _ => Ok(Version::NotOlderThan(number)),
     }
 }
 
-/// How a watch is to begin.
+/// Validates the watch options and returns the starting point.
 pub fn watch(parameters: &Parameters) -> Result<Beginning, Status> {
     check_watch(parameters)?;
     let version = text(parameters, "resourceVersion");
-    // Upstream forgets to make a refusal of this one: clients see the plain error.
+    // Upstream does not wrap this error in a `Status`, so clients see a plain 500.
     let number = revision(version).map_err(|why| Status::new(500, Reason::Unknown, why))?;
     let as_of = match number {
         _ if version.is_empty() => Version::Newest,
@@ -75,20 +74,20 @@ pub fn watch(parameters: &Parameters) -> Result<Beginning, Status> {
     };
     Ok(match is_given(parameters, "sendInitialEvents") {
         true if is_on(parameters, "sendInitialEvents") => Beginning::All(as_of),
-        // So it was before there was a choice.
+        // This is the legacy behavior from before `sendInitialEvents`.
         false if number == 0 => Beginning::All(as_of),
         _ => Beginning::After((number > 0).then_some(number)),
     })
 }
 
-/// What a write is to do, by its options of a kind.
+/// Parses and validates write options. Errors name `kind`, such as `CreateOptions`.
 pub fn write(parameters: &Parameters, kind: &str) -> Result<Writing, Status> {
     let mut errors = Errors::default();
     let writing = check_write(parameters, &mut errors);
     refuse(kind, errors).map(|()| writing)
 }
 
-/// The same for a patch: whether it is one that applies is for its media type to say.
+/// Parses and validates PatchOptions. `is_apply` comes from the patch's media type.
 pub fn patch(parameters: &Parameters, applies: bool) -> Result<Writing, Status> {
     let mut errors = Errors::default();
     let options = Field::root(&Value::Null);
@@ -102,7 +101,7 @@ pub fn patch(parameters: &Parameters, applies: bool) -> Result<Writing, Status> 
     refuse("PatchOptions", errors).map(|()| writing)
 }
 
-/// Whether values of `dryRun` say that nothing is to be stored.
+/// Validates the `dryRun` values and returns whether there are any.
 pub fn dry_run<'a>(values: impl Iterator<Item = &'a str>, errors: &mut Errors) -> bool {
     let values: Vec<&str> = values.collect();
     if values.iter().any(|value| *value != "All") {
@@ -112,7 +111,7 @@ pub fn dry_run<'a>(values: impl Iterator<Item = &'a str>, errors: &mut Errors) -
     !values.is_empty()
 }
 
-/// The refusal of options with errors.
+/// Returns an Invalid status for options of `kind` if there are any errors.
 pub fn refuse(kind: &str, errors: Errors) -> Result<(), Status> {
     match errors.is_empty() {
         true => Ok(()),
@@ -120,7 +119,7 @@ pub fn refuse(kind: &str, errors: Errors) -> Result<(), Status> {
     }
 }
 
-/// A revision, 0 if there is none; or what is wrong with it. Models ParseResourceVersion.
+/// Parses a resource version; an empty one is 0. Models ParseResourceVersion.
 fn revision(text: &str) -> Result<u64, String> {
     if text.is_empty() {
         return Ok(0);

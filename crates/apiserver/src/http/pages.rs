@@ -1,6 +1,6 @@
-//! What is at the paths of the server that are no resources.
+//! Non-resource URLs: health, discovery, OpenAPI, `/version` and `/metrics`.
 //!
-//! Models the index of apiserver/pkg/server/routes and what is installed beside it.
+//! Models the index of apiserver/pkg/server/routes and the handlers installed with it.
 
 use super::call::not_allowed;
 use super::form::Form;
@@ -15,8 +15,8 @@ use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Status, Value
 use orrery_sim::{SharedSort, Time};
 
 impl Apiserver {
-    /// What is at the path of a request. Whatever is to be done there: where there is nothing,
-    /// nothing is found.
+    /// Serves a non-resource URL. Only GET and HEAD are allowed, but an unknown path is a 404 for
+    /// any method.
     pub(crate) fn page(
         &self,
         http: &HttpRequest,
@@ -42,7 +42,7 @@ impl Apiserver {
         });
         if let Some(document) = document.flatten() {
             let written = form.written(200, document);
-            // Clients learn by this whether they have got one document for all.
+            // The content type lets clients detect that they got aggregated discovery.
             let one_for_all = form.shape == Shape::Discovery && segments.len() == 1;
             let media_type = if one_for_all { DISCOVERY } else { written.media_type };
             return HttpResponse { media_type, ..written };
@@ -68,7 +68,7 @@ impl Apiserver {
         }
     }
 
-    /// Where clients find the server: where those in pods do.
+    /// Returns the advertised server address: the first endpoint of the `kubernetes` Service.
     fn address(&self) -> String {
         let slice = self.cache.get(Resource::ENDPOINTSLICES, &Key::new("default", "kubernetes"));
         let slice = slice.map(Object::to_value).unwrap_or_default();
@@ -102,10 +102,10 @@ impl Apiserver {
     }
 }
 
-/// What discovery of all groups in one document is called.
+/// The media type of aggregated discovery.
 const DISCOVERY: &str = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-/// The paths there are.
+/// Returns the JSON list of paths served at `/`.
 fn index() -> String {
     let mut paths: Vec<String> = ["/healthz", "/livez", "/metrics", "/readyz", "/version"]
         .into_iter()
@@ -121,7 +121,6 @@ fn index() -> String {
     format!("{{\"paths\":[{}]}}", paths.join(","))
 }
 
-/// What is answered where there is nothing.
 fn nowhere() -> HttpResponse {
     HttpResponse::new(404, "text/plain; charset=utf-8", "404 page not found\n")
 }

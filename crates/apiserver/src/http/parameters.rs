@@ -1,4 +1,4 @@
-//! Parameters of the query, and what they select.
+//! Query parameters: typed accessors, and label and field selectors.
 //!
 //! Models apimachinery/pkg/runtime/conversion.go and the selectors of ListOptions.
 
@@ -10,26 +10,26 @@ use orrery_api::labels::{FieldSelector, Selector};
 use orrery_api::rpc::{Call, Selection, Version};
 use orrery_api::{Object, Resource, Status, Str, Value, quote};
 
-/// The parameters of a query, in order.
+/// Query parameters, in request order.
 pub type Parameters = [(String, String)];
 
-/// What a parameter says, the first of its name; empty if it is not there.
+/// Returns a parameter's first value, or the empty string if it is absent.
 pub fn text<'a>(parameters: &'a Parameters, name: &str) -> &'a str {
     parameters.iter().find(|(known, _)| known == name).map_or("", |(_, value)| value)
 }
 
-/// Whether a parameter is there, whatever it says.
+/// Returns whether a parameter is present, with any value.
 pub fn is_given(parameters: &Parameters, name: &str) -> bool {
     parameters.iter().any(|(known, _)| known == name)
 }
 
-/// Whether a parameter says yes. Models Convert_Slice_string_To_bool.
+/// Parses a boolean parameter. Models Convert_Slice_string_To_bool.
 pub fn is_on(parameters: &Parameters, name: &str) -> bool {
     let given = parameters.iter().find(|(known, _)| known == name);
     given.is_some_and(|(_, value)| value != "0" && !value.eq_ignore_ascii_case("false"))
 }
 
-/// A number; `None` if it is not there.
+/// Parses an integer parameter; `None` if it is absent.
 pub fn number(parameters: &Parameters, name: &str) -> Result<Option<i64>, Status> {
     if !is_given(parameters, name) {
         return Ok(None);
@@ -39,7 +39,7 @@ pub fn number(parameters: &Parameters, name: &str) -> Result<Option<i64>, Status
     number.map_err(|error| Status::bad_request(unparsed("ParseInt", text, &error)))
 }
 
-/// What Go's strconv says of a text that is no number.
+/// Formats an integer parse error as Go's strconv does.
 pub fn unparsed(function: &str, text: &str, error: &ParseIntError) -> String {
     let why = match error.kind() {
         IntErrorKind::PosOverflow | IntErrorKind::NegOverflow => "value out of range",
@@ -48,7 +48,7 @@ pub fn unparsed(function: &str, text: &str, error: &ParseIntError) -> String {
     format!("strconv.{function}: parsing {}: {why}", quote(text))
 }
 
-/// Which objects of `resource` are meant, as of now.
+/// Parses the selectors and pagination options into a selection at the latest version.
 pub fn selection(
     resource: Resource,
     namespace: &Str,
@@ -59,7 +59,7 @@ pub fn selection(
     let fields = FieldSelector::parse(text(parameters, "fieldSelector")).map_err(|term| {
         Status::bad_request(format!("invalid selector: '{term}'; can't understand '{term}'"))
     })?;
-    // Lists hear it without heeding it.
+    // Lists validate `timeoutSeconds` but ignore it.
     number(parameters, "timeoutSeconds")?;
     let limit = number(parameters, "limit")?.and_then(|limit| u64::try_from(limit).ok());
     let (limit, version) = (limit.unwrap_or(0), Version::Newest);
@@ -67,7 +67,7 @@ pub fn selection(
     Ok(Selection { resource, namespace, labels, fields, version, limit, continuation })
 }
 
-/// Refuses a call that selects objects by what objects of its resource cannot be selected by.
+/// Rejects a call whose field selector uses a field that its resource does not support.
 pub fn selectable(cache: &WatchCache, call: &Call) -> Result<(), Status> {
     let (Call::List(selection)
     | Call::Watch { selection, .. }
@@ -86,8 +86,8 @@ pub fn selectable(cache: &WatchCache, call: &Call) -> Result<(), Status> {
     }
 }
 
-/// What is said of a field by which nothing can be selected. Models the functions of pkg/apis that
-/// convert field labels; kinds without one have that of all.
+/// Formats the error for an unsupported field selector. Models the field label conversion functions
+/// of pkg/apis; kinds without one use the default.
 fn not_selectable(resource: Resource, path: &str) -> String {
     const NAMED: [Resource; 9] = [
         Resource::PODS,
@@ -112,10 +112,10 @@ fn not_selectable(resource: Resource, path: &str) -> String {
     }
 }
 
-/// Whether objects of `resource` can be selected by the field at `path`. Models
-/// AddFieldLabelConversionFunc as the versions of pkg/apis call it.
+/// Returns whether `resource` supports a field selector on `path`. Models the
+/// AddFieldLabelConversionFunc calls in pkg/apis.
 fn is_selectable(resource: Resource, path: &str) -> bool {
-    // What is known beyond the fields that the simulation selects by.
+    // These fields are accepted in addition to those that `Object::field` supports.
     let known = match resource {
         Resource::SECRETS => path == "type",
         Resource::JOBS => path == "status.successful",
@@ -126,12 +126,12 @@ fn is_selectable(resource: Resource, path: &str) -> bool {
     known || Object::load(resource, &nothing).field(path).is_some()
 }
 
-/// Who is noted as the manager of the fields that change: who the parameter names, or the program
-/// that asks. Models managerOrUserAgent.
+/// Returns the field manager: the `fieldManager` parameter, or else the user agent's program name.
+/// Models managerOrUserAgent.
 pub fn manager(parameters: &Parameters, agent: &str) -> Str {
     let program = agent.split('/').next().unwrap_or_default();
     let named = text(parameters, "fieldManager");
     let name = if named.is_empty() { program } else { named };
-    // The longest name a manager may have; longer programs' names are cut.
+    // Names are truncated to the maximum field manager length.
     name.chars().filter(|c| !c.is_control()).take(128).collect::<String>().into()
 }

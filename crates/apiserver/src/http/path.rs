@@ -1,12 +1,12 @@
-//! Paths: which resource, object or part of one is meant.
+//! RequestInfo: parses a URL path into a resource, namespace, name and subresource.
 //!
 //! Models apiserver/pkg/endpoints/request/requestinfo.go.
 
 use orrery_api::discovery;
 use orrery_api::{Key, List, Resource, Served, Str};
 
-/// Says in parameters what older paths say themselves: `/api/v1/watch/pods` watches, and so does
-/// `/api/v1/watch/namespaces/default/pods/a` that one pod.
+/// Rewrites a deprecated watch path into query parameters: `/api/v1/watch/pods` becomes a watch,
+/// and `/api/v1/watch/namespaces/default/pods/a` a watch on that one pod.
 pub fn watch_by_path(segments: &mut Vec<String>, parameters: &mut Vec<(String, String)>) {
     let at = if segments.first().is_some_and(|first| first == "apis") { 3 } else { 2 };
     if segments.get(at).is_none_or(|segment| segment != "watch") || segments.len() == at + 1 {
@@ -22,34 +22,32 @@ pub fn watch_by_path(segments: &mut Vec<String>, parameters: &mut Vec<(String, S
     }
 }
 
-/// A resource, an object or a part of one, as a path names it.
+/// The resource, object or subresource that a path names.
 #[derive(Clone, Debug)]
 pub struct Place {
-    /// The resource, if its objects are stored.
+    /// `None` for resources that are never stored, such as reviews.
     pub resource: Option<Resource>,
-    /// Its group and version, as objects have them: `apps/v1`.
+    /// The `apiVersion`, such as `apps/v1`.
     pub group_version: String,
-    /// Its name in the path.
+    /// The resource name in the path.
     pub plural: Str,
-    /// The kind of its objects.
     pub kind: &'static str,
-    /// The kind of lists of them.
     pub list_kind: Str,
-    /// What can be done with it.
+    /// The verbs that the resource supports.
     pub verbs: &'static [&'static str],
-    /// Whether its objects live in namespaces.
     pub namespaced: bool,
-    /// Empty for all namespaces, and outside them.
+    /// Empty for all namespaces and for cluster-scoped resources.
     pub namespace: Str,
-    /// Empty for all objects.
+    /// Empty for a collection.
     pub name: Str,
-    /// A part such as `status`; empty for the whole object.
+    /// A subresource such as `status`; empty for the object itself.
     pub part: Str,
 }
 
 impl Place {
-    /// Reads `/api/v1/namespaces/default/pods/a/status`; `None` if it names no resource. `custom`
-    /// tells what definitions serve, if that has to be known.
+    /// Parses a path such as `/api/v1/namespaces/default/pods/a/status`; `None` if it names no
+    /// resource. `custom` lists the resources that CRDs serve, and is called only if no built-in
+    /// resource matches.
     pub fn of(segments: &[String], custom: impl Fn() -> List<Served>) -> Option<Self> {
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
         let (group, version, rest) = match segments[..] {
@@ -58,7 +56,8 @@ impl Place {
             _ => return None,
         };
         let (namespace, rest) = match rest {
-            // A namespace has two parts of its own; what else follows its name is within it.
+            // A Namespace has two subresources; anything else after its name is a namespaced
+            // resource.
             ["namespaces", _, "status" | "finalize"] => ("", rest),
             ["namespaces", namespace, within @ ..] if !within.is_empty() => (*namespace, within),
             _ => ("", rest),
@@ -67,7 +66,7 @@ impl Place {
         let part = rest.get(1).copied().unwrap_or_default();
         let place = Self::known(group, version, plural, part)
             .or_else(|| Self::custom(group, version, plural, part, &custom()))?;
-        // What lives in namespaces has a name only within one.
+        // A namespaced object can be named only within a namespace.
         let fits = match place.namespaced {
             true => !namespace.is_empty() || rest.is_empty(),
             false => namespace.is_empty(),
@@ -77,7 +76,7 @@ impl Place {
         (fits && ends).then(|| Self { namespace: namespace.into(), name, ..place })
     }
 
-    /// A place among what every server serves.
+    /// Looks up a built-in resource.
     fn known(group: &str, version: &str, plural: &str, part: &str) -> Option<Self> {
         let entry = discovery::all()
             .into_iter()
@@ -100,7 +99,7 @@ impl Place {
         })
     }
 
-    /// A place among what definitions serve.
+    /// Looks up a custom resource.
     fn custom(
         group: &str,
         version: &str,
@@ -127,7 +126,6 @@ impl Place {
         })
     }
 
-    /// The key of the object.
     pub fn key(&self) -> Key {
         Key::new(&self.namespace, &self.name)
     }

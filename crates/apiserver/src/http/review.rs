@@ -1,11 +1,11 @@
-//! Questions about rights: reviews as objects, which are answered and never stored.
+//! Access and token reviews: objects that are evaluated on create and never stored.
 //!
 //! Models pkg/registry/authorization and pkg/registry/authentication.
 
 use orrery_api::rpc::{Access, Review, Subject};
 use orrery_api::{Status, Str, Value};
 
-/// The question that `body` asks, a review of `kind` that comes from `who`.
+/// Parses a review of `kind` submitted by `requester`; `None` if `kind` is not a review.
 pub fn of(kind: &str, body: &Value, who: &Subject) -> Option<Result<Review, Status>> {
     let spec = body.at("spec");
     Some(match kind {
@@ -28,7 +28,7 @@ pub fn of(kind: &str, body: &Value, who: &Subject) -> Option<Result<Review, Stat
     })
 }
 
-/// The review once `answer` has been found: what was asked, with a status.
+/// Returns the submitted review with its status filled in from `result`.
 pub fn answered(kind: &str, body: &Value, answer: Value) -> Value {
     let status = match kind {
         "SelfSubjectReview" => Value::map([("userInfo", answer)]),

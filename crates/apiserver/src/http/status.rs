@@ -1,11 +1,11 @@
-//! `Status` as a document.
+//! `Status` serialization.
 //!
-//! Models apimachinery's metav1.Status, its fields in Go's order. Invariant: what a document says
-//! is what the message of the refusal says, split into its parts for machines.
+//! Models apimachinery's metav1.Status, with fields in Go struct order. Invariant: the details
+//! carry the same information as the message, in machine-readable form.
 
 use orrery_api::{Cause, Object, Reason, Resource, Status, Value};
 
-/// A refusal.
+/// Serializes a failure `Status`.
 pub fn failure(status: &Status) -> String {
     let mut out = String::from(
         "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"metadata\":{},\"status\":\"Failure\"",
@@ -19,7 +19,7 @@ pub fn failure(status: &Status) -> String {
         put("reason", reason.into());
     }
     let details = details(status);
-    // What is refused before anybody knows what it is about has details all the same, of nothing.
+    // Errors raised before the object is known still have `details`, as an empty object.
     let is_nothing = matches!(status.code, 404 | 405 | 406 | 415);
     if details != "{}" || is_nothing && status.reason != Reason::Unknown {
         out.push_str(&format!(",\"details\":{details}"));
@@ -28,7 +28,7 @@ pub fn failure(status: &Status) -> String {
     out + &format!(",\"code\":{code}}}")
 }
 
-/// What has been done; of an object that was deleted, which.
+/// Serializes a success `Status`, with the details of the deleted object, if any.
 pub fn success(code: u16, deleted: Option<&Object>) -> String {
     let details = deleted.map(|object| {
         let info = object.resource().info();
@@ -38,7 +38,7 @@ pub fn success(code: u16, deleted: Option<&Object>) -> String {
         format!(",\"details\":{}", document(texts(details)))
     });
     let details = details.unwrap_or_default();
-    // A code is told only where it is not the usual one.
+    // The code is omitted when it is 200.
     let code = if code == 200 { String::new() } else { format!(",\"code\":{code}") };
     format!(
         "{{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"metadata\":{{}},\"status\":\"Success\"\
@@ -64,7 +64,7 @@ fn cause(cause: &Cause) -> String {
     document(texts([("reason", reason.as_str()), ("message", message), ("field", field)]))
 }
 
-/// The fields that say something, as JSON.
+/// Returns the non-empty fields, with JSON-encoded values.
 fn texts<const N: usize>(fields: [(&'static str, &str); N]) -> Vec<(&'static str, String)> {
     let said = fields.into_iter().filter(|(_, text)| !text.is_empty());
     said.map(|(name, text)| (name, Value::from(text).to_json())).collect()
@@ -76,8 +76,8 @@ fn document(fields: Vec<(&str, String)>) -> String {
     format!("{{{}}}", fields.join(","))
 }
 
-/// `deployments.apps` cut in two. A refusal of an object that is invalid names its kind alone; the
-/// group is that of the kind.
+/// Splits `deployments.apps` into resource and group. An Invalid status names only a kind, whose
+/// group is then looked up.
 fn kind_and_group(text: &str) -> (&str, &str) {
     if let Some((kind, group)) = text.split_once('.') {
         return (kind, group);

@@ -1,4 +1,4 @@
-//! Requests as clients send them, and what they come to.
+//! Tests of HTTP request parsing and response encoding.
 
 use super::*;
 use crate::printers;
@@ -8,7 +8,7 @@ use orrery_manifest::parse_json;
 use orrery_sim::Time;
 use orrery_testkit as testkit;
 
-/// What a request without anything of its own is.
+/// Returns a placeholder request that carries only the user and user agent.
 fn plain() -> Request {
     let call = Call::List(orrery_api::rpc::Selection::all(Resource::PODS));
     Request::new("kubernetes-admin".into(), "kubectl/v1.36.4 (linux/amd64)".into(), call)
@@ -19,8 +19,8 @@ fn http(method: &str, target: &str, media: &str, body: &str) -> HttpRequest {
     HttpRequest { method: method.into(), headers, body: body.into(), ..HttpRequest::get(target) }
 }
 
-/// What a request means: its verb, resource, part and object, or the code and message of the
-/// refusal.
+/// Describes a parsed request: its verb, resource, subresource and object, or the error's code and
+/// message.
 fn meaning(http: &HttpRequest) -> String {
     match read(&plain(), http, List::default).1 {
         Ok(Meant::Page) => "page".to_owned(),
@@ -231,7 +231,7 @@ fn refusals_say_what_they_are_about() {
     );
 }
 
-/// The documents of discovery, against those of a real server where they are at hand.
+/// Compares the discovery documents with those recorded from a real server.
 #[test]
 fn discovery_is_that_of_a_server() {
     let documents = |path: &str| {
@@ -285,7 +285,7 @@ mod fuzz {
 
     use super::*;
 
-    /// Words that requests are made of, beside any text at all.
+    /// Path segments that the fuzzer mixes with arbitrary text.
     const PARTS: [&str; 24] = [
         "api",
         "apis",

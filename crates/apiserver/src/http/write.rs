@@ -1,12 +1,12 @@
-//! Documents as text.
+//! JSON and YAML output.
 //!
-//! Documents are made as JSON on one line, their fields in the order in which Go has them as far as
-//! people look: what an object is, its metadata, then the rest by name.
+//! Documents are built as single-line JSON. Field order follows Go's where users notice it: `kind`
+//! and `apiVersion`, `metadata`, then the rest by name.
 
 use orrery_api::{Fields, Value};
 use orrery_manifest as manifest;
 
-/// The metadata of an object, in Go's order.
+/// The metadata fields, in Go struct order.
 const METADATA: [&str; 16] = [
     "name",
     "generateName",
@@ -26,7 +26,8 @@ const METADATA: [&str; 16] = [
     "continue",
 ];
 
-/// `fields` with those of `first` before all others, without those of `without`.
+/// Writes `fields` as a JSON object, starting with those in `first` and omitting those in
+/// `without`.
 pub fn ordered(fields: &Fields, first: &[&str], without: &[&str], out: &mut String) {
     out.push('{');
     let start = out.len();
@@ -53,7 +54,7 @@ pub fn ordered(fields: &Fields, first: &[&str], without: &[&str], out: &mut Stri
     out.push('}');
 }
 
-/// JSON over several lines, two columns a level, as Go's encoder writes it.
+/// Indents JSON by two spaces per level, as Go's encoder does.
 pub fn indented(json: &str) -> String {
     let mut out = String::with_capacity(json.len() * 2);
     let (mut depth, mut in_text, mut escaped) = (0, false, false);
@@ -99,11 +100,11 @@ pub fn indented(json: &str) -> String {
     out
 }
 
-/// JSON as YAML.
+/// Converts JSON to YAML.
 pub fn yaml(json: &str) -> String {
     match manifest::parse_json(json) {
         Ok(value) => manifest::to_yaml(&value),
-        // What is nested deeper than anyone reads; JSON is YAML as well.
+        // The document is nested too deeply to parse, but JSON is valid YAML.
         Err(_) => json.to_owned() + "\n",
     }
 }

@@ -1,4 +1,4 @@
-//! ConfigMaps: how many entries each has.
+//! The ConfigMap table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printConfigMap.
 
@@ -8,10 +8,8 @@ use orrery_api::types::ConfigMap;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of ConfigMaps.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Data"), column("Age")];
 
-/// The cells of a ConfigMap.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let entries = object
         .get::<ConfigMap>()

@@ -1,4 +1,4 @@
-//! Deployments: how far the roll-out has come.
+//! The Deployment table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printDeployment.
 
@@ -9,7 +9,6 @@ use orrery_api::types::Deployment;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of Deployments.
 pub const COLUMNS: &[Column] = &[
     column("Name"),
     column("Ready"),
@@ -21,7 +20,6 @@ pub const COLUMNS: &[Column] = &[
     wide("Selector"),
 ];
 
-/// The cells of a Deployment.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let Deployment { spec, status } = object.get().cloned().unwrap_or_default();
     let [containers, images] = containers(&spec.template.spec.containers);
@@ -33,7 +31,7 @@ pub fn cells(object: &Object, now: Time) -> Vec<Str> {
         age(object, now),
         containers,
         images,
-        // Not `<none>` when empty, unlike with the other kinds.
+        // Unlike for other kinds, an empty selector is not shown as `<none>`.
         Selector::from(&spec.selector).to_string().into(),
     ]
 }

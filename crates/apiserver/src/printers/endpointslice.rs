@@ -1,4 +1,4 @@
-//! EndpointSlices: the first few ports and addresses.
+//! The EndpointSlice table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printEndpointSlice.
 
@@ -8,14 +8,12 @@ use orrery_api::types::{EndpointPort, EndpointSlice};
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of EndpointSlices.
 pub const COLUMNS: &[Column] =
     &[column("Name"), column("AddressType"), column("Ports"), column("Endpoints"), column("Age")];
 
-/// As many entries are written out.
+/// Maximum number of ports or addresses listed in a cell.
 const SHOWN_MAX: usize = 3;
 
-/// The cells of an EndpointSlice.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let EndpointSlice { body } = object.get().cloned().unwrap_or_default();
     let ports: Vec<Str> = body.ports.iter().map(port).collect();
@@ -29,7 +27,7 @@ pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     ]
 }
 
-/// A port without a number stands for all, or for those of its name.
+/// Formats a port as its number, or else its name, or else `*` for all ports.
 fn port(port: &EndpointPort) -> Str {
     match (port.port, &port.name) {
         (Some(number), _) => number.to_string().into(),

@@ -1,4 +1,4 @@
-//! Events: what happened to what, and how long ago.
+//! The Event table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printEvent.
 
@@ -8,7 +8,6 @@ use orrery_api::types::{Event, EventBody, ObjectReference};
 use orrery_api::{Object, Str, age};
 use orrery_sim::Time;
 
-/// The columns of Events.
 pub const COLUMNS: &[Column] = &[
     column("Last Seen"),
     column("Type"),
@@ -22,7 +21,6 @@ pub const COLUMNS: &[Column] = &[
     wide("Name"),
 ];
 
-/// The cells of an Event.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let Event { body } = object.get().cloned().unwrap_or_default();
     let first_seen = match body.first_timestamp {
@@ -31,7 +29,7 @@ pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     };
     let (last_seen, count) = match &body.series {
         Some(series) => (age::since_micro(series.last_observed_time, now), series.count),
-        // Events of the new API that came once have no count.
+        // Singleton events from the events.k8s.io API have no count.
         None => (last_seen(&body, &first_seen, now), body.count.max(1)),
     };
     vec![
@@ -60,7 +58,7 @@ fn target(object: &ObjectReference) -> Str {
     if object.name.is_empty() { kind.into() } else { format!("{kind}/{}", object.name).into() }
 }
 
-/// Models formatEventSource: the old fields where they are given, else the new ones.
+/// Models formatEventSource: prefers the legacy `source` fields to the reporting fields.
 fn source(body: &EventBody) -> Str {
     let or = |text: &Str, other: &Str| if text.is_empty() { other.clone() } else { text.clone() };
     let component = or(&body.source.component, &body.reporting_component);

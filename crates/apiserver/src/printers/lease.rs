@@ -1,4 +1,4 @@
-//! Leases: who holds them.
+//! The Lease table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printLease.
 
@@ -8,10 +8,8 @@ use orrery_api::types::Lease;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of Leases.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Holder"), column("Age")];
 
-/// The cells of a Lease.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let holder = object.get::<Lease>().and_then(|lease| lease.spec.holder_identity.clone());
     vec![name(object), holder.unwrap_or_default(), age(object, now)]

@@ -1,9 +1,8 @@
-//! Tables: what `kubectl get` shows of the objects of a kind.
+//! Table printers: the server-side columns and cells that `kubectl get` shows.
 //!
-//! The server makes the cells, wide ones included, and kubectl lays them out; the shapes live here,
-//! one file for every kind that has a struct, a table of fields for the others. Models
-//! pkg/printers/internalversion/printers.go. A row has exactly one cell for every column of its
-//! kind.
+//! The server computes all cells, including wide ones, and kubectl lays them out. Each kind with a
+//! typed struct has its own file; the others are described declaratively by field paths. Models
+//! pkg/printers/internalversion/printers.go. A row has exactly one cell per column.
 
 mod cells;
 mod configmap;
@@ -30,14 +29,14 @@ use orrery_api::rpc::{Column, ListMeta, Row, Table};
 use orrery_api::{Object, Resource, Str};
 use orrery_sim::Time;
 
-/// How the objects of one resource are shown.
+/// The columns of a resource and the function that computes its cells.
 #[derive(Clone, Copy)]
 struct Printer {
     columns: &'static [Column],
     cells: fn(&Object, Time) -> Vec<Str>,
 }
 
-/// Lists the kinds that have columns of their own.
+/// Registers the kinds that have their own printer module.
 macro_rules! printers {
     ($($resource:ident $kind:ident,)*) => {
         const PRINTERS: &[(Resource, Printer)] = &[
@@ -64,17 +63,17 @@ printers! {
 
 pub use scale::table as scale;
 
-/// The columns of the table of a resource.
+/// Returns the table columns of a resource.
 pub fn columns(resource: Resource) -> &'static [Column] {
     printer(resource).columns
 }
 
-/// The row that shows `object` at `now`.
+/// Returns the row for `object`, with ages relative to `now`.
 pub fn row(object: &Object, now: Time) -> Row {
     printer(object.resource()).row(object, now)
 }
 
-/// The table that shows `objects`, all of `resource`, at `now`, in the order they come.
+/// Returns the table for `objects` of `resource`, in the given order, with ages relative to `now`.
 pub fn table<'a>(
     resource: Resource,
     objects: impl IntoIterator<Item = &'a Object>,

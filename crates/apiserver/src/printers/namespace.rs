@@ -1,4 +1,4 @@
-//! Namespaces: whether they are going.
+//! The Namespace table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printNamespace.
 
@@ -8,10 +8,8 @@ use orrery_api::types::Namespace;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of Namespaces.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Status"), column("Age")];
 
-/// The cells of a Namespace.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let phase = object.get::<Namespace>().map(|namespace| namespace.status.phase.clone());
     vec![name(object), phase.unwrap_or_default(), age(object, now)]

@@ -1,4 +1,4 @@
-//! Nodes: whether they work, what for, and what they run.
+//! The Node table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printNode.
 
@@ -8,7 +8,6 @@ use orrery_api::types::{Node, NodeSystemInfo, ObjectMeta};
 use orrery_api::{Object, Str};
 use orrery_sim::{SharedSort, Time};
 
-/// The columns of Nodes.
 pub const COLUMNS: &[Column] = &[
     column("Name"),
     column("Status"),
@@ -22,12 +21,11 @@ pub const COLUMNS: &[Column] = &[
     wide("Container-Runtime"),
 ];
 
-/// Labels with this prefix give a node a role, by what follows.
+/// The prefix of labels whose suffix is a node role.
 const ROLE_PREFIX: &str = "node-role.kubernetes.io/";
-/// The value of this label is a role too.
+/// The legacy label whose value is a node role.
 const ROLE_LABEL: &str = "kubernetes.io/role";
 
-/// The cells of a Node.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let node: Node = object.get().cloned().unwrap_or_default();
     let info = node.status.node_info.clone().unwrap_or_default();
@@ -70,7 +68,7 @@ fn roles(meta: &ObjectMeta) -> Str {
     if roles.is_empty() { NONE } else { joined(&roles) }
 }
 
-/// The first address of this type.
+/// Returns the first address of type `kind`.
 fn address(node: &Node, kind: &str) -> Str {
     let mut addresses = node.status.addresses.iter();
     addresses.find(|address| address.kind == kind).map_or(NONE, |found| found.address.clone())

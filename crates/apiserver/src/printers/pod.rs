@@ -1,4 +1,4 @@
-//! Pods: one word for what all their containers are doing.
+//! The Pod table printer, which summarizes container states into the Status column.
 //!
 //! Models pkg/printers/internalversion/printers.go printPod.
 
@@ -13,7 +13,6 @@ use orrery_api::types::{
 use orrery_api::{Object, Str, Timestamp, age};
 use orrery_sim::Time;
 
-/// The columns of Pods.
 pub const COLUMNS: &[Column] = &[
     column("Name"),
     column("Ready"),
@@ -26,12 +25,11 @@ pub const COLUMNS: &[Column] = &[
     wide("Readiness Gates"),
 ];
 
-/// The reason of a pod whose node has not been heard from.
+/// The status reason of a pod on an unreachable node.
 const NODE_LOST: &str = "NodeLost";
-/// The reason of a pod that waits for its scheduling gates to go.
+/// The condition reason of a pod blocked by scheduling gates.
 const SCHEDULING_GATED: &str = "SchedulingGated";
 
-/// The cells of a Pod.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let Pod { spec, status } = object.get().cloned().unwrap_or_default();
     let summary = Summary::of(&spec, &status);
@@ -56,7 +54,7 @@ pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     ]
 }
 
-/// What is said of the containers of a pod.
+/// The values for the Ready, Status and Restarts columns.
 struct Summary {
     reason: Str,
     ready: usize,
@@ -64,7 +62,7 @@ struct Summary {
     restarts: Restarts,
 }
 
-/// How often containers were started again, and when the last of them had ended.
+/// The total restart count and the time of the latest termination.
 #[derive(Clone, Copy, Default)]
 struct Restarts {
     count: i64,
@@ -87,8 +85,8 @@ impl Summary {
         summary
     }
 
-    /// Whether init containers are still at it. While they are, it is their restarts that count,
-    /// afterwards those of sidecars alone.
+    /// Adds the init container statuses and returns whether the pod is still initializing. All
+    /// their restarts count until it is initialized; afterwards only those of sidecars do.
     fn add_init_containers(&mut self, spec: &PodSpec, status: &PodStatus) -> bool {
         let mut of_sidecars = Restarts::default();
         for (at, container) in status.init_container_statuses.iter().enumerate() {
@@ -116,7 +114,7 @@ impl Summary {
         false
     }
 
-    /// Goes from the last container to the first, so that the first in trouble names it.
+    /// Adds the container statuses in reverse, so that the first failing container sets the reason.
     fn add_containers(&mut self, status: &PodStatus) {
         let mut has_running = false;
         for container in status.container_statuses.iter().rev() {
@@ -153,7 +151,7 @@ impl Restarts {
     }
 }
 
-/// What the pod says of itself, whatever its containers do.
+/// Returns the pod-level reason, ignoring container states.
 fn own_reason(status: &PodStatus) -> Str {
     let is_gated = |condition: &PodCondition| {
         condition.kind == "PodScheduled" && condition.reason == SCHEDULING_GATED
@@ -172,7 +170,7 @@ fn is_true(status: &PodStatus, kind: &str) -> bool {
     status.conditions.iter().any(|condition| condition.kind == kind && condition.status == "True")
 }
 
-/// Why the container does not run, if it does not.
+/// Returns the waiting or terminated reason of a container that is not running.
 fn reason(state: &ContainerState) -> Option<Str> {
     match &state.waiting {
         Some(waiting) if !waiting.reason.is_empty() => Some(waiting.reason.clone()),
@@ -180,7 +178,7 @@ fn reason(state: &ContainerState) -> Option<Str> {
     }
 }
 
-/// Why an init container holds the others up, if it has more to say than that it is at work.
+/// Returns the `Init:` reason of a blocking init container, or `None` if it is just in progress.
 fn init_reason(state: &ContainerState) -> Option<Str> {
     let reason = match (&state.terminated, &state.waiting) {
         (Some(ended), _) => ending(ended),

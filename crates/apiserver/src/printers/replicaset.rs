@@ -1,4 +1,4 @@
-//! ReplicaSets: how many pods are wanted, there and ready.
+//! The ReplicaSet table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printReplicaSet.
 
@@ -8,7 +8,6 @@ use orrery_api::types::ReplicaSet;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of ReplicaSets.
 pub const COLUMNS: &[Column] = &[
     column("Name"),
     column("Desired"),
@@ -20,7 +19,6 @@ pub const COLUMNS: &[Column] = &[
     wide("Selector"),
 ];
 
-/// The cells of a ReplicaSet.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let ReplicaSet { spec, status } = object.get().cloned().unwrap_or_default();
     let [containers, images] = containers(&spec.template.spec.containers);

@@ -1,4 +1,4 @@
-//! ReplicationControllers: how many pods are wanted, there and ready.
+//! The ReplicationController table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printReplicationController.
 
@@ -8,10 +8,8 @@ use orrery_api::types::ReplicationController;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of ReplicationControllers.
 pub const COLUMNS: &[Column] = super::replicaset::COLUMNS;
 
-/// The cells of a ReplicationController.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let ReplicationController { spec, status } = object.get().cloned().unwrap_or_default();
     let template = spec.template.as_ref();

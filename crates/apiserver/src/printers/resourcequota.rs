@@ -1,4 +1,4 @@
-//! ResourceQuotas: how much of each resource is used, requests and limits apart.
+//! The ResourceQuota table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printResourceQuota.
 
@@ -8,10 +8,8 @@ use orrery_api::types::ResourceQuota;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of ResourceQuotas.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Request"), column("Limit"), column("Age")];
 
-/// The cells of a ResourceQuota.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let ResourceQuota { status, .. } = object.get().cloned().unwrap_or_default();
     let (mut requests, mut limits) = (Vec::new(), Vec::new());

@@ -1,4 +1,4 @@
-//! Scales: how many replicas a workload is to have, and how many there are.
+//! The Scale table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printScale.
 
@@ -9,7 +9,7 @@ use orrery_sim::Time;
 
 const COLUMNS: &[Column] = &[column("Name"), column("Desired"), column("Available"), column("Age")];
 
-/// The table that shows the `scale` of an object at `now`.
+/// Returns the table for an object's `scale` subresource, with its age relative to `now`.
 pub fn table(object: &Object, scale: &Value, now: Time) -> Table {
     let replicas = |part: &str| number(scale.at(part).at("replicas").as_int().unwrap_or(0));
     let cells = vec![name(object), replicas("spec"), replicas("status"), age(object, now)];

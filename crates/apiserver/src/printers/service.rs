@@ -1,7 +1,7 @@
-//! Services: where they can be reached.
+//! The Service table printer.
 //!
-//! Models pkg/printers/internalversion/printers.go printService. Addresses of load balancers are
-//! never cut off: the server always makes its tables for wide output.
+//! Models pkg/printers/internalversion/printers.go printService. Load balancer addresses are never
+//! truncated, because the server always builds tables for wide output.
 
 use super::cells::{NONE, age, column, joined, labels, name, wide};
 use orrery_api::rpc::Column;
@@ -9,7 +9,6 @@ use orrery_api::types::{Service, ServicePort, ServiceStatus};
 use orrery_api::{Object, Str, Value};
 use orrery_sim::{SharedSort, Time};
 
-/// The columns of Services.
 pub const COLUMNS: &[Column] = &[
     column("Name"),
     column("Type"),
@@ -20,7 +19,6 @@ pub const COLUMNS: &[Column] = &[
     wide("Selector"),
 ];
 
-/// The cells of a Service.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let service = object.get().cloned().unwrap_or_default();
     let external = external_address(&service);
@@ -51,7 +49,7 @@ fn external_address(Service { spec, status }: &Service) -> Str {
     }
 }
 
-/// The addresses of the load balancers, sorted. Models loadBalancerStatusStringer.
+/// Returns the sorted load balancer addresses. Models loadBalancerStatusStringer.
 fn balancers(status: &ServiceStatus) -> Vec<Str> {
     let address = |ingress: &Value| {
         let (ip, name) = (ingress.at("ip").text(), ingress.at("hostname").text());

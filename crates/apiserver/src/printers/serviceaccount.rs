@@ -1,4 +1,4 @@
-//! ServiceAccounts: that they are there.
+//! The ServiceAccount table printer.
 //!
 //! Models pkg/printers/internalversion/printers.go printServiceAccount.
 
@@ -7,10 +7,8 @@ use orrery_api::rpc::Column;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// The columns of ServiceAccounts.
 pub const COLUMNS: &[Column] = &[column("Name"), column("Age")];
 
-/// The cells of a ServiceAccount.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     vec![name(object), age(object, now)]
 }

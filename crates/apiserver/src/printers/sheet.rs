@@ -1,7 +1,8 @@
-//! Kinds whose cells are read off their fields: which columns they have, and where each looks.
+//! Declarative table printers: each kind's columns and the field paths that fill them.
 //!
-//! Models the printers of pkg/printers/internalversion/printers.go for the kinds that have no
-//! struct here. A table rather than a file a kind: there is nothing to them but names and paths.
+//! Models the printers of pkg/printers/internalversion/printers.go for the kinds that have no typed
+//! struct here. They are only column names and paths, so they share one table instead of a file
+//! each.
 
 use super::cells::{age, column, name, wide};
 use super::sheet_cells as make;
@@ -10,44 +11,40 @@ use orrery_api::volumes::short_modes;
 use orrery_api::{Object, Resource, Str, Value};
 use orrery_sim::Time;
 
-/// How the objects of a resource are shown.
+/// The table layout of a resource.
 pub struct Sheet {
-    /// Of which resource.
     pub resource: Resource,
-    /// Its columns.
     pub columns: &'static [Column],
-    /// What stands in each.
+    /// The source of each column's cells.
     of: &'static [Of],
 }
 
-/// What stands in a cell.
+/// The source of a cell's value.
 enum Of {
-    /// The name.
     Name,
-    /// How long it has been there.
     Age,
-    /// What is at a path, nothing where there is nothing.
+    /// The value at a path; empty if missing.
     Text(&'static str),
-    /// What is at a path, or that there is nothing.
+    /// The value at a path, or `<none>`.
     OrNone(&'static str),
-    /// What is at a path, or else this.
+    /// The value at a path, or the given fallback.
     Or(&'static str, &'static str),
-    /// How many items or entries there are at a path.
+    /// The length of the list or map at a path.
     Count(&'static str),
-    /// A list of texts.
+    /// The list at a path, joined with commas.
     Texts(&'static str),
-    /// What is made of the object.
+    /// A function of the whole object.
     Made(fn(&Value, Time) -> String),
 }
 
 use Of::{Age, Count, Made, Name, Or, OrNone, Text, Texts};
 
-/// The sheet of a resource, if it has one.
+/// Returns the layout of a resource, if it has one.
 pub fn of(resource: Resource) -> Option<&'static Sheet> {
     SHEETS.iter().find(|sheet| sheet.resource == resource)
 }
 
-/// The cells of an object that has a sheet.
+/// Returns the cells of an object whose resource has a layout.
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let value = object.to_value();
     let sheet = of(object.resource()).map_or(&[][..], |sheet| sheet.of);
@@ -81,10 +78,9 @@ impl Of {
     }
 }
 
-/// Lists the sheets; what comes after a semicolon is shown with `-o wide`.
+/// Defines the layouts. Columns after a semicolon are shown only with `-o wide`.
 macro_rules! sheets {
     ($($resource:ident { $($title:literal $of:expr),* $(; $wide:literal $wide_of:expr)* })*) => {
-        /// All sheets.
         pub static SHEETS: &[Sheet] = &[$(Sheet {
             resource: Resource::$resource,
             columns: &[$(column($title),)* $(wide($wide),)*],

@@ -1,4 +1,4 @@
-//! Cells that are more than a field: what the sheets make of an object.
+//! Computed cells for the declarative table printers.
 //!
 //! Models the helpers of pkg/printers/internalversion/printers.go.
 
@@ -8,15 +8,15 @@ use orrery_api::volumes::short_modes;
 use orrery_api::{Codec, StrMap, Timestamp, Value, age};
 use orrery_sim::Time;
 
-/// How many entries a cell shows.
+/// Maximum number of entries listed in a cell.
 const SHOWN_MAX: usize = 3;
 
-/// What is at a path, its steps parted by dots.
+/// Returns the value at a dot-separated path.
 pub fn at<'a>(value: &'a Value, path: &str) -> &'a Value {
     path.split('.').fold(value, |value, step| value.at(step))
 }
 
-/// A scalar as text; nothing for what is none or is not there.
+/// Formats a scalar; null, lists and maps give the empty string.
 pub fn text(value: &Value) -> String {
     match value {
         Value::Str(text) => text.to_string(),
@@ -37,7 +37,7 @@ fn joined(value: &Value, comma: &str, of: impl Fn(&Value) -> String) -> String {
     value.items().iter().map(of).collect::<Vec<_>>().join(comma)
 }
 
-/// Models formatEndpoints and formatHosts: so many, and how many more there are.
+/// Joins the first few entries and counts the rest. Models formatEndpoints and formatHosts.
 fn shortened(all: &[String], otherwise: &str) -> String {
     match all.len() {
         0 => otherwise.to_owned(),
@@ -48,12 +48,12 @@ fn shortened(all: &[String], otherwise: &str) -> String {
     }
 }
 
-/// One field of all containers of a template.
+/// Joins one field of every container in a pod template.
 pub fn containers(value: &Value, template: &str, field: &str) -> String {
     joined(at(value, template).at_path(&["spec", "containers"]), ",", |c| text(c.at(field)))
 }
 
-/// A selector as kubectl takes it.
+/// Formats a selector in kubectl's syntax.
 pub fn selector(value: &Value) -> String {
     match value {
         Value::Null => cells::NONE.to_string(),
@@ -61,18 +61,17 @@ pub fn selector(value: &Value) -> String {
     }
 }
 
-/// Labels as `a=1,b=2`.
+/// Formats labels as `a=1,b=2`.
 pub fn labels(value: &Value) -> String {
     cells::labels(&StrMap::load(value)).to_string()
 }
 
-/// The status of a condition, or else what is known of it.
+/// Returns the status of a condition, or `fallback` if it is absent.
 pub fn condition(value: &Value, kind: &str, otherwise: &str) -> String {
     let found = found(value, kind);
     found.map_or_else(|| otherwise.to_owned(), |found| found.at("status").text().to_owned())
 }
 
-/// The condition of this type, if an object has it.
 fn found<'a>(value: &'a Value, kind: &str) -> Option<&'a Value> {
     let conditions = at(value, "status.conditions").items();
     conditions.iter().find(|condition| condition.at("type").text() == kind)
@@ -82,7 +81,7 @@ fn is_true(value: &Value, kind: &str) -> bool {
     condition(value, kind, "") == "True"
 }
 
-/// What is said of the health of a component.
+/// Returns a field of a ComponentStatus's `Healthy` condition.
 pub fn healthy(component: &Value, field: &str) -> String {
     let conditions = component.at("conditions").items();
     let found = conditions.iter().find(|condition| condition.at("type").text() == "Healthy");
@@ -114,7 +113,7 @@ pub fn job_status(job: &Value, _: Time) -> String {
     status.to_owned()
 }
 
-/// How many pods have succeeded, and how many have to.
+/// Formats a Job's succeeded and required completions.
 pub fn completions(job: &Value, _: Time) -> String {
     let succeeded = number(job, "status.succeeded");
     match (at(job, "spec.completions").as_int(), number(job, "spec.parallelism")) {
@@ -124,7 +123,7 @@ pub fn completions(job: &Value, _: Time) -> String {
     }
 }
 
-/// How long a job took, or takes so far.
+/// Formats a Job's total or elapsed run time.
 pub fn job_duration(job: &Value, now: Time) -> String {
     let (start, end) = (at(job, "status.startTime"), at(job, "status.completionTime"));
     if start.is_null() {
@@ -134,13 +133,13 @@ pub fn job_duration(job: &Value, now: Time) -> String {
     age::human(end.0 - Timestamp::load(start).0)
 }
 
-/// Whether a cron job is suspended, as Go's fmt has it.
+/// Formats a CronJob's `suspend` as `True` or `False`.
 pub fn suspended(cron_job: &Value, _: Time) -> String {
     let suspended = at(cron_job, "spec.suspend").as_bool() == Some(true);
     if suspended { "True" } else { "False" }.to_owned()
 }
 
-/// How long ago a cron job ran.
+/// Formats the time since a CronJob was last scheduled.
 pub fn last_schedule(cron_job: &Value, now: Time) -> String {
     match at(cron_job, "status.lastScheduleTime") {
         Value::Null => cells::NONE.to_string(),
@@ -148,7 +147,7 @@ pub fn last_schedule(cron_job: &Value, now: Time) -> String {
     }
 }
 
-/// How many replicas are ready, and how many are wanted.
+/// Formats ready and desired replicas.
 pub fn ready(set: &Value, _: Time) -> String {
     format!("{}/{}", number(set, "status.readyReplicas"), number(set, "spec.replicas"))
 }
@@ -171,7 +170,7 @@ pub fn endpoints(object: &Value, _: Time) -> String {
     shortened(&all, "<none>")
 }
 
-/// `Kind/name` of the role that is given.
+/// Formats a binding's `roleRef` as `Kind/name`.
 pub fn role(binding: &Value, _: Time) -> String {
     let role = binding.at("roleRef");
     format!("{}/{}", role.at("kind").text(), role.at("name").text())
@@ -186,22 +185,22 @@ fn subjects(binding: &Value, kind: &str) -> String {
     all.map(name).collect::<Vec<_>>().join(", ")
 }
 
-/// The users who get a role.
+/// Lists a binding's User subjects.
 pub fn users(binding: &Value, _: Time) -> String {
     subjects(binding, "User")
 }
 
-/// The groups that get a role.
+/// Lists a binding's Group subjects.
 pub fn groups(binding: &Value, _: Time) -> String {
     subjects(binding, "Group")
 }
 
-/// The service accounts that get a role.
+/// Lists a binding's ServiceAccount subjects.
 pub fn accounts(binding: &Value, _: Time) -> String {
     subjects(binding, "ServiceAccount")
 }
 
-/// What an autoscaler scales.
+/// Formats an HPA's `scaleTargetRef`.
 pub fn reference(scaler: &Value, _: Time) -> String {
     let target = at(scaler, "spec.scaleTargetRef");
     format!("{}/{}", target.at("kind").text(), target.at("name").text())
@@ -256,7 +255,7 @@ pub fn hosts(ingress: &Value, _: Time) -> String {
     shortened(&hosts, "*")
 }
 
-/// The addresses at which an ingress can be reached.
+/// Lists an Ingress's load balancer addresses.
 pub fn ingress_address(ingress: &Value, _: Time) -> String {
     joined(at(ingress, "status.loadBalancer.ingress"), ",", |entry| match entry.at("ip").text() {
         "" => entry.at("hostname").text().to_owned(),
@@ -270,7 +269,7 @@ pub fn ingress_ports(ingress: &Value, _: Time) -> String {
     if encrypted { "80, 443" } else { "80" }.to_owned()
 }
 
-/// What an ingress class is set up with.
+/// Formats an IngressClass's `parameters` reference.
 pub fn parameters(class: &Value, _: Time) -> String {
     let parameters = at(class, "spec.parameters");
     if parameters.is_null() {
@@ -281,12 +280,12 @@ pub fn parameters(class: &Value, _: Time) -> String {
     format!("{}{dot}{group}/{}", parameters.at("kind").text(), parameters.at("name").text())
 }
 
-/// How long a certificate is to live.
+/// Formats a CSR's requested certificate duration.
 pub fn duration(request: &Value, _: Time) -> String {
     at(request, "spec.expirationSeconds").as_int().map_or("<none>".to_owned(), age::human)
 }
 
-/// What an address belongs to.
+/// Formats an IPAddress's `parentRef`.
 pub fn parent(address: &Value, _: Time) -> String {
     let parent = at(address, "spec.parentRef");
     let group = parent.at("group").text();
@@ -295,7 +294,7 @@ pub fn parent(address: &Value, _: Time) -> String {
     format!("{}{dot}{group}/{}/{}", parts[0], parts[1], parts[2])
 }
 
-/// Whom the tokens are for that a driver gets.
+/// Lists the audiences of a CSIDriver's `tokenRequests`.
 pub fn audiences(driver: &Value, _: Time) -> String {
     let requests = at(driver, "spec.tokenRequests");
     if requests.is_null() {
@@ -306,7 +305,7 @@ pub fn audiences(driver: &Value, _: Time) -> String {
     audiences.join(",")
 }
 
-/// What an admission policy takes as its parameter.
+/// Formats an admission policy's `paramKind`.
 pub fn param_kind(policy: &Value, _: Time) -> String {
     let kind = at(policy, "spec.paramKind");
     if kind.is_null() {
@@ -315,7 +314,7 @@ pub fn param_kind(policy: &Value, _: Time) -> String {
     format!("{}/{}", kind.at("apiVersion").text(), kind.at("kind").text())
 }
 
-/// What an admission policy gets as its parameter.
+/// Formats an admission policy binding's `paramRef`.
 pub fn param_ref(binding: &Value, _: Time) -> String {
     let param = at(binding, "spec.paramRef");
     match (param.at("namespace").text(), param.at("name").text()) {
@@ -332,17 +331,15 @@ fn phase(object: &Value) -> String {
     }
 }
 
-/// The phase of a claim.
 pub fn claim_phase(claim: &Value, _: Time) -> String {
     phase(claim)
 }
 
-/// The phase of a volume.
 pub fn volume_phase(volume: &Value, _: Time) -> String {
     phase(volume)
 }
 
-/// How much a claim has got: nothing yet, if it has a volume only by name.
+/// Formats a PVC's capacity: empty without a volume, and 0 if it names one but is not yet bound.
 pub fn claim_capacity(claim: &Value, _: Time) -> String {
     match (at(claim, "spec.volumeName").text(), at(claim, "status.capacity.storage")) {
         ("", _) => String::new(),
@@ -351,7 +348,7 @@ pub fn claim_capacity(claim: &Value, _: Time) -> String {
     }
 }
 
-/// The access modes a claim has got.
+/// Formats the access modes in a PVC's status.
 pub fn claim_modes(claim: &Value, _: Time) -> String {
     match at(claim, "spec.volumeName").text() {
         "" => String::new(),
@@ -359,7 +356,7 @@ pub fn claim_modes(claim: &Value, _: Time) -> String {
     }
 }
 
-/// The claim that has a volume.
+/// Formats a PersistentVolume's `claimRef`.
 pub fn claim(volume: &Value, _: Time) -> String {
     let claim = at(volume, "spec.claimRef");
     match claim.at("name").text() {
@@ -368,7 +365,7 @@ pub fn claim(volume: &Value, _: Time) -> String {
     }
 }
 
-/// Whether devices have been found for a claim.
+/// Formats a ResourceClaim's allocation state.
 pub fn claim_state(claim: &Value, _: Time) -> String {
     let mut states = Vec::new();
     if !at(claim, "metadata.deletionTimestamp").is_null() {
@@ -385,7 +382,7 @@ pub fn claim_state(claim: &Value, _: Time) -> String {
     states.join(",")
 }
 
-/// The name of a storage class, and whether it is the one for who names none.
+/// Formats a StorageClass's name, marking the default class.
 pub fn storage_class(class: &Value, _: Time) -> String {
     let name = at(class, "metadata.name").text();
     let annotations = at(class, "metadata.annotations");
@@ -399,7 +396,7 @@ pub fn storage_class(class: &Value, _: Time) -> String {
     }
 }
 
-/// What is behind an API service.
+/// Formats an APIService's backing Service, or `Local`.
 pub fn api_service(service: &Value, _: Time) -> String {
     let behind = at(service, "spec.service");
     match behind.at("name").text() {
@@ -408,7 +405,7 @@ pub fn api_service(service: &Value, _: Time) -> String {
     }
 }
 
-/// Whether an API service can be used.
+/// Formats an APIService's `Available` condition.
 pub fn available(service: &Value, _: Time) -> String {
     match found(service, "Available") {
         None => "Unknown".to_owned(),
@@ -417,7 +414,7 @@ pub fn available(service: &Value, _: Time) -> String {
     }
 }
 
-/// How far a request for a certificate has come.
+/// Formats a CSR's approval and issuance state.
 pub fn signing(request: &Value, _: Time) -> String {
     let has = |kind: &str| !condition(request, kind, "").is_empty();
     let mut states: Vec<&str> = Vec::new();
@@ -435,7 +432,7 @@ pub fn signing(request: &Value, _: Time) -> String {
     states.join(",")
 }
 
-/// Who made a revision.
+/// Formats a ControllerRevision's controller owner reference.
 pub fn controller(revision: &Value, _: Time) -> String {
     let owners = at(revision, "metadata.ownerReferences").items();
     let owner = owners.iter().find(|owner| owner.at("controller").as_bool() == Some(true));

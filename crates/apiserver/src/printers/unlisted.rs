@@ -1,4 +1,4 @@
-//! Kinds without columns of their own: their name, and when they were made.
+//! The default table printer: name and creation time, for kinds without their own columns.
 //!
 //! Models apiserver/pkg/registry/rest/table.go defaultTableConvertor.
 
@@ -7,7 +7,6 @@ use super::cells::{column, name};
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-/// Shows the objects of any kind.
 pub const PRINTER: Printer = Printer { columns: &[column("Name"), column("Created At")], cells };
 
 fn cells(object: &Object, _now: Time) -> Vec<Str> {

@@ -1,4 +1,4 @@
-//! What admission refuses, changes and warns of.
+//! Admission tests: denials, mutations and warnings.
 
 use crate::testkit::{Server, request};
 use orrery_api::rpc::*;
@@ -47,7 +47,7 @@ fn policies_refuse_what_they_are_bound_to() {
             .map(|why| (422, format!("deployments.apps \"web\" is forbidden: {why}").into()));
         assert_eq!(told, expected, "{text}");
     };
-    // Bound to nothing, it says nothing.
+    // A policy without a binding has no effect.
     check(&deployment("free", 9, "ok/a"), None);
     check(BINDING, None);
     const HEAD: &str = "ValidatingAdmissionPolicy 'few.example.com' with binding 'few-bound' \
@@ -93,7 +93,7 @@ fn a_policy_may_warn_and_may_look_at_parameters() {
          validationActions: [Warn]",
     );
     server.create(&binding).unwrap();
-    // A binding that cannot be used refuses, even if it is only to warn.
+    // A misconfigured binding denies the request, even if its action is only `Warn`.
     let refusal = server.create(&deployment("a", 4, "ok/a")).unwrap_err();
     assert_eq!(
         refusal.message,
@@ -111,7 +111,7 @@ fn a_policy_may_warn_and_may_look_at_parameters() {
         response.warnings.to_vec(),
         [format!("{HEAD} failed expression: object.spec.replicas <= int(params.data.most)")]
     );
-    // A variable that comes to nothing is missed where it is used.
+    // A variable that fails to evaluate is an error only where it is referenced.
     let wrong =
         POLICY.replace("'most' in object", "'most' in object.none").replace("has(", "!has(");
     server.create(&wrong.replace("few", "wrong")).unwrap();
@@ -154,7 +154,7 @@ fn namespaces_say_how_secure_their_pods_have_to_be() {
     assert!(
         response.warnings[0].starts_with("would violate PodSecurity \"restricted:latest\": allow")
     );
-    // A new level is held against the pods there are.
+    // Changing the enforce level checks the existing pods.
     let labels = "pod-security.kubernetes.io/enforce";
     let change = |level: &str| Call::Patch {
         resource: Resource::NAMESPACES,
@@ -199,8 +199,8 @@ fn pods_share_what_their_credentials_come_from() {
     assert!(std::sync::Arc::ptr_eq(&one, &other));
 }
 
-/// Asserts what becomes of a new Deployment when a policy has one `mutation`: its labels and
-/// replicas and the names of its containers, or why it is refused.
+/// Asserts the result of creating a Deployment under a policy with one mutation: its labels,
+/// replicas and container names, or the error message.
 #[track_caller]
 fn check_mutation(kind: &str, field: &str, expression: &str, expected: &str) {
     let policy = format!(
@@ -309,8 +309,8 @@ fn policies_patch_what_they_are_bound_to() {
     );
 }
 
-/// Policies see once more what others have changed since, if they want to and had their turn; the
-/// plugins that are built in always do.
+/// A policy with `IfNeeded` is reinvoked after later mutations, if it ran in the first pass.
+/// Built-in plugins are always reinvoked.
 #[test]
 fn what_a_policy_changed_is_looked_at_again() {
     let policy = |name: &str, again: &str, condition: &str, container: &str| {
@@ -356,11 +356,11 @@ spec:
     let volume = pod.at_path(&["spec", "volumes"]).items();
     assert_eq!(volume.len(), 1);
     let mounts = containers.iter().map(|it| it.at("volumeMounts").items());
-    // Nobody adds to the last one: it came after everybody had looked.
+    // The last container was added after the built-in plugins' second pass, so it has no mount.
     assert_eq!(mounts.map(<[_]>::len).collect::<Vec<_>>(), [1, 1, 1, 0]);
 }
 
-/// A policy sees and changes objects in the version it speaks of, whatever version a request is in.
+/// A policy sees and mutates objects in the version it matches, whatever the request's version.
 #[test]
 fn policies_change_what_is_written_in_another_version() {
     let policy = "

@@ -1,4 +1,4 @@
-//! The life of a custom resource, from its definition to its end.
+//! Custom resource tests, from CRD creation to deletion.
 
 use crate::testkit::{Server, object, request};
 use orrery_api::rpc::*;
@@ -80,7 +80,7 @@ fn a_definition_is_established_and_tells_its_names() {
     );
     let accepted = definition.at_path(&["status", "acceptedNames", "listKind"]);
     assert_eq!(accepted.text(), "CronTabList");
-    let Ok(Answer::Served(served, _)) = server.ask(Call::Discover) else { panic!("it tells") };
+    let Ok(Answer::Served(served, _)) = server.ask(Call::Discover) else { panic!("no discovery") };
     let versions: Vec<&str> = served.iter().map(|s| s.resource.info().version).collect();
     assert_eq!(versions, ["v1", "v1beta1"]);
     assert!(served[0].is_called("ct") && served[0].resource == tabs);
@@ -196,14 +196,14 @@ fn status_and_scale_are_written_by_themselves() {
     assert_eq!(status.at_path(&["metadata", "generation"]).as_int(), Some(2));
     let key = Key::new("default", "tab");
     let get = Call::Get { resource: tabs, key, part: Part::Scale };
-    let Ok(Answer::Value(mut scale)) = server.ask(get) else { panic!("it has a scale") };
+    let Ok(Answer::Value(mut scale)) = server.ask(get) else { panic!("no Scale") };
     assert_eq!(scale.at_path(&["spec", "replicas"]).as_int(), Some(5));
     assert_eq!(scale.at_path(&["status", "replicas"]).as_int(), Some(2));
     *scale.entry_path(&["spec", "replicas"]) = 7.into();
     server.ask(update(tabs, Part::Scale, scale)).unwrap();
     let tab = server.get(tabs, "default", "tab").unwrap().to_value();
     assert_eq!(tab.at_path(&["spec", "replicas"]).as_int(), Some(7));
-    // The other version has neither.
+    // v1beta1 has neither subresource.
     let beta = server.served("stable.example.com/v1beta1", "CronTab").unwrap();
     let key = Key::new("default", "tab");
     let missing = server.ask(Call::Get { resource: beta, key, part: Part::Scale }).unwrap_err();
@@ -216,7 +216,7 @@ fn a_table_has_the_columns_of_the_definition() {
     server.create(TAB).unwrap();
     let list = request(Call::List(Selection::all(tabs)));
     let answer = server.request(Request { as_table: true, ..list }).result;
-    let Ok(Answer::Table(table)) = answer else { panic!("it is a table") };
+    let Ok(Answer::Table(table)) = answer else { panic!("not a table") };
     let heads: Vec<String> =
         table.columns.iter().map(|c| format!("{}{}", c.name, c.priority)).collect();
     assert_eq!(heads, ["Name0", "Spec0", "Replicas0", "Image1", "Age0"]);
@@ -234,7 +234,7 @@ fn one_object_is_seen_in_every_version() {
     let made = server.create(&text).unwrap().to_value();
     assert_eq!(made.at("apiVersion").text(), "stable.example.com/v1beta1");
     let Ok(Answer::List(_, all, _)) = server.ask(Call::List(Selection::all(beta))) else {
-        panic!("it is a list")
+        panic!("not a list")
     };
     assert_eq!(all.len(), 2);
 }
@@ -253,7 +253,7 @@ fn the_objects_go_with_their_definition() {
         definition.meta().finalizers.to_vec(),
         ["customresourcecleanup.apiextensions.k8s.io"]
     );
-    // While it goes nothing new comes.
+    // Creates are rejected while the CRD is terminating.
     let status = server.create(&TAB.replace("name: tab", "name: new")).unwrap_err();
     assert_eq!(status.code, 405);
     assert!(server.get(tabs, "default", "tab").is_none());

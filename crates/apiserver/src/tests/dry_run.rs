@@ -1,4 +1,4 @@
-//! Requests that are to change nothing.
+//! Dry-run tests.
 
 use crate::testkit::Server;
 

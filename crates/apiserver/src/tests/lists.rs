@@ -1,4 +1,4 @@
-//! Lists in pages and of the past, and deletions that name what they mean.
+//! Tests of pagination, lists and watches at a resource version, and delete preconditions.
 
 use crate::testkit::{Server, request};
 use orrery_api::rpc::*;
@@ -23,7 +23,7 @@ fn maps(limit: u64, continuation: &str) -> Selection {
 fn listed(answer: Answer) -> (Collection, ListMeta) {
     match answer {
         Answer::List(_, objects, meta) => (objects, meta),
-        other => panic!("{other:?} is no list"),
+        other => panic!("{other:?} is not a list"),
     }
 }
 
@@ -36,14 +36,14 @@ fn a_list_goes_on_as_of_the_revision_at_which_it_began() {
     let mut server = with_maps(5);
     let (first, meta) = listed(server.ask(Call::List(maps(2, ""))).unwrap());
     assert_eq!((names(&first).as_str(), meta.remaining), ("m0 m1", Some(3)));
-    // What happens in between is not seen.
+    // Changes between pages are not visible.
     let key = Key::new("default", "m3");
     let options = DeleteOptions::default();
     server.ask(Call::Delete { resource: MAPS, key, options }).unwrap();
     let (rest, last) = listed(server.ask(Call::List(maps(0, &meta.continuation))).unwrap());
     assert_eq!(names(&rest), "m2 m3 m4");
     assert_eq!((last.revision, last.continuation.as_str()), (meta.revision, ""));
-    // Until it has been forgotten.
+    // Compaction expires the continue token.
     server.compact();
     let gone = server.ask(Call::List(maps(2, &meta.continuation))).unwrap_err();
     assert_eq!((gone.code, gone.reason.as_str().as_str()), (410, "Expired"));
@@ -75,7 +75,7 @@ fn a_list_is_as_of_the_revision_that_was_asked_for() {
 #[test]
 fn a_watch_from_too_long_ago_is_told_so() {
     let mut server = with_maps(1);
-    // What was before it began, it does not know.
+    // After a restart, the watch cache has no earlier history.
     server.restart();
     let call = Call::Watch { selection: maps(0, ""), from: 1, bookmarks: false };
     let status = server.ask(call).unwrap_err();
@@ -128,7 +128,7 @@ fn bookmarks_are_objects_in_the_form_that_is_wanted() {
     );
     check("timeoutSeconds=1", "Table", "{\"type\":\"BOOKMARK\",\"object\":{\"kind\":\"Table\"");
     check("timeoutSeconds=1", "Table", "\"rows\":[{\"cells\":[\"\",\"\",");
-    // Who began after a revision hears shortly before the end how far the store has come since.
+    // A watch that starts after a revision gets a bookmark shortly before it times out.
     check("timeoutSeconds=3&resourceVersion=190", "None", &bookmark("ConfigMap", &whole("")));
 }
 

@@ -1,4 +1,4 @@
-//! What a client of an apiserver sees, request by request.
+//! Request-level tests of the apiserver, from a client's point of view.
 
 mod admission;
 mod custom;

@@ -1,4 +1,4 @@
-//! Webhooks that nobody answers for, and whom they keep out.
+//! Admission webhook tests: which requests an unreachable webhook blocks.
 
 use crate::testkit::{Server, request};
 use orrery_api::rpc::*;
@@ -7,7 +7,7 @@ use orrery_api::{Key, Resource};
 const REFUSED: &str = "dial tcp 127.0.0.1:18444: connect: connection refused";
 const MAP: &str = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a, labels: {a: b}}}";
 
-/// A configuration of one webhook that is asked of new ConfigMaps, with one thing said otherwise.
+/// Returns a configuration with one webhook on ConfigMap creation, with `from` replaced by `to`.
 fn configuration(kind: &str, from: &str, to: &str) -> String {
     let text = "
 apiVersion: admissionregistration.k8s.io/v1
@@ -33,12 +33,12 @@ fn failed(url: &str, why: &str) -> String {
     )
 }
 
-/// Asserts what is said of a new ConfigMap when a configuration has one thing said otherwise.
+/// Asserts the error from creating a ConfigMap under a configuration with `from` replaced by `to`.
 #[track_caller]
 fn check(from: &str, to: &str, expected: Option<String>) {
     for kind in ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"] {
         let mut server = Server::new();
-        server.create(&configuration(kind, from, to)).expect("it is one");
+        server.create(&configuration(kind, from, to)).expect("valid config");
         let refusal = server.create(MAP).err();
         assert_eq!(refusal.as_ref().map(|status| status.message.to_string()), expected, "{to}");
         assert!(refusal.is_none_or(|status| status.code == 500), "{to}");
@@ -162,11 +162,11 @@ fn webhooks_see_updates_deletions_and_parts_but_no_webhooks() {
     let options = DeleteOptions::default();
     let delete = Call::Delete { resource, key, options: options.clone() };
     assert_eq!(server.ask(delete).unwrap_err().message, why);
-    // A component that writes what it has compiled is no exception.
+    // Typed writes from components also go through webhooks.
     let body = Payload::Object(map.clone());
     let typed = Call::Update { resource, key: map.key(), part: Part::Status, body };
     assert_eq!(server.request(request(typed)).result.unwrap_err().message, why);
-    // Otherwise nobody could take it away again.
+    // Webhook configurations are exempt; otherwise a broken one could never be deleted.
     let (resource, key) = (Resource::VALIDATINGWEBHOOKCONFIGURATIONS, Key::new("", "deny"));
     server.ask(Call::Delete { resource, key, options }).unwrap();
 }

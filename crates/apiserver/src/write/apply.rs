@@ -1,8 +1,8 @@
-//! Server-side apply: makes an object what its applier says, as far as it manages it.
+//! Server-side apply: merges an applied configuration into an object, tracking field ownership.
 //!
-//! Models applyPatcher of apiserver/pkg/endpoints/handlers/patch.go and the managers around it in
-//! apimachinery/pkg/util/managedfields. Invariant: what is refused changes nothing, not even who
-//! manages what.
+//! Models applyPatcher of apiserver/pkg/endpoints/handlers/patch.go and the field managers in
+//! apimachinery/pkg/util/managedfields. Invariant: a rejected apply changes nothing, including
+//! `managedFields`.
 
 use super::update::{self, check_name, check_preconditions};
 use super::{create, managers, scale};
@@ -15,13 +15,14 @@ use orrery_api::{Key, Object, Reason, Resource, Status, Value, convert};
 use orrery_manifest as manifest;
 use orrery_validation::defaults;
 
-/// The manager whose client-side past is forgiven and kept up to date.
+/// The manager that may take over client-side applied fields without conflict, and whose
+/// last-applied annotation is kept up to date.
 const KUBECTL: &str = "kubectl";
 
-/// Who is taken to have made everything of an object that nobody was noted to manage.
+/// The manager that is given all fields of an object that has no `managedFields`.
 const BEFORE: &str = "before-first-apply";
 
-/// How much text all annotations of an object may hold.
+/// Maximum total size of an object's annotations, in bytes.
 const ANNOTATIONS_MAX: usize = 256 * 1024;
 
 pub fn plan(
@@ -78,7 +79,7 @@ pub fn plan(
         if meta.at("name").text() != key.name() {
             return Err(create::name_mismatch(meta.at("name").text(), key.name()).into());
         }
-        // Of which revision it is does not matter to what is new.
+        // `resourceVersion` is ignored when the apply creates the object.
         value.entry("metadata").make_map().remove("resourceVersion");
         let who = (request, Some(applied.managers));
         return create::untyped(resource, key.namespace(), value, who, ctx);
@@ -94,8 +95,7 @@ fn annotation(value: &Value) -> Option<&str> {
     text.filter(|text| !text.is_empty())
 }
 
-/// Notes in the object what was applied, for clients that apply by themselves.
-/// Models lastAppliedUpdater.
+/// Updates the last-applied annotation, for client-side apply. Models lastAppliedUpdater.
 fn remember(value: &mut Value, config: &Value) {
     let mut config = config.clone();
     if !config.at_path(&["metadata", "annotations"]).is_null() {
@@ -109,7 +109,8 @@ fn remember(value: &mut Value, config: &Value) {
     }
 }
 
-/// Whether a configuration can be one of this kind at all.
+/// Checks that an applied configuration has the right kind, fits its schema and sets no
+/// `managedFields`.
 pub fn check(versions: Versions<'_>, config: &Value) -> Result<(), Status> {
     let (version, kind) = (config.at("apiVersion").text(), config.at("kind").text());
     let shown = |version: &str, kind: &str| {

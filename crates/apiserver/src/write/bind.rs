@@ -1,4 +1,5 @@
-//! Binding a pod to a node. Models pkg/registry/core/pod/storage/storage.go BindingREST.
+//! The `binding` subresource: assigns a pod to a node. Models
+//! pkg/registry/core/pod/storage/storage.go BindingREST.
 
 use crate::admission;
 use crate::plan::{Ctx, Extra, Plan, Refusal};
@@ -52,7 +53,8 @@ pub fn plan(
     };
     let others = status.conditions.iter().filter(|condition| condition.kind != "PodScheduled");
     status.conditions = others.cloned().chain([scheduled]).collect();
-    // What was wished for has been granted. Models ClearingNominatedNodeNameAfterBinding.
+    // The nomination is obsolete once the pod is bound. Models
+    // ClearingNominatedNodeNameAfterBinding.
     status.nominated_node_name = Str::default();
     bound.status = status.into();
     let bound = current.with_body(bound);

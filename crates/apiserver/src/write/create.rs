@@ -1,4 +1,4 @@
-//! Creating an object. Models apiserver/pkg/registry/rest/create.go BeforeCreate and
+//! Object creation. Models apiserver/pkg/registry/rest/create.go BeforeCreate and
 //! generic/registry/store.go Create.
 
 use super::managers;
@@ -32,7 +32,7 @@ pub fn plan(
     untyped(resource, namespace, value, (request, None), ctx)
 }
 
-/// Notes in a signing request who makes it. Models csrStrategy PrepareForCreate.
+/// Records the requesting user in a CertificateSigningRequest. Models csrStrategy PrepareForCreate.
 fn note_requester(value: &mut Value, request: &Request) {
     let user = request.user.clone();
     let who = authorization::full(&Subject { user, groups: request.groups.clone() });
@@ -41,8 +41,8 @@ fn note_requester(value: &mut Value, request: &Request) {
     *spec.entry("groups") = who.groups.iter().cloned().map(Value::Str).collect();
 }
 
-/// Stores a new object that is given as a value, after every check; with the managers of its
-/// fields if it was applied.
+/// Plans creating `value`, running admission and validation. `applied` holds the field managers of
+/// a server-side apply.
 pub fn untyped(
     resource: Resource,
     namespace: &str,
@@ -52,7 +52,7 @@ pub fn untyped(
 ) -> Result<Plan, Refusal> {
     let revision = value.at_path(&["metadata", "resourceVersion"]).text().parse::<u64>();
     fill_metadata(resource, namespace, &mut value, ctx)?;
-    // What the server adds from here on is nobody's.
+    // Fields that the server adds after this point have no manager.
     match applied {
         Some(applied) => managers::put(&mut value, applied.to_value()),
         None => {
@@ -86,8 +86,8 @@ pub fn untyped(
     }
     ctx.warnings.extend(warnings::of(resource, &value).into_iter().map(Str::from));
     if resource == Resource::JOBS {
-        // What is read back of the store is defaulted once more: the job gets the labels that its
-        // template has got in the meantime.
+        // Upstream defaults the object again when reading it back from storage, so the Job inherits
+        // the labels just added to its template.
         defaults::apply(resource, &mut value);
     }
     let object = Object::load(resource, &value);
@@ -104,14 +104,15 @@ pub fn untyped(
     admission::judge(attributes, ctx)?;
     admission::resource_quota::charge(&object, None, ctx, &mut extra)?;
     if !ctx.dry_run && revision.is_ok_and(|revision| revision > 0) {
-        // The store says so, of which there is none when nothing is to be stored.
+        // Upstream's storage layer raises this error, and a dry run never reaches it.
         const TEXT: &str = "resourceVersion should not be set on objects to be created";
         return Err(Status::new(500, Reason::Unknown, TEXT).into());
     }
     Ok(Plan::Store(object, extra))
 }
 
-/// Gives the object its identity. Models rest.FillObjectMetaSystemFields and its surroundings.
+/// Sets the namespace, UID, creation time and generated name. Models
+/// rest.FillObjectMetaSystemFields and the code around it.
 fn fill_metadata(
     resource: Resource,
     namespace: &str,
@@ -151,7 +152,7 @@ fn name_of(value: &Value) -> Str {
     value.at_path(&["metadata", "name"]).text().into()
 }
 
-/// What is said of a request whose name differs from its object's.
+/// Returns the error for an object whose name differs from the URL's.
 pub fn name_mismatch(object: &str, url: &str) -> Status {
     Status::bad_request(match object {
         "" => format!(
@@ -163,7 +164,7 @@ pub fn name_mismatch(object: &str, url: &str) -> Status {
     })
 }
 
-/// What is said of a request whose namespace differs from its object's.
+/// Returns the error for an object whose namespace differs from the URL's.
 pub fn namespace_mismatch() -> Status {
     const TEXT: &str = "the namespace of the provided object does not match the namespace sent on \
                         the request";

@@ -1,4 +1,4 @@
-//! Deleting an object: at once, gracefully, or when its finalizers are gone.
+//! Object deletion: immediate, graceful, or deferred by finalizers.
 //!
 //! Models apiserver/pkg/registry/rest/delete.go BeforeDelete, generic/registry/store.go Delete and
 //! pkg/registry/core/{pod,namespace}/strategy.go.
@@ -13,9 +13,9 @@ use orrery_api::{Object, Reason, Resource, Status, Str, Timestamp, Value, quote}
 use orrery_sim::Duration;
 use orrery_validation::SYSTEM_PRIORITY_CLASSES;
 
-/// Namespaces that stay. Models NamespaceLifecycle's immortal namespaces.
+/// Namespaces that cannot be deleted. Models NamespaceLifecycle's immortal namespaces.
 const IMMORTAL: [&str; 3] = ["default", "kube-system", "kube-public"];
-/// The finalizers by which a deletion asks the garbage collector for something.
+/// The finalizers that request a propagation policy from the garbage collector.
 const ORPHAN: &str = "orphan";
 const FOREGROUND: &str = "foregroundDeletion";
 
@@ -80,7 +80,7 @@ pub fn plan(
     })
 }
 
-/// What a client sends to have a pod evicted.
+/// Builds the Eviction object that a client would send for `pod`.
 fn eviction(pod: &Object) -> Value {
     let meta = [("name", pod.name().into()), ("namespace", pod.namespace().into())];
     Value::map([
@@ -90,8 +90,8 @@ fn eviction(pod: &Object) -> Value {
     ])
 }
 
-/// Refuses to delete another object than the one that is meant. Models the preconditions of
-/// BeforeDelete, which names the kind where others name the resource.
+/// Checks the UID and resource version preconditions. Models the preconditions of BeforeDelete,
+/// whose error names the kind rather than the resource.
 fn check_preconditions(current: &Object, options: &DeleteOptions) -> Result<(), Status> {
     let (uid, revision) = (current.uid(), current.revision);
     let why = match (options.uid, options.revision) {
@@ -112,39 +112,39 @@ fn check_preconditions(current: &Object, options: &DeleteOptions) -> Result<(), 
     Err(Status { kind, name: current.name().into(), ..status })
 }
 
-/// A definition that says of itself that it is going.
+/// Returns the CRD with its status marked as terminating.
 fn going(definition: &Object, ctx: &Ctx<'_>) -> Object {
     let mut value = definition.to_value();
     lifecycle::mark_deleted(&mut value, ctx.now);
     Object::load(definition.resource(), &value).at_revision(definition.revision)
 }
 
-/// How long the processes of `current` may take to end; 0 for what has none.
+/// Returns the grace period in seconds; 0 for anything but a pod.
 fn grace_seconds(current: &Object, options: &DeleteOptions) -> i64 {
     let Some(pod) = current.get::<Pod>() else { return 0 };
-    // Nothing runs that would have to end.
+    // An unscheduled or terminal pod has no processes to stop.
     if !pod.is_assigned() || pod.is_terminal() {
         return 0;
     }
     let wanted = options.grace_period_seconds.or(pod.spec.termination_grace_period_seconds);
     let wanted = wanted.unwrap_or(30);
     let wanted = if wanted < 0 { 1 } else { wanted };
-    // A deletion under way can be hurried, not put off.
+    // A pending deletion's grace period can be shortened but not extended.
     match current.meta().deletion_grace_period_seconds {
         Some(under_way) if current.meta().is_deleting() => wanted.min(under_way),
         _ => wanted,
     }
 }
 
-/// The finalizers the object has once the deletion has asked for what it wants.
-/// Models deletionFinalizersForGarbageCollection.
+/// Returns the object's finalizers after applying the propagation policy. Models
+/// deletionFinalizersForGarbageCollection.
 fn finalizers(current: &Object, options: &DeleteOptions) -> Vec<Str> {
     let has = |finalizer: &str| current.meta().finalizers.iter().any(|f| f == finalizer);
     let wanted = match options.propagation {
         Some(propagation) => propagation,
         None if has(ORPHAN) => Propagation::Orphan,
         None if has(FOREGROUND) => Propagation::Foreground,
-        // What was made before garbage collection leaves its dependents alone by default.
+        // ReplicationControllers predate garbage collection, so they orphan by default.
         None if current.resource() == Resource::REPLICATIONCONTROLLERS => Propagation::Orphan,
         None => Propagation::Background,
     };
@@ -171,7 +171,7 @@ fn mark_deleted(meta: &mut ObjectMeta, grace: i64, ctx: &Ctx<'_>) {
     }
 }
 
-/// A namespace stays, terminating, until its controller has emptied it.
+/// Plans a namespace deletion. The namespace stays Terminating until its controller has emptied it.
 fn namespace(current: &Object, ctx: &Ctx<'_>) -> Plan {
     let Some(namespace) = current.get::<Namespace>() else { return Plan::Keep(current.clone()) };
     if namespace.spec.finalizers.is_empty() && current.meta().finalizers.is_empty() {

@@ -1,8 +1,8 @@
-//! Evicting a pod: deleting it, if its budget allows.
+//! The Eviction API: deletes a pod if its PodDisruptionBudget allows.
 //!
-//! Models pkg/registry/core/pod/storage/eviction.go. Invariant: what a budget allows is taken in
-//! the same transaction that deletes the pod, so that two evictions at once cannot both have the
-//! last.
+//! Models pkg/registry/core/pod/storage/eviction.go. Invariant: the budget is decremented in the
+//! transaction that deletes the pod, so concurrent evictions cannot both take the last allowed
+//! disruption.
 
 use crate::plan::{Ctx, Extra, Refusal};
 use crate::storage::{key_of, put};
@@ -15,7 +15,7 @@ use orrery_sim::Time;
 const BUDGETS: Resource = Resource::PODDISRUPTIONBUDGETS;
 const REFUSED: &str = "Cannot evict pod as it would violate the pod's disruption budget.";
 
-/// Takes the eviction of a pod from its budget, if it has one.
+/// Checks and decrements the pod's PodDisruptionBudget, if it has one.
 pub fn charge(pod: &Object, ctx: &Ctx<'_>, extra: &mut Extra) -> Result<(), Refusal> {
     let Some(body) = pod.get::<Pod>() else { return Ok(()) };
     let phase = body.status.phase.as_str();
@@ -40,7 +40,7 @@ pub fn charge(pod: &Object, ctx: &Ctx<'_>, extra: &mut Extra) -> Result<(), Refu
     let mut value = budget.to_value();
     let number = |field: &str| value.at_path(&["status", field]).as_int().unwrap_or(0);
     let (healthy, desired) = (number("currentHealthy"), number("desiredHealthy"));
-    // What is not healthy anyway may go as long as enough others are, or always if so wished.
+    // An unready pod can be evicted if enough others are healthy, or under `AlwaysAllow`.
     let always = value.at_path(&["spec", "unhealthyPodEvictionPolicy"]).text() == "AlwaysAllow";
     if !body.is_ready() && (always || healthy >= desired && desired > 0) {
         return Ok(());
@@ -59,7 +59,7 @@ pub fn charge(pod: &Object, ctx: &Ctx<'_>, extra: &mut Extra) -> Result<(), Refu
     if allowed == 1 {
         of_budget::note_allowed(status, ctx.now);
     }
-    // Whoever counts anew has to know of it, though the pod may still be seen.
+    // The disruption controller must count the pod as disrupted even while it still sees it.
     let moment = Timestamp::at(ctx.now).to_string();
     *status.entry_path(&["disruptedPods", pod.name()]) = moment.into();
     let charged = Object::load(BUDGETS, &value).at_revision(budget.revision);
@@ -69,7 +69,7 @@ pub fn charge(pod: &Object, ctx: &Ctx<'_>, extra: &mut Extra) -> Result<(), Refu
     Ok(())
 }
 
-/// The pod says of itself why it goes. Models addConditionAndDeletePod.
+/// Adds the `DisruptionTarget` condition to a pod. Models addConditionAndDeletePod.
 pub fn mark(object: &Object, now: Time) -> Object {
     let Some(pod) = object.typed::<Pod>() else { return object.clone() };
     let condition = PodCondition {
@@ -84,7 +84,7 @@ pub fn mark(object: &Object, now: Time) -> Object {
     pod.with(|pod| pod.status = status.into()).into()
 }
 
-/// Why a budget allows nothing. Models checkAndDecrement.
+/// Explains why a budget allows no disruption. Models checkAndDecrement.
 fn why_not(name: &str, status: &Value, (healthy, desired): (i64, i64)) -> String {
     let mut condition = status.at("conditions").items().iter();
     let condition = condition.find(|condition| !condition.at("message").is_empty());

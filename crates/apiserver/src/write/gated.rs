@@ -1,15 +1,15 @@
-//! Fields of features that are switched off: the server drops them without a word.
+//! Feature-gated fields: silently dropped while their gate is disabled.
 //!
-//! Models pkg/api/pod/util.go dropDisabledFields and its like. An object that uses a feature
-//! already may go on using it.
+//! Models pkg/api/pod/util.go dropDisabledFields and its counterparts for other kinds. An object
+//! that already uses a feature may keep using it.
 
 use orrery_api::gates::Gates;
 use orrery_api::{Resource, Value};
 
-/// A gate, its default, and the paths of its fields. `*` is every item of a list.
+/// A feature gate, its default, and the paths of its fields. `*` matches every list item.
 type Gated = (&'static str, bool, &'static [&'static str]);
 
-/// Of the spec of a pod, wherever that stands.
+/// The gated fields of a pod spec, in a Pod or a template.
 const OF_PODS: [Gated; 6] = [
     (
         "ContainerRestartRules",
@@ -47,7 +47,7 @@ const OF_OTHERS: [(Resource, Gated); 3] = [
     ),
 ];
 
-/// Drops such fields of `new`, which is to replace `old` unless that is `Null`.
+/// Drops the disabled fields of `new`. `old` is the stored object, or `Null` on create.
 pub fn drop_fields(resource: Resource, new: &mut Value, old: &Value, gates: &Gates) {
     let pod = match resource {
         Resource::PODS => Some("spec"),

@@ -1,9 +1,9 @@
-//! Notes who manages the fields of what is written.
+//! `managedFields` tracking on writes.
 //!
-//! Models apimachinery/pkg/util/managedfields and its use in apiserver/pkg/endpoints/handlers.
-//! Only objects that a person has written keep such notes: those of controllers and kubelets would
-//! be most of what a large cluster holds, and nobody reads them. Invariant: what does not change
-//! an object does not change its notes.
+//! Models apimachinery/pkg/util/managedfields and its use in apiserver/pkg/endpoints/handlers. Only
+//! objects that a user has written are tracked: entries from controllers and kubelets would
+//! dominate a large cluster's memory and are never read. Invariant: a no-op write leaves
+//! `managedFields` unchanged.
 
 use super::Ctx;
 use crate::custom::Definition;
@@ -11,7 +11,7 @@ use orrery_api::managed::{Manager, Managers, Versions};
 use orrery_api::rpc::{Part, Request};
 use orrery_api::{Fields, Object, Resource, Value, decode};
 
-/// Who makes a request, as a manager of the fields of `part`; `None` if nobody is to be noted.
+/// Returns the field manager for a write to `part`; `None` if the write is not tracked.
 pub fn manager(request: &Request, part: Part, is_tracked: bool) -> Option<Manager> {
     let name = match request.manager.as_str() {
         "" if is_tracked => request.agent.clone(),
@@ -21,8 +21,8 @@ pub fn manager(request: &Request, part: Part, is_tracked: bool) -> Option<Manage
     Some(Manager { name, applies: false, subresource: part.name() })
 }
 
-/// Takes the notes out of `value`, which `request` makes of `old`, and says how they are to be.
-/// A client may write the notes itself, and may have them begun anew. Models FieldManager Update.
+/// Removes `managedFields` from `value`, which replaces `old`, and returns the updated entries. A
+/// client may also set or reset the entries itself. Models FieldManager Update.
 pub fn noted(
     value: &mut Value,
     old: Option<&Value>,
@@ -52,21 +52,20 @@ pub fn noted(
     managers.to_value()
 }
 
-/// Whether a client wants all notes gone: an empty list, or one with an empty entry.
-/// Models isResetManagedFields.
+/// Returns whether the client requests a reset with `[{}]`; see `keep_reset` for `[]`. Models
+/// isResetManagedFields.
 fn is_reset(list: &Value) -> bool {
     matches!(list.items(), [one] if one.as_map().is_some_and(Fields::is_empty))
 }
 
-/// Decoding takes an empty list for none, but here it says something: it becomes one with an empty
-/// entry, which says the same.
+/// Preserves a reset requested with `[]`, which decoding drops, by turning it into `[{}]`.
 pub fn keep_reset(given: &Value, decoded: &mut Value) {
     if matches!(notes(given), Value::List(list) if list.is_empty()) {
         put(decoded, vec![Fields::new().into()].into());
     }
 }
 
-/// What a new object is before anything is said of it.
+/// Returns the empty object that a create is compared with.
 pub fn nothing(resource: Resource) -> Value {
     let kind = Value::map([
         ("apiVersion", Value::from(resource.api_version())),
@@ -75,7 +74,7 @@ pub fn nothing(resource: Resource) -> Value {
     decode::examine(resource.ty(), &kind).value
 }
 
-/// Writes the notes down.
+/// Sets `managedFields`, or removes it if `entries` is empty.
 pub fn put(value: &mut Value, notes: Value) {
     take(value);
     if !notes.is_empty() {
@@ -83,7 +82,7 @@ pub fn put(value: &mut Value, notes: Value) {
     }
 }
 
-/// Takes the notes out.
+/// Removes and returns `managedFields`.
 pub fn take(value: &mut Value) -> Value {
     if notes(value).is_null() {
         return Value::Null;
@@ -91,8 +90,8 @@ pub fn take(value: &mut Value) -> Value {
     value.entry("metadata").make_map().remove(FIELD).unwrap_or_default()
 }
 
-/// The object that `value` is with these notes. If nothing but the time in them is new, nothing
-/// is. Models IgnoreManagedFieldsTimestampsTransformer.
+/// Returns `value` with `entries` as its `managedFields`, as an object and as a value. A change to
+/// their timestamps alone is a no-op. Models IgnoreManagedFieldsTimestampsTransformer.
 pub fn settled(current: &Object, mut value: Value, old: &Value, noted: Value) -> (Object, Value) {
     let load =
         |value: &Value| Object::load(current.resource(), value).at_revision(current.revision);
@@ -115,7 +114,7 @@ fn timeless(list: &Value) -> Value {
     list
 }
 
-/// Whether anybody is noted to manage fields of an object.
+/// Returns whether an object has `managedFields`.
 pub fn are_any(value: &Value) -> bool {
     !notes(value).is_null()
 }

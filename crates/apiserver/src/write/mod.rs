@@ -1,7 +1,8 @@
-//! What a write comes to: planned on one state of the object, with nothing done yet.
+//! Write planning: computes the outcome of a write from one version of the object, without storing
+//! it.
 //!
-//! Invariant: a plan depends on its arguments alone, so that it can be made again when the store
-//! has moved on.
+//! Invariant: a plan depends only on its arguments, so it can be recomputed after a storage
+//! conflict.
 
 mod apply;
 mod bind;
@@ -22,7 +23,7 @@ use orrery_api::rpc::{Call, FieldValidation, Part, Patch, Payload, Request};
 use orrery_api::{Object, Resource, Status, Str, Value, decode};
 
 impl Ctx<'_> {
-    /// Decodes what a client wrote, warning of fields or refusing them as it asked.
+    /// Decodes a request body, handling unknown fields according to `fieldValidation`.
     fn decode(
         &mut self,
         resource: Resource,
@@ -49,7 +50,7 @@ impl Ctx<'_> {
     }
 }
 
-/// Plans what `call` does to the object that is `current` now.
+/// Plans the effect of `call` on `current`, the stored object if there is one.
 pub fn plan(
     call: &Call,
     request: &Request,
@@ -64,7 +65,7 @@ pub fn plan(
         return apply::plan((*resource, key, *part), (config, *force), current, request, ctx);
     }
     let Some(current) = current else {
-        // What cannot be read is refused for that, be there such an object or not.
+        // An undecodable body is reported before NotFound.
         if let Call::Update { part: Part::Main, body: Payload::Text(value), .. } = call {
             ctx.decode(request.call.resource(), value, request)?;
         }
@@ -87,7 +88,7 @@ pub fn plan(
     }
 }
 
-/// The same as [`replace`], if the cluster's policies and webhooks let it pass.
+/// Runs admission policies and webhooks, then [`replace`].
 fn replace_seen(
     current: &Object,
     new: Object,
@@ -100,8 +101,8 @@ fn replace_seen(
     Ok(replace(current, new))
 }
 
-/// The plan to put `new` in the place of `current`: nothing if they are equal, and removal if it
-/// was only waiting for its last finalizer. Models apiserver/pkg/registry/generic/registry
+/// Plans replacing `current` with `new`: a no-op if they are equal, and removal if a terminating
+/// object has lost its last finalizer. Models apiserver/pkg/registry/generic/registry
 /// ShouldDeleteDuringUpdate.
 fn replace(current: &Object, new: Object) -> Plan {
     if new == *current {

@@ -1,4 +1,5 @@
-//! Changing an object. Models apiserver/pkg/endpoints/handlers/patch.go.
+//! PATCH: JSON, merge and strategic merge patches. Models
+//! apiserver/pkg/endpoints/handlers/patch.go.
 
 use super::update::{self, check_name, check_preconditions, with_status};
 use super::{managers, replace_seen, scale};
@@ -85,14 +86,14 @@ fn untyped(
     let meta = value.at("metadata");
     check_name(current, meta)?;
     let revision = update::revision(meta)?;
-    // The patched object carries the revision it was read at unless the patch says another.
+    // The patched object keeps the current resource version unless the patch sets another.
     check_preconditions(current, revision, Uid::default())?;
     defaults::apply(resource, &mut value);
     update::untyped(current, part, value, (request, None), ctx)
 }
 
-/// What is said of a patch that makes something else of an object than its type allows: it is the
-/// patch that is invalid, or what came of it where the patch knows no types.
+/// Returns the error for a patch whose result does not fit the object's type. It quotes a strategic
+/// patch itself, and the patched object for the other patch types.
 fn unfit(patch: &Patch, patched: &Value, mistake: &Mistake) -> Status {
     let why = match patch {
         Patch::Strategic(_) => &mistake.conversion,
@@ -101,7 +102,7 @@ fn unfit(patch: &Patch, patched: &Value, mistake: &Mistake) -> Status {
     invalid(patch, patched, why)
 }
 
-/// The refusal of a patch for what came of it.
+/// Returns the 422 status for a patch with an invalid result.
 fn invalid(patch: &Patch, patched: &Value, why: &str) -> Status {
     let shown = match patch {
         Patch::Strategic(patch) => printed(patch),
@@ -117,7 +118,7 @@ fn invalid(patch: &Patch, patched: &Value, why: &str) -> Status {
     Status { causes: [cause].into(), ..status }
 }
 
-/// What is said of operations that cannot be carried out. Models NewGenericServerResponse.
+/// The message for JSON patch operations that cannot be applied. Models NewGenericServerResponse.
 const REJECTED: &str = "the server rejected our request due to an error in our request";
 
 fn apply(resource: Resource, value: &Value, patch: &Patch) -> Result<Value, Status> {
@@ -129,7 +130,8 @@ fn apply(resource: Resource, value: &Value, patch: &Patch) -> Result<Value, Stat
                 PatchError::Malformed(why) => Status::bad_request(why),
                 other => Status::new(500, Reason::Unknown, other.to_string()),
             })?;
-            // It is made for a type, whatever it says itself of which that is.
+            // A strategic patch applies to a fixed type, so it cannot change `apiVersion` or
+            // `kind`.
             for field in ["apiVersion", "kind"] {
                 *patched.entry(field) = value.at(field).clone();
             }
@@ -140,7 +142,7 @@ fn apply(resource: Resource, value: &Value, patch: &Patch) -> Result<Value, Stat
             check_operations(patch)?;
             apply_json(value, patch).map_err(|error| match error {
                 PatchError::Malformed(why) => Status::bad_request(why),
-                // The server keeps to itself which of the operations failed, and why.
+                // Upstream does not reveal which operation failed, or why.
                 _ => Status::new(422, Reason::Invalid, REJECTED),
             })
         }
@@ -148,7 +150,7 @@ fn apply(resource: Resource, value: &Value, patch: &Patch) -> Result<Value, Stat
     }
 }
 
-/// The members of operations that mean nothing, as the server complains of them.
+/// Returns an error message for each unknown member of a JSON patch operation.
 fn stray_members(patch: &Patch) -> Vec<String> {
     let Patch::Json(operations) = patch else { return Vec::new() };
     let strays = operations.items().iter().enumerate().flat_map(|(at, operation)| {
@@ -159,11 +161,11 @@ fn stray_members(patch: &Patch) -> Vec<String> {
     strays.collect()
 }
 
-/// What an operation may say.
+/// The valid members of a JSON patch operation.
 const MEMBERS: [&str; 4] = ["op", "path", "from", "value"];
 
-/// Refuses what is no list of operations, before the library sees it. Models the jsonPatchOp of
-/// applyJSPatch.
+/// Rejects a JSON patch that is not a list of operations, before it is applied. Models the
+/// jsonPatchOp of applyJSPatch.
 fn check_operations(patch: &Value) -> Result<(), Status> {
     const OPERATION: &str = "handlers.jsonPatchOp";
     let (wrong, wanted) = match patch {
@@ -192,7 +194,7 @@ fn check_operations(patch: &Value) -> Result<(), Status> {
     )))
 }
 
-/// Does to `meta` what leads from `from` to `to`.
+/// Applies the difference between `from` and `to` to `meta`.
 fn change_metadata(meta: &mut ObjectMeta, from: &ObjectMeta, to: &ObjectMeta) {
     change_map(&mut meta.labels, &from.labels, &to.labels);
     change_map(&mut meta.annotations, &from.annotations, &to.annotations);

@@ -1,5 +1,5 @@
-//! The `scale` subresource: how many replicas a workload is to have.
-//! Models pkg/registry/apps/*/storage/storage.go scaleUpdatedObjectInfo.
+//! The `scale` subresource: writes a workload's desired replicas. Models
+//! pkg/registry/apps/*/storage/storage.go scaleUpdatedObjectInfo.
 
 use super::{managers, update};
 use crate::custom::Definition;
@@ -11,8 +11,8 @@ use orrery_api::rpc::{Part, Request};
 use orrery_api::schema::named;
 use orrery_api::{Cause, Object, Status, Str, Value};
 
-/// Gives `current` as many replicas as `scale` says; with the managers of its fields if that was
-/// applied.
+/// Plans setting the replicas of `current` from `scale`. `applied` holds the field managers of a
+/// server-side apply.
 pub fn plan(
     current: &Object,
     scale: &Value,
@@ -38,7 +38,7 @@ pub fn plan(
             field: "spec.replicas".into(),
         };
         let status = Status::invalid(resource, name, [cause].into());
-        // It is the Scale that is invalid, not the workload.
+        // The error names the Scale, not the workload.
         let message = format!(
             "Scale.autoscaling {} is invalid: spec.replicas: Invalid value: {wanted}: must be greater than or equal to 0",
             orrery_api::quote(name)
@@ -52,7 +52,7 @@ pub fn plan(
     let by = managers::manager(request, Part::Scale, managers::are_any(&value));
     let managers = match (applied, by) {
         (None, Some(by)) if changes => {
-            // A Scale does not say that there are to be none, so nobody has said it then.
+            // A Scale omits zero replicas, so scaling to zero leaves the field without a manager.
             Some(managed(current, &by, (&path, wanted != 0), (changes, true), request, ctx)?)
         }
         (applied, _) => applied,
@@ -61,7 +61,7 @@ pub fn plan(
     update::untyped(current, Part::Scale, value, (request, managers), ctx)
 }
 
-/// Who manages the fields of a workload once `by` has written to its Scale.
+/// Returns a workload's field managers after `manager` has written to its Scale.
 fn managed(
     current: &Object,
     by: &Manager,
@@ -77,12 +77,13 @@ fn managed(
     known.scaled(versions, by, number, changes, force)
 }
 
-/// What there is to say of a Scale as it is written.
+/// Decodes a Scale, collecting any errors.
 pub fn examined(scale: &Value) -> Decoded {
     decode::examine(named("Scale").expect("the API has a Scale"), scale)
 }
 
-/// Applies a Scale: its only field is managed as that of the workload which it stands for.
+/// Plans a server-side apply to a Scale, whose one field is managed as the workload's replicas
+/// field.
 pub fn apply(
     current: &Object,
     by: &Manager,

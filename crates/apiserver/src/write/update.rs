@@ -1,4 +1,4 @@
-//! Replacing an object. Models apiserver/pkg/registry/rest/update.go BeforeUpdate and
+//! Object update (PUT). Models apiserver/pkg/registry/rest/update.go BeforeUpdate and
 //! generic/registry/store.go Update.
 
 use super::{managers, replace, replace_seen, scale};
@@ -53,16 +53,16 @@ pub fn plan(
     }
 }
 
-/// A signing request with other conditions and nothing else changed.
-/// Models csrApprovalStrategy PrepareForUpdate.
+/// Returns the old CSR with only its conditions replaced. Models csrApprovalStrategy
+/// PrepareForUpdate.
 fn approval(old: &Value, new: &Value) -> Value {
     let mut value = old.clone();
     *value.entry_path(&["status", "conditions"]) = new.at_path(&["status", "conditions"]).clone();
     value
 }
 
-/// Says of each condition when it was written and since when it holds, if the client does not.
-/// Models populateConditionTimestamps.
+/// Fills in each condition's missing `lastUpdateTime` and `lastTransitionTime`. Models
+/// populateConditionTimestamps.
 fn stamp_conditions(value: &mut Value, old: &Object, now: Time) {
     if value.at_path(&["status", "conditions"]).items().is_empty() {
         return;
@@ -83,7 +83,7 @@ fn stamp_conditions(value: &mut Value, old: &Object, now: Time) {
     }
 }
 
-/// The revision that an object says it is of; zero if it says none.
+/// Parses `resourceVersion` from an object's metadata; 0 if it is unset.
 pub fn revision(meta: &Value) -> Result<u64, Status> {
     let text = meta.at("resourceVersion").text();
     let why = || format!("strconv.ParseUint: parsing {}: invalid syntax", quote(text));
@@ -93,8 +93,8 @@ pub fn revision(meta: &Value) -> Result<u64, Status> {
     }
 }
 
-/// Refuses an object that is not of the name and in the namespace that the request is about.
-/// Models checkName and EnsureObjectNamespaceMatchesRequestNamespace.
+/// Checks that an object's name and namespace match the request's. Models checkName and
+/// EnsureObjectNamespaceMatchesRequestNamespace.
 pub fn check_name(current: &Object, meta: &Value) -> Result<(), Status> {
     let (name, namespace) = (meta.at("name").text(), meta.at("namespace").text());
     if name != current.name() {
@@ -106,8 +106,8 @@ pub fn check_name(current: &Object, meta: &Value) -> Result<(), Status> {
     Ok(())
 }
 
-/// Kinds that are replaced only by who says which revision is meant.
-/// Models AllowUnconditionalUpdate of pkg/registry/*/*/strategy.go.
+/// Kinds whose updates must specify a `resourceVersion`. Models AllowUnconditionalUpdate of
+/// pkg/registry/*/*/strategy.go.
 const CONDITIONAL: &[Resource] = &[
     Resource::APISERVICES,
     Resource::CSIDRIVERS,
@@ -123,7 +123,8 @@ const CONDITIONAL: &[Resource] = &[
     Resource::VALIDATINGWEBHOOKCONFIGURATIONS,
 ];
 
-/// The refusal of a replacement that names no revision. It calls the kind by its resource.
+/// Returns the error for an update without a `resourceVersion`. It names the resource, not the
+/// kind.
 fn no_revision(current: &Object) -> Status {
     const FIELD: &str = "metadata.resourceVersion";
     const WHY: &str = "Invalid value: 0: must be specified for an update";
@@ -136,8 +137,8 @@ fn no_revision(current: &Object) -> Status {
     Status { causes: [cause].into(), ..status }
 }
 
-/// Puts an object that is given as a value in the place of `current`, after every check; with the
-/// managers of its fields if it was applied.
+/// Plans replacing `current` with `value`, running admission and validation. `applied` holds the
+/// field managers of a server-side apply.
 pub fn untyped(
     current: &Object,
     part: Part,
@@ -147,7 +148,7 @@ pub fn untyped(
 ) -> Result<Plan, Refusal> {
     let resource = current.resource();
     let old = current.to_value();
-    // What the server changes from here on is nobody's.
+    // Fields that the server changes after this point have no manager.
     let noted = match applied {
         Some(applied) => applied.to_value(),
         None => managers::noted(&mut value, Some(&old), (request, part), ctx),
@@ -189,8 +190,8 @@ pub fn untyped(
     })
 }
 
-/// Prepares what is to take the place of `old`, and finds what is wrong with it; with what the same
-/// transaction must do.
+/// Prepares and validates the replacement for `old`. Returns the errors and the extra operations
+/// for the same transaction.
 fn judge(
     resource: Resource,
     part: Part,
@@ -229,7 +230,7 @@ fn judge(
     Ok((causes, extra))
 }
 
-/// Puts an object that a component sent in the place of `current`.
+/// Plans replacing `current` with a typed object from a component.
 fn typed(
     current: &Object,
     part: Part,
@@ -238,12 +239,13 @@ fn typed(
     ctx: &mut Ctx<'_>,
 ) -> Result<Plan, Refusal> {
     match part {
-        // A status that a component has compiled cannot be of a wrong type, and says nothing that
-        // validation would look at; but who signs must be allowed to.
+        // A typed status needs no decoding or validation. CSRs are the exception, because the
+        // signer must be authorized.
         Part::Status if current.resource() != Resource::CERTIFICATESIGNINGREQUESTS => {
             let new = with_status(current, object);
-            // Only spec and labels are kept from a writer of status: the deployment controller
-            // notes the revision along with it. Models deploymentStatusStrategy PrepareForUpdate.
+            // A status update cannot change spec or labels but can change annotations, where the
+            // Deployment controller records the revision. Models deploymentStatusStrategy
+            // PrepareForUpdate.
             let annotations = &object.meta().annotations;
             if *annotations == current.meta().annotations {
                 return replace_seen(current, new, part, request, ctx);
@@ -264,17 +266,17 @@ fn typed(
     }
 }
 
-/// Kinds that components write often and that have no rules beyond their types.
+/// Returns whether a kind is written often by components and needs no checks beyond its type.
 fn is_plain(resource: Resource) -> bool {
     matches!(resource, Resource::LEASES | Resource::EVENTS)
 }
 
-/// `current` with the status of `object`.
+/// Returns `current` with the status of `object`.
 pub fn with_status(current: &Object, object: &Object) -> Object {
     current.with_body(current.body().with_status(object.body()))
 }
 
-/// Takes over what a client may write of the metadata.
+/// Copies the client-writable metadata.
 fn take_metadata(meta: &mut ObjectMeta, from: &ObjectMeta) {
     meta.labels = from.labels.clone();
     meta.annotations = from.annotations.clone();
@@ -282,11 +284,11 @@ fn take_metadata(meta: &mut ObjectMeta, from: &ObjectMeta) {
     meta.finalizers = from.finalizers.clone();
 }
 
-/// Refuses what rests on another revision, or means another object of the same name.
+/// Rejects a write based on a stale resource version, or on another object of the same name.
 pub fn check_preconditions(current: &Object, revision: u64, uid: Uid) -> Result<(), Status> {
     let (resource, name) = (current.resource(), current.name());
     if !uid.is_none() && uid != current.uid() {
-        // The store says so, which knows keys and not names.
+        // Upstream's storage layer raises this error, so it has the etcd key, not the name.
         let why = format!(
             "StorageError: invalid object, Code: 4, Key: {}, ResourceVersion: 0, \
              AdditionalErrorMsg: Precondition failed: UID in precondition: {uid}, UID in object \
@@ -302,7 +304,7 @@ pub fn check_preconditions(current: &Object, revision: u64, uid: Uid) -> Result<
     Ok(())
 }
 
-/// Fills in what the client left out and cannot change.
+/// Fills in immutable metadata that the client omitted.
 fn keep_metadata(value: &mut Value, old: &Value) {
     let (meta, old) = (value.entry("metadata"), old.at("metadata"));
     const KEPT: [&str; 6] = [
@@ -318,7 +320,7 @@ fn keep_metadata(value: &mut Value, old: &Value) {
             *meta.entry(key) = old.at(key).clone();
         }
     }
-    // When it was made is not for anybody to say.
+    // Clients cannot change the creation time.
     *meta.entry("creationTimestamp") = old.at("creationTimestamp").clone();
     meta.make_map().remove("resourceVersion");
 }

@@ -1,9 +1,9 @@
-//! OpenAPI: the field table and the schemas of custom resources as documents for programs.
+//! OpenAPI v2 and v3 documents, generated from the field table and CRD schemas.
 //!
-//! Models kube-openapi, v2 and v3, and the publishing of apiextensions-apiserver. The sentences of
-//! the API reference are no part of the simulation: real clients get them from `orrery serve`. What
-//! every server serves is made into documents when they are first asked for, and kept: like the
-//! table they never change. Custom resources are in v3 alone.
+//! Models kube-openapi, v2 and v3, and the publishing of apiextensions-apiserver. Field
+//! descriptions are not part of the simulation; real clients get them from `orrery serve`. The
+//! built-in documents never change, so they are generated on first use and cached. Custom resources
+//! appear only in v3.
 
 mod paths;
 mod schemas;
@@ -19,7 +19,7 @@ use schemas::Dialect;
 /// A custom resource with its schema.
 pub type Custom = (Resource, Value);
 
-/// The documents of v3, by path: `api/v1`, `apis/apps/v1`.
+/// The built-in v3 documents, by path: `api/v1`, `apis/apps/v1`.
 static DOCUMENTS: LazyLock<VecMap<String, String>> = LazyLock::new(|| {
     discovery::group_versions()
         .into_iter()
@@ -27,7 +27,7 @@ static DOCUMENTS: LazyLock<VecMap<String, String>> = LazyLock::new(|| {
         .collect()
 });
 
-/// What `/openapi/v2` says.
+/// The `/openapi/v2` document.
 static SECOND: LazyLock<String> = LazyLock::new(|| {
     let versions = discovery::group_versions();
     let paths: Vec<String> =
@@ -42,12 +42,12 @@ static SECOND: LazyLock<String> = LazyLock::new(|| {
 
 const INFO: &str = "\"info\":{\"title\":\"Kubernetes\",\"version\":\"v1.36.2\"}";
 
-/// Everything in one document.
+/// Returns the v2 document, which covers all built-in groups.
 pub fn v2() -> &'static str {
     &SECOND
 }
 
-/// Where the documents of v3 are.
+/// Returns the `/openapi/v3` index of documents.
 pub fn index(custom: &[Custom]) -> String {
     let mut own = VecMap::new();
     for (resource, _) in custom {
@@ -64,7 +64,7 @@ pub fn index(custom: &[Custom]) -> String {
     format!("{{\"paths\":{{{}}}}}", lines.join(","))
 }
 
-/// The document of a group version by its path, such as `apis/apps/v1`.
+/// Returns the v3 document of a group version by its path, such as `apis/apps/v1`.
 pub fn v3(path: &str, custom: &[Custom]) -> Option<String> {
     if let Some(document) = DOCUMENTS.get(path) {
         return Some(document.clone());
@@ -80,7 +80,7 @@ fn path(group_version: &str) -> String {
     }
 }
 
-/// What every server serves in a group version, each with its resource if it is stored.
+/// Returns the built-in entries of a group version, each with its resource if it is stored.
 fn entries(group_version: &str) -> Vec<(Entry, Option<Resource>)> {
     let all = served::all().into_iter().filter(|entry| entry.group_version() == group_version);
     let stored = |entry: &Entry| Resource::of_kind(group_version, entry.kind);

@@ -1,14 +1,14 @@
-//! Paths and the operations on them.
+//! OpenAPI paths and operations.
 //!
-//! Models apiserver/pkg/endpoints/installer.go as far as clients look: what can be done where, with
-//! objects of which kind, and with which parameters. kubectl learns here that a server validates
-//! fields itself.
+//! Models the parts of apiserver/pkg/endpoints/installer.go that clients use: each path's
+//! operations, kinds and parameters. kubectl detects server-side field validation from these.
 
 use super::schemas::{self, Dialect, reference};
 use orrery_api::Resource;
 use orrery_api::discovery::Entry;
 
-/// A verb, its method, how OpenAPI calls it, and whether it is about one object.
+/// Each verb with its HTTP method, its `x-kubernetes-action`, and whether it targets a named
+/// object.
 const VERBS: [(&str, &str, &str, bool); 7] = [
     ("get", "get", "get", true),
     ("list", "get", "list", false),
@@ -19,7 +19,7 @@ const VERBS: [(&str, &str, &str, bool); 7] = [
     ("deletecollection", "delete", "deletecollection", false),
 ];
 
-/// The paths of what is served, each with what can be done there.
+/// Returns the collection and object path items of each entry.
 pub fn of(entries: &[(Entry, Option<Resource>)], dialect: Dialect) -> Vec<String> {
     let both = |served| [false, true].map(|named| path(served, named, dialect));
     entries.iter().flat_map(both).collect()
@@ -108,7 +108,7 @@ fn operation(
     )
 }
 
-/// The type of a parameter, which stands in a schema of its own since v3.
+/// Returns a parameter's type, which v3 nests in a `schema`.
 fn ty(kind: &str, dialect: Dialect) -> String {
     match dialect {
         Dialect::Second => format!("\"type\":\"{kind}\",\"uniqueItems\":true"),

@@ -1,6 +1,6 @@
-//! Types of the field table as schemas, and those of custom resources among them.
+//! OpenAPI schemas for the types in the field table and for custom resources.
 //!
-//! Models kube-openapi/pkg/builder, the extensions by which Kubernetes says how lists merge, and
+//! Models kube-openapi/pkg/builder, the Kubernetes extensions for list merging, and
 //! apiextensions-apiserver/pkg/controller/openapi/builder.
 
 use super::Custom;
@@ -9,7 +9,6 @@ use orrery_api::{Resource, Value};
 use orrery_manifest::parse_json;
 use orrery_sim::{SharedSort, VecSet};
 
-/// A version of OpenAPI.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Dialect {
     /// Swagger 2.0.
@@ -20,7 +19,7 @@ pub enum Dialect {
 
 const META: &str = "io.k8s.apimachinery.pkg.apis.meta.v1";
 
-/// Types that the table knows as plain ones, and what they are in each dialect.
+/// Types that the field table treats as primitives, with their v2 and v3 schemas.
 const PLAIN: [(&str, &str, &str); 11] = [
     (
         "io.k8s.apimachinery.pkg.api.resource.Quantity",
@@ -71,8 +70,8 @@ const PLAIN: [(&str, &str, &str); 11] = [
     ),
 ];
 
-/// The schemas of the kinds of some group versions and of everything in them, each with its name.
-/// Of custom resources all that are given are among them.
+/// Returns `"name":schema` entries for the kinds in `group_versions`, the types they reference, and
+/// everything in `custom`.
 pub fn of<'a>(
     group_versions: impl Iterator<Item = &'a str>,
     custom: &[Custom],
@@ -105,7 +104,7 @@ pub fn of<'a>(
     lines
 }
 
-/// A reference to a type, on its own or with what may stand beside it.
+/// Returns the `$ref` member for a type, without braces, so that callers can add siblings.
 pub fn reference(name: &str, dialect: Dialect) -> String {
     match dialect {
         Dialect::Second => format!("\"$ref\":\"#/definitions/{name}\""),
@@ -113,7 +112,7 @@ pub fn reference(name: &str, dialect: Dialect) -> String {
     }
 }
 
-/// The name of the type of a resource's objects.
+/// Returns the schema name of a resource's kind.
 pub fn name_of(resource: Resource) -> String {
     if !resource.is_custom() {
         return name(resource.ty());
@@ -123,7 +122,7 @@ pub fn name_of(resource: Resource) -> String {
     format!("{}.{}.{}", group.join("."), info.version, info.kind)
 }
 
-/// `[{"group":"apps","kind":"Deployment","version":"v1"}]`, for one kind.
+/// Returns one group-version-kind: `{"group":"apps","kind":"Deployment","version":"v1"}`.
 pub fn kind(group: &str, version: &str, kind: &str) -> String {
     format!("{{\"group\":\"{group}\",\"kind\":\"{kind}\",\"version\":\"{version}\"}}")
 }
@@ -132,7 +131,7 @@ fn name(ty: &Type) -> String {
     format!("{}.{}", ty.package, ty.name)
 }
 
-/// The type within a field's, if it is one of the table.
+/// Returns the struct type that a field holds, directly or in a list or map.
 fn inner(ty: Ty) -> Option<&'static Type> {
     match ty {
         Ty::Object(id) => Some(id.get()),
@@ -169,22 +168,22 @@ fn schema(ty: &'static Type, resources: &[Resource], dialect: Dialect) -> String
     out + "}"
 }
 
-/// The schema that a definition has, with what every object has.
+/// Returns a CRD's schema with the fields common to all objects added.
 fn custom_schema((resource, schema): &Custom, dialect: Dialect) -> String {
     let mut schema = schema.clone();
     let common = TypeId::CUSTOM.get().fields.iter();
     for field in common {
-        let property = parse_json(&property(field, dialect)).expect("it was just written");
+        let property = parse_json(&property(field, dialect)).expect("generated JSON is valid");
         *schema.entry_path(&["properties", field.name]) = property;
     }
     let info = resource.info();
     let kind = parse_json(&kind(info.group, info.version, info.kind));
-    let kinds = vec![kind.expect("it was just written")];
+    let kinds = vec![kind.expect("generated JSON is valid")];
     *schema.entry("x-kubernetes-group-version-kind") = kinds.into();
     format!("\"{}\":{}", name_of(*resource), schema.to_json())
 }
 
-/// A list of the objects of a resource.
+/// Returns the schema of a resource's list kind.
 fn list(resource: Resource, dialect: Dialect) -> String {
     let info = resource.info();
     let name = name_of(resource);
@@ -199,7 +198,7 @@ fn list(resource: Resource, dialect: Dialect) -> String {
     )
 }
 
-/// What a field holds, and how it merges.
+/// Returns a field's schema, with its merge extensions.
 fn property(field: &Field, dialect: Dialect) -> String {
     let mut out = ty(field.ty, field.go_type, dialect);
     if !field.values.is_empty() {
@@ -237,11 +236,11 @@ fn property(field: &Field, dialect: Dialect) -> String {
     format!("{{{out}}}")
 }
 
-/// A type, which Go calls `go_type` if it is no plain one, without the braces around it.
+/// Returns a type's schema without the braces. `go_type` is the Go name of a non-primitive type.
 fn ty(of: Ty, go_type: Option<&str>, dialect: Dialect) -> String {
     let named = |name: &str| match dialect {
         Dialect::Second => reference(name, dialect),
-        // What stands beside a reference counts only when the reference is wrapped.
+        // In v3, siblings of `$ref` are ignored unless it is wrapped in `allOf`.
         Dialect::Third => format!("\"allOf\":[{{{}}}]", reference(name, dialect)),
     };
     let scalar = |name: &str, format: &str| match format {

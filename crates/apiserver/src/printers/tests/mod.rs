@@ -1,4 +1,4 @@
-//! What is shown of objects: tables by hand, and what a real server showed.
+//! Table printer tests, against explicit expectations and recordings from a real server.
 
 mod pods;
 mod recorded;
@@ -8,10 +8,10 @@ use orrery_api::{Object, Resource, parse_rfc3339};
 use orrery_sim::Time;
 use orrery_testkit::{document, resource_of};
 
-/// The time of day in all tests.
+/// The current time in all tests.
 const NOW: &str = "2026-01-01T12:00:00Z";
 
-/// The object of a manifest, named `x` and five minutes old where it does not say otherwise.
+/// Loads a manifest. By default the object is named `x` and is five minutes old.
 fn object(manifest: &str) -> Object {
     let mut value = document(manifest);
     let resource = resource_of(&value).expect("a known kind");
@@ -28,7 +28,7 @@ fn now() -> Time {
     Time::from_micros(parse_rfc3339(NOW).expect("a time") as u64)
 }
 
-/// The cells of an object are as expected, written with bars between them.
+/// Asserts an object's cells, joined with ` | `.
 fn check(manifest: &str, expected: &str) {
     let cells = row(&object(manifest), now()).cells;
     assert_eq!(cells.join(" | "), expected, "{manifest}");

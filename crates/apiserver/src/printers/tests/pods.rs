@@ -1,8 +1,8 @@
-//! The one word for what the containers of a pod are doing.
+//! Tests of the Pod printer, mainly its Status column.
 
 use super::check;
 
-/// The cells of a pod of two containers, `a` and `b`, in a state.
+/// Asserts the cells of a pod with containers `a` and `b` and the given status.
 fn check_status(status: &str, expected: &str) {
     check_pod("containers: [{name: a}, {name: b}]", status, expected);
 }
@@ -118,7 +118,7 @@ fn sidecars_count_as_containers() {
         "phase: Pending, initContainerStatuses: [{name: s, started: false, state: {running: {}}}]",
         "0/2 | Init:0/1 | 0",
     );
-    // A sidecar that fails later does not hide what the containers do.
+    // A sidecar that fails after initialization does not hide the regular containers' readiness.
     check_pod(
         spec,
         "phase: Running, conditions: [{type: Initialized, status: 'True'}],

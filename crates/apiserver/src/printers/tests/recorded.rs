@@ -1,4 +1,5 @@
-//! What a real server showed: its columns, and the rows of objects it also gave in full.
+//! Compares columns with recordings from a real server, and rows where the full object was recorded
+//! too.
 
 use super::now;
 use crate::printers::{PRINTERS, columns, row, sheet};
@@ -6,13 +7,14 @@ use orrery_api::{Object, Resource};
 use orrery_sim::SharedSort;
 use orrery_testkit::{Step, document, recordings, resource_of, steps};
 
-/// The words of a line of a table.
+/// Splits a table line into cells.
 fn words(line: &str) -> Vec<String> {
     let words = line.split("  ").map(str::trim).filter(|word| !word.is_empty());
     words.map(str::to_owned).collect()
 }
 
-/// The resource of a command that prints a table of one kind, and whether it is a wide one.
+/// Returns the resource of a command that prints a table of one kind, and whether the table is
+/// wide.
 fn shown(step: &Step) -> Option<(Resource, bool)> {
     let mut arguments = step.command.strip_prefix("kubectl get ")?.split(' ');
     let resource = Resource::named(arguments.next()?)?;
@@ -22,12 +24,12 @@ fn shown(step: &Step) -> Option<(Resource, bool)> {
     (has_printer && (wide || !lists)).then_some((resource, wide))
 }
 
-/// All recorded cases, with their names.
+/// Returns all recorded cases with their names.
 fn cases() -> Vec<(String, Vec<Step>)> {
     let mut cases: Vec<_> = std::fs::read_dir(recordings("kubectl"))
-        .expect("a folder")
+        .expect("a directory")
         .map(|entry| entry.expect("an entry").path())
-        .map(|path| (path.display().to_string(), std::fs::read_to_string(&path).expect("a text")))
+        .map(|path| (path.display().to_string(), std::fs::read_to_string(&path).expect("a UTF-8 file")))
         .map(|(name, text)| (name, steps(&text)))
         .collect();
     cases.shared_sort_by(|a, b| a.0.cmp(&b.0));
@@ -54,10 +56,10 @@ fn columns_are_those_recorded() {
             compared += 1;
         }
     }
-    println!("{compared} recorded headings are ours");
+    println!("{compared} recorded headings match");
 }
 
-/// The last object given in full before a table or after it, by resource and name.
+/// Returns the objects that the steps printed with `kubectl get -o yaml`.
 fn given(steps: &[Step]) -> Vec<Object> {
     let full = steps.iter().filter(|step| step.command.starts_with("kubectl get "));
     let full = full.filter(|step| step.command.ends_with("-o yaml"));
@@ -66,7 +68,7 @@ fn given(steps: &[Step]) -> Vec<Object> {
     objects.collect()
 }
 
-/// Times and addresses as the recordings have them.
+/// Returns an object's non-empty cells, with the age masked as in the recordings.
 fn normalised(object: &Object, wide: bool) -> Vec<String> {
     let columns = columns(object.resource()).iter();
     let cells = row(object, now()).cells;
@@ -103,5 +105,5 @@ fn rows_are_those_recorded() {
             found += 1;
         }
     }
-    println!("{found} of {all} objects given in full have their recorded row");
+    println!("{found} of {all} recorded objects match their recorded row");
 }
