@@ -1,9 +1,10 @@
-//! `index.html?bench=NAME,NAME`: figures measured in the page itself, as it is shipped.
+//! In-page benchmarks: `index.html?bench=NAME,NAME` measures the page as shipped.
 //!
-//! Each is a line of the element `#bench-output`; the last line says `done`. Beside the figures of
-//! `orrery-bench` there are those of frames, for which the page plays a cluster of its own:
-//! `frame-p95` on the map, `raft-frame-p95-N` on the Raft bench with N members. Invariant: without
-//! that query nothing here runs.
+//! Each result is a line in the `#bench-output` element; the last line is `done`. In addition to
+//! the `orrery-bench` benchmarks there are frame-time benchmarks, for which the page plays its own
+//! cluster: `frame-p95` on the map and `raft-frame-p95-N` in the Raft sandbox with N members.
+//!
+//! Invariant: nothing here runs without that query parameter.
 
 use std::time::Duration;
 
@@ -17,28 +18,28 @@ use orrery_view::remote::Remote;
 use super::page::{Centre, Page};
 use super::{dom, keystrokes};
 
-/// The figures of frames, and with how many members of etcd alone; none for the whole cluster.
+/// Frame-time benchmarks, each with its number of standalone etcd members (`None`: a full cluster).
 const FRAME_NAMES: [(&str, Option<u8>); 4] = [
     ("frame-p95", None),
     ("raft-frame-p95-5", Some(5)),
     ("raft-frame-p95-7", Some(7)),
     ("raft-frame-p95-9", Some(9)),
 ];
-/// What of the suite's figures the page measures itself, for it has an editor.
+/// The one `orrery-bench` benchmark that the page measures itself, because it needs the editor.
 const KEYSTROKE: &str = "keystroke-5000-lines";
-/// Frames that are not measured: the page comes up and the cluster is told what to do.
+/// Number of unmeasured frames, during which the page starts and the workload is submitted.
 const FRAMES_BEFORE: usize = 120;
-/// Members that are alone are up after so many.
+/// Number of frames until standalone etcd members are up.
 const FRAMES_START: usize = 90;
-/// Frames that are measured: ten seconds of them.
+/// Number of measured frames (ten seconds).
 const FRAMES: usize = 600;
-/// What the cluster is busy with meanwhile, …
+/// The workload for a full cluster.
 const WORK: &str = "kubectl create deployment web --image=nginx:1.28 --replicas=30";
-/// … and members that are alone, once in so many frames.
+/// The workload for standalone members, run every `PUT_FRAMES` frames.
 const PUT: &str = "etcdctl put bench frames --endpoints=https://192.168.1.11:2379";
 const PUT_FRAMES: usize = 20;
 
-/// What is still to be measured.
+/// The benchmarks that remain to be run.
 struct Run {
     page: Page,
     frames: std::vec::IntoIter<(&'static str, Option<u8>)>,
@@ -47,7 +48,7 @@ struct Run {
     output: Element,
 }
 
-/// The main-thread milliseconds of each frame so far, and what follows when there are enough.
+/// A frame-time benchmark in progress: main-thread milliseconds per frame, and the run to resume.
 struct Frames {
     page: Page,
     name: &'static str,
@@ -56,13 +57,13 @@ struct Frames {
     then: Option<Run>,
 }
 
-/// The names of the figures that the address asks for.
+/// Returns the `bench` query parameter.
 fn asked() -> Option<String> {
     let search = window().location().search().unwrap_or_default();
     web_sys::UrlSearchParams::new_with_str(&search).ok()?.get("bench")
 }
 
-/// Measures what the address asks for. To be called before the page asks for its first frame.
+/// Runs the benchmarks named in the URL. Must be called before the page requests its first frame.
 pub fn start(page: Page, engine: Remote) {
     let Some(asked) = asked() else { return };
     let mut names: Vec<String> =
@@ -74,10 +75,10 @@ pub fn start(page: Page, engine: Remote) {
     let Ok(output) = document().create_element("pre") else { return };
     output.set_id("bench-output");
     if let Some(body) = document().body() {
-        // An element that was just made has no place yet, so it can be put anywhere.
+        // Appending a newly created element cannot fail.
         let _ = body.append_child(&output);
     }
-    // The page's own frames come first, before its cluster has others beside it.
+    // Frame-time benchmarks run first, before other benchmarks create more clusters.
     let is_asked = |(name, _): &(&str, _)| names.iter().any(|asked| asked == name);
     let frames: Vec<_> = FRAME_NAMES.into_iter().filter(is_asked).collect();
     names.retain(|name| FRAME_NAMES.iter().all(|(frames, _)| frames != name));
@@ -91,7 +92,7 @@ impl Run {
         self.output.set_text_content(Some(&format!("{before}{line}\n")));
     }
 
-    /// Goes on when the browser has had its turn.
+    /// Yields to the browser, then runs the next benchmark.
     fn later(self) {
         set_timeout(move || self.go_on(), Duration::from_millis(50));
     }
@@ -101,7 +102,7 @@ impl Run {
             let page = self.page;
             if let Some(members) = members {
                 page.centre.set(Centre::Raft);
-                // The bench opens when it is shown.
+                // The sandbox opens only once its view has rendered.
                 set_timeout(
                     move || page.send(Intent::Troupe(Troupe::Alone(members))),
                     Duration::from_millis(200),
@@ -130,9 +131,8 @@ impl Run {
     }
 }
 
-/// Watches one frame after another. Of all that want the next frame it is the first to ask, so
-/// that everything else the page does in it comes after the start; a timeout set then runs when
-/// the frame has been laid out and painted.
+/// Times every frame. This callback is registered first, so all other work in the frame follows the
+/// start timestamp; the timeout it sets fires after layout and paint.
 fn watch_frames(frames: StoredValue<Frames, LocalStorage>) {
     request_animation_frame(move || {
         if frames.with_value(|frames| frames.then.is_none()) {

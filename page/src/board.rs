@@ -1,7 +1,7 @@
-//! The bridge from the engine's changes to signals, object by object.
+//! The signal store: turns engine changes into signals, one per object.
 //!
-//! Invariant: a change of one object sets one signal. Lists of keys change only when something
-//! comes or goes, so a pod that starts running touches its own element and nothing else.
+//! Invariant: a change to one object sets one signal. Key lists change only when an object is added
+//! or removed, so a pod that starts running updates only its own element.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,7 @@ use orrery_view::story::Deed;
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::ObjectId;
 
-/// Values by key, each in a signal of its own.
+/// A sorted map with a separate signal for each value.
 pub struct Keyed<K: 'static, V: 'static> {
     order: RwSignal<Vec<K>>,
     compare: fn(&K, &K) -> Ordering,
@@ -58,12 +58,12 @@ where
         Self { order, compare, cells: StoredValue::new(BTreeMap::new()) }
     }
 
-    /// The keys in their order; changes when something comes or goes.
+    /// Returns the keys in order. Tracks only insertions and removals.
     pub fn keys(self) -> Vec<K> {
         self.order.get()
     }
 
-    /// How many there are; changes when something comes or goes.
+    /// Returns the number of entries. Tracks only insertions and removals.
     pub fn len(self) -> usize {
         self.order.with(Vec::len)
     }
@@ -73,7 +73,7 @@ where
         self.order.with(|keys| with(keys))
     }
 
-    /// The signal of one value.
+    /// Returns the signal for `key`.
     pub fn cell(self, key: &K) -> Option<ArcRwSignal<V>> {
         self.cells.with_value(|cells| cells.get(key).cloned())
     }
@@ -102,21 +102,21 @@ where
     }
 }
 
-/// Where messages are drawn: each keeps its slot for as long as it is under way and leaves it to
-/// the next, so that what draws them is made a few times and not with every message.
+/// A pool of slots for in-flight messages. A message holds a slot until it arrives, then the slot
+/// is reused, so that DOM elements are not created for every message.
 #[derive(Clone, Copy)]
 pub struct Slots {
     all: RwSignal<Vec<Slot>>,
 }
 
-/// One of them.
+/// A slot for one in-flight message.
 #[derive(Clone)]
 pub struct Slot {
-    /// The message, or the last one that was here, but for how far it has come, …
+    /// The current or most recent message, with its `fraction` zeroed.
     pub flight: ArcRwSignal<Flight>,
-    /// … which is another with every frame, and few need to know.
+    /// The message's progress. Kept separate because it changes every frame and has few readers.
     fraction: ArcRwSignal<f64>,
-    /// Whether it is still drawn.
+    /// Whether the message is still in flight.
     pub taken: ArcRwSignal<bool>,
 }
 
@@ -125,12 +125,12 @@ impl Slots {
         Self { all: RwSignal::new(Vec::new()) }
     }
 
-    /// All slots, free ones too; changes when there is another.
+    /// Returns all slots, including free ones. Tracks only growth of the pool.
     pub fn all(self) -> Vec<Slot> {
         self.all.get()
     }
 
-    /// The messages that are drawn; changes with each of them.
+    /// Returns the in-flight messages, tracking each of them.
     pub fn flights(self) -> Vec<Flight> {
         let taken = self.all().into_iter().filter(|slot| slot.taken.get());
         taken.map(|slot| Flight { fraction: slot.fraction.get(), ..slot.flight.get() }).collect()
@@ -169,10 +169,10 @@ impl Slot {
     }
 }
 
-/// What places a pod among the others of its node: pods of one workload stand together.
+/// The sort key of a pod within its node, which groups pods by workload.
 type PodOrder = (ObjectId, SmolStr, PodId);
 
-/// The pods of each node, in order; the key none stands for pods without a node.
+/// The sorted pods of each node; the `None` key holds unscheduled pods.
 #[derive(Default)]
 struct ByNode {
     sorted: BTreeMap<Option<SmolStr>, BTreeSet<PodOrder>>,
@@ -209,80 +209,76 @@ impl ByNode {
     }
 }
 
-/// Every signal the engine feeds.
+/// All signals fed by the engine.
 #[derive(Clone, Copy)]
 pub struct Board {
     /// The masters by name.
     pub masters: Keyed<SmolStr, MasterView>,
     /// The workers by name.
     pub workers: Keyed<SmolStr, WorkerView>,
-    /// The pods by uid.
+    /// The pods by UID.
     pub pods: Keyed<PodId, PodView>,
-    /// The other objects.
+    /// Objects other than pods.
     pub objects: Keyed<ObjectId, ObjectView>,
-    /// The messages in flight.
     pub flights: Slots,
-    /// The load balancer.
     pub balancer: RwSignal<BalancerView>,
-    /// Links that are cut.
+    /// Network links that are cut.
     pub cuts: RwSignal<Vec<Cut>>,
-    /// What the last step did: whom it concerns, …
+    /// The components and objects involved in the last step.
     pub step: RwSignal<StepView>,
-    /// … and what is told of it, which is another more often.
+    /// The last step's event, for the caption. Kept separate because it changes more often.
     pub deed: RwSignal<Option<Deed>>,
-    /// Where in time the page is.
+    /// The current position in the timeline.
     pub clock: RwSignal<ClockView>,
-    /// Whether time runs: of the clock, what most want to know.
+    /// Whether the simulation is playing. Split out of `clock`, since most readers need only this.
     pub playing: RwSignal<bool>,
-    /// Whether the steps of a story are the unit of time.
+    /// Whether the timeline advances by walkthrough steps.
     pub by_steps: RwSignal<bool>,
-    /// The history as lanes.
+    /// The history, as shown in the time bar's lanes.
     pub lanes: RwSignal<Arc<LanesView>>,
-    /// The branches.
     pub branches: RwSignal<Vec<BranchView>>,
-    /// What is otherwise on another branch, while two are compared.
+    /// The differences from another branch, while comparing.
     pub comparison: RwSignal<Option<Arc<Comparison>>>,
-    /// What is inspected.
+    /// The inspector's contents.
     pub inspector: RwSignal<Option<Arc<InspectorView>>>,
-    /// The Raft bench, while it is looked at, but for the election timers, …
+    /// The Raft sandbox without its election timers; updated only while visible.
     pub raft: RwSignal<Arc<RaftView>>,
-    /// The network, while it is looked at.
+    /// The Network view; updated only while visible.
     pub network: RwSignal<Arc<NetworkView>>,
-    /// … which are others with every frame: how much of each has passed, in percent.
+    /// The elapsed percentage of each member's election timer, which changes every frame.
     pub timers: RwSignal<Vec<Option<u8>>>,
-    /// The visible part of the record.
+    /// The visible rows of the activity log.
     pub stream: RwSignal<StreamWindow>,
-    /// The lines of the terminal, each with a number that never changes.
+    /// The terminal's lines, each with a stable ID.
     pub lines: RwSignal<Vec<(u64, Line)>>,
-    /// Whether a program runs in the terminal.
+    /// Whether a program is running in the terminal.
     pub busy: RwSignal<bool>,
-    /// The prompt of the program in a container that reads its next line, if one does.
+    /// The prompt of the container program that is reading input, if any.
     pub in_container: RwSignal<Option<String>>,
-    /// The prompt of the machine to which the person is logged in, if they are.
+    /// The prompt of the machine that the user is logged in to, if any.
     pub prompt: RwSignal<Option<String>>,
-    /// What a line of the terminal can become, as was asked last.
+    /// The result of the latest tab completion request.
     pub completion: RwSignal<Completion>,
-    /// What is wrong with which file.
+    /// Diagnostics by file name.
     pub diagnostics: RwSignal<BTreeMap<SmolStr, Vec<Diagnostic>>>,
-    /// The library of examples.
+    /// The example library.
     pub examples: RwSignal<Vec<ExampleGroup>>,
-    /// The seed of the cluster.
+    /// The cluster's random seed.
     pub seed: RwSignal<u64>,
-    /// Counts every change of the picture, for what must look at all of it.
+    /// Incremented on every change to `picture`, for readers that depend on all of it.
     pub revision: RwSignal<u64>,
-    /// The whole picture, for menus and for what is spoken.
+    /// The full cluster state, for menus and screen reader announcements.
     pub picture: StoredValue<Picture>,
     by_node: StoredValue<ByNode>,
     next_line: StoredValue<u64>,
 }
 
 impl Board {
-    /// Whether a command is followed.
+    /// Returns whether a walkthrough (a command trace or a lesson) is open.
     pub fn follows(&self) -> bool {
         self.inspector.with(|view| view.as_ref().is_some_and(|view| view.story.is_some()))
     }
 
-    /// An empty board.
     pub fn new() -> Self {
         Self {
             masters: Keyed::sorted(|a, b| natural(a, b)),
@@ -320,13 +316,13 @@ impl Board {
         }
     }
 
-    /// The pods of a node in their order, or those without one.
+    /// Returns the sorted pods of `node`, or the unscheduled pods for `None`.
     pub fn pods_of(self, node: Option<SmolStr>) -> ArcRwSignal<Vec<PodId>> {
         let list = self.by_node.try_update_value(|by_node| by_node.list(&node));
         list.unwrap_or_else(|| ArcRwSignal::new(Vec::new()))
     }
 
-    /// Takes one change. What the page itself must act on (files to open, notices) is given back.
+    /// Applies one change. Returns it if the page must handle it instead (opened files, notices).
     pub fn apply(self, change: Change) -> Option<Change> {
         match change {
             Change::Picture(change) => self.draw(change),
@@ -368,7 +364,7 @@ impl Board {
         None
     }
 
-    /// Finds out whether the steps of a story are the unit of time.
+    /// Recomputes `by_steps`.
     fn count_time(self) {
         let by_steps = self.clock.with_untracked(|clock| clock.grain == Grain::Beat)
             && self.inspector.with_untracked(|view| {
@@ -441,7 +437,7 @@ impl Board {
     }
 }
 
-/// Sets a signal only when its value is another one, so that nothing runs for nothing.
+/// Sets a signal only if the value differs, so that subscribers do not rerun needlessly.
 pub fn set_if_new<S, T>(signal: S, value: T)
 where
     S: WithUntracked<Value = T> + Set<Value = T>,

@@ -1,5 +1,5 @@
-//! Two branches at the instant that is shown, side by side, with what differs marked. The time bar
-//! moves both.
+//! Branch comparison: two branches side by side at the current time, with differences marked. The
+//! time bar moves both.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -18,16 +18,16 @@ use orrery_view::format::instant;
 use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::words::Lang;
 
-/// Two maps stand side by side where each is at least so wide.
+/// Minimum width of each map for a side-by-side layout.
 const MAP_LEAST_PX: f64 = 360.0;
-/// The least height of a map.
+/// Minimum height of a map.
 const MAP_PX: f64 = 440.0;
-/// Between the two, as the style sheet has it.
+/// Gap between the maps; must match the stylesheet.
 const GAP_PX: f64 = 16.0;
-/// Rows of the table. Who reads so many looks at the maps.
+/// Maximum number of table rows; beyond that the maps are more useful.
 const ROWS_MAX: usize = 200;
 
-/// The comparison.
+/// The branch comparison view.
 #[component]
 pub fn Compare() -> impl IntoView {
     let page = page();
@@ -64,12 +64,12 @@ pub fn Compare() -> impl IntoView {
     }
 }
 
-/// What is compared now, as far as it is known.
+/// Calls `read` on the current comparison, if there is one.
 fn read<T>(page: Page, read: impl FnOnce(&Comparison) -> T) -> Option<T> {
     page.board.comparison.with(|compared| compared.as_ref().map(|compared| read(compared)))
 }
 
-/// How much differs, from when on, and what the signs mean.
+/// The number of differences, the time the branches diverged, and the legend.
 #[component]
 fn Summary() -> impl IntoView {
     let page = page();
@@ -102,7 +102,7 @@ fn Summary() -> impl IntoView {
     }
 }
 
-/// The name of one of the two branches.
+/// Returns the name of the branch on `side` (0 or 1).
 fn name(page: Page, side: usize) -> Option<String> {
     let id: BranchId = read(page, |compared| compared.branches[side])?;
     page.board.branches.with(|all| {
@@ -111,7 +111,7 @@ fn name(page: Page, side: usize) -> Option<String> {
     })
 }
 
-/// The two maps.
+/// The maps of both branches.
 #[component]
 fn Maps() -> impl IntoView {
     let page = page();
@@ -140,7 +140,7 @@ fn Maps() -> impl IntoView {
     view! { <div class="compare__maps" node_ref=node>{map(0)}{map(1)}</div> }
 }
 
-/// Both maps, in the colours of the page whatever they are.
+/// Renders both maps as SVG, using CSS variables so that they follow the theme.
 fn draw(compared: &Comparison, width: f64, lang: Lang) -> Option<[String; 2]> {
     let colour = |name: &str| format!("var({name})");
     let symbol = |name: &str| {
@@ -149,7 +149,7 @@ fn draw(compared: &Comparison, width: f64, lang: Lang) -> Option<[String; 2]> {
     pair(compared, (width, MAP_PX), &Ink { colour: &colour, symbol: &symbol, lang })
 }
 
-/// What differs, to be read.
+/// The table of differences.
 #[component]
 fn Table() -> impl IntoView {
     let page = page();

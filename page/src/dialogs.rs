@@ -1,4 +1,5 @@
-//! The dialogs of the page: the key sheet, how many replicas, and what is in files of their own.
+//! The dialog host, the keyboard help dialog and the scale dialog. Other dialogs have their own
+//! modules.
 
 use leptos::prelude::*;
 
@@ -15,13 +16,14 @@ use orrery_view::intent::Intent;
 use orrery_view::subject::ObjectId;
 use orrery_view::words::Lang;
 
-/// The most replicas the dialog offers.
+/// Maximum number of replicas in the scale dialog.
 const REPLICAS_MAX: u32 = 1000;
 
-/// The value of `text` in the address, and of `data-text`, for rooms with a projector.
+/// The value of the `text` query parameter and of `data-text` that enables large text, for
+/// projectors.
 const LARGE: &str = "large";
 
-/// The open dialog, when there is one and it has been loaded.
+/// Renders the open dialog, if any.
 #[component]
 pub fn Dialogs() -> impl IntoView {
     let page = page();
@@ -37,7 +39,7 @@ pub fn Dialogs() -> impl IntoView {
     }
 }
 
-/// A line of the key sheet: keys, and the word for what they do.
+/// A row of the keyboard help: the keys and their description.
 type Line = (&'static [&'static str], fn(Lang) -> &'static str);
 
 const LINES: [Line; 14] = [
@@ -88,14 +90,12 @@ fn KeySheet() -> impl IntoView {
     }
 }
 
-/// Something that is on or off.
+/// A labeled on/off switch.
 #[component]
 fn Switch(
-    /// The `id` of its name.
+    /// The `id` of the label element.
     id: &'static str,
-    /// Its name.
     word: fn(Lang) -> &'static str,
-    /// Whether it is on.
     state: RwSignal<bool>,
 ) -> impl IntoView {
     view! {
@@ -115,9 +115,9 @@ fn Switch(
 
 #[component]
 fn Scale(
-    /// What is scaled.
+    /// The object to scale.
     id: ObjectId,
-    /// How many replicas it wants now.
+    /// The current desired replica count.
     now: u32,
 ) -> impl IntoView {
     let page = page();

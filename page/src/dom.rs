@@ -1,4 +1,4 @@
-//! The few things that are asked of the browser directly.
+//! Thin wrappers around DOM and browser APIs.
 
 use js_sys::{Array, Function, Reflect};
 use leptos::prelude::*;
@@ -8,7 +8,7 @@ use web_sys::{Element, HtmlElement};
 
 use orrery_view::stage::Rect;
 
-/// The document's root element, which bears language and theme.
+/// Returns the root element, which carries the language and theme attributes.
 pub fn root() -> Option<HtmlElement> {
     document().document_element()?.dyn_into().ok()
 }
@@ -21,57 +21,56 @@ pub fn set_root(name: &str, value: &str) {
     }
 }
 
-/// Whether an attribute of the root element has this value.
+/// Returns whether an attribute of the root element equals `value`.
 pub fn root_is(name: &str, value: &str) -> bool {
     root().and_then(|root| root.get_attribute(name)).is_some_and(|is| is == value)
 }
 
-/// Removes the element of this id.
+/// Removes the element with this `id`.
 pub fn remove(id: &str) {
     if let Some(element) = document().get_element_by_id(id) {
         element.remove();
     }
 }
 
-/// Gives the focus to the element of this id.
+/// Focuses the element with this `id`.
 pub fn focus(id: &str) {
     let element = document().get_element_by_id(id);
     if let Some(element) = element.and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
-        // It may just have gone; then the focus stays where it is.
+        // If the element was just removed, the focus stays where it is.
         let _ = element.focus();
     }
 }
 
-/// Where an element is in the window.
+/// Returns an element's bounding box in viewport coordinates.
 pub fn rect(element: &Element) -> Rect {
     let rect = element.get_bounding_client_rect();
     Rect::new(rect.x(), rect.y(), rect.width(), rect.height())
 }
 
-/// The size of the window in pixels.
+/// Returns the viewport size in pixels.
 pub fn window_size() -> (f64, f64) {
     let size = |value: Result<JsValue, _>| value.ok().and_then(|v| v.as_f64());
     (size(window().inner_width()).unwrap_or(1024.0), size(window().inner_height()).unwrap_or(768.0))
 }
 
-/// Milliseconds on the browser's own clock.
+/// Returns `performance.now()`, in milliseconds.
 pub fn now_ms() -> f64 {
     window().performance().map_or(0.0, |clock| clock.now())
 }
 
-/// Whether a media query holds now.
+/// Returns whether a media query currently matches.
 pub fn media(query: &str) -> bool {
     let found = window().match_media(query).ok().flatten();
     found.is_some_and(|list| list.matches())
 }
 
-/// Whether the person wants less motion.
 pub fn calm() -> bool {
     media("(prefers-reduced-motion: reduce)")
 }
 
-/// Calls `then` with the inner width and height of `element`, now and whenever they change, until
-/// the component that asked is gone.
+/// Calls `callback` with the inner width and height of `element`, initially and on every resize,
+/// until the calling component is unmounted.
 pub fn on_resize(element: &Element, then: impl Fn(f64, f64) + 'static) {
     let watched = element.clone();
     let report = Closure::<dyn Fn()>::new(move || {
@@ -80,7 +79,7 @@ pub fn on_resize(element: &Element, then: impl Fn(f64, f64) + 'static) {
     let observer = web_sys::ResizeObserver::new(report.as_ref().unchecked_ref());
     if let Ok(observer) = observer {
         observer.observe(element);
-        // Both must live as long as the component.
+        // The observer and its closure must live as long as the component.
         let kept = StoredValue::new_local(Some((observer, report)));
         on_cleanup(move || {
             if let Some((observer, _)) = kept.try_update_value(Option::take).flatten() {
@@ -90,50 +89,50 @@ pub fn on_resize(element: &Element, then: impl Fn(f64, f64) + 'static) {
     }
 }
 
-/// Has the browser save what is at `address` as a file of this name.
+/// Downloads `url` as a file called `name`.
 pub fn save(name: &str, address: &str) {
     let Ok(link) = document().create_element("a") else {
         return;
     };
     for (attribute, value) in [("download", name), ("href", address)] {
-        // Attributes of these names can always be set.
+        // These attribute names are valid, so this cannot fail.
         let _ = link.set_attribute(attribute, value);
     }
     let _ = call(&link, "click", &[]);
 }
 
-/// Has the browser save `text` as a file of this name.
+/// Downloads `text` as a file called `name`.
 pub fn save_text(name: &str, text: &str) {
     let text = js_sys::encode_uri_component(text);
     save(name, &format!("data:text/plain;charset=utf-8,{text}"));
 }
 
-/// Puts `text` onto the clipboard. What comes back is a promise that the browser may break; there
-/// is none where the page was not loaded safely, for there is no clipboard then.
+/// Copies `text` to the clipboard and returns a promise, which the browser may reject. Returns
+/// `None` outside a secure context, where there is no clipboard API.
 pub fn copy(text: &str) -> Option<JsValue> {
     call(&get(&window().navigator(), "clipboard"), "writeText", &[&text.into()])
 }
 
-/// Has the script of `index.html` load a part of the page, by its function called `how`, and calls
-/// `then` with it. When it does not come, the page does without.
+/// Loads `path` with the function `loader` of the script in `index.html` and passes the result to
+/// `callback`. A failure is only logged.
 pub fn load(how: &str, path: &'static str, then: impl FnOnce(JsValue) + 'static) {
     let done = Closure::once_into_js(then);
-    // Wasm has no import() and no fetch() of its own: both are lines of script there.
+    // Wasm has no `import()` or `fetch()`, so the script provides them.
     let script = get(&window(), "orrery");
     let Some(promise) = call(&script, how, &[&path.into()]) else {
         return;
     };
     let failed = Closure::once_into_js(move || leptos::logging::log!("failed to load {path}"));
-    // Both closures are handed over to the promise, which calls one of them once.
+    // The promise takes both closures and calls one of them once.
     let _ = call(&promise, "then", &[&done, &failed]);
 }
 
-/// The property `name` of `object`; undefined when there is none or it throws.
+/// Returns the property `name` of `object`, or `undefined` if it is missing or the getter throws.
 pub fn get(object: &JsValue, name: &str) -> JsValue {
     Reflect::get(object, &name.into()).unwrap_or_default()
 }
 
-/// Calls the method `name` of `object`; none when there is no such method or it throws.
+/// Calls the method `name` of `object`. Returns `None` if it is missing or throws.
 pub fn call(object: &JsValue, name: &str, arguments: &[&JsValue]) -> Option<JsValue> {
     let function: Function = Reflect::get(object, &name.into()).ok()?.dyn_into().ok()?;
     let list: Array = arguments.iter().copied().collect();

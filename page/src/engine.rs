@@ -22,7 +22,7 @@ extern "C" {
     fn handle(this: &Module, request: &[u8]) -> Vec<u8>;
 }
 
-/// Waits for the engine's module and starts the cluster of `seed` in it.
+/// Waits for the engine's module and starts a cluster with `seed` in it.
 pub async fn start(seed: u64, examples: String) -> Option<Remote> {
     let module: Module = download("engine").await?.unchecked_into();
     Some(Remote::start(move |request| module.handle(request), seed, examples))
@@ -38,7 +38,7 @@ pub async fn descriptions() -> Option<String> {
     download("descriptions").await?.as_string()
 }
 
-/// Waits for the recorded picture of the first cluster. A build without Node.js has none.
+/// Waits for the prerecorded view of the default cluster. A build without Node.js has none.
 pub async fn preview() -> Option<Vec<PictureChange>> {
     let bytes: js_sys::Uint8Array = download("preview").await?.dyn_into().ok()?;
     Some(decode(&bytes.to_vec()))

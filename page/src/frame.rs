@@ -1,7 +1,8 @@
-//! The frame loop: accumulate, and pay with whole slices within the frame's share.
+//! The frame loop: accumulates elapsed time and simulates it in whole slices within a per-frame
+//! budget.
 //!
-//! Models ruffle's `Player::tick`. Frames run only while there is something to do; an idle page
-//! uses no processor time at all.
+//! Models ruffle's `Player::tick`. Frames run only while there is work; an idle page uses no CPU
+//! time.
 
 use leptos::prelude::*;
 
@@ -11,16 +12,16 @@ use std::time::Duration;
 use super::dom;
 use super::page::Page;
 
-/// The state of the loop.
+/// The state of the frame loop.
 #[derive(Default)]
 pub struct Frame {
     pace: Pace,
-    /// When the last frame began; none when the loop rested.
+    /// The start time of the last frame; `None` if the loop was idle.
     last_ms: Option<f64>,
     scheduled: bool,
 }
 
-/// Schedules a frame unless one is scheduled already.
+/// Schedules a frame unless one is already scheduled.
 pub fn wake(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     let scheduled = frame.try_update_value(|frame| std::mem::replace(&mut frame.scheduled, true));
     if scheduled == Some(false) {
@@ -52,7 +53,8 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     }
 }
 
-/// Runs slices until nothing is owed or the share is used up; tells whether work waits.
+/// Runs slices until the simulation has caught up or the budget is spent. Returns whether work
+/// remains.
 fn run_slices(page: Page, pace: &mut Pace, start: f64) -> bool {
     loop {
         let slice = page.with_host(|host| host.run(pace.owed()));

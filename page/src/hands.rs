@@ -1,4 +1,4 @@
-//! The hands of `view::hands` as menus.
+//! Action menus: presents the user actions that `view` offers for a subject.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -13,7 +13,7 @@ use super::page::Page;
 use super::widgets::menu::{Group, Item};
 
 impl Page {
-    /// Hands as groups of menu items.
+    /// Converts action groups to menu groups.
     pub fn menu_groups(self, groups: Vec<HandGroup>) -> Vec<Group> {
         let item = move |hand: hands::Hand| Item {
             label: hand.label,
@@ -30,15 +30,15 @@ impl Page {
             .collect()
     }
 
-    /// What can be done to a subject now.
+    /// Returns the actions currently available for `subject`.
     pub fn hands_of(self, subject: &Subject) -> Vec<Group> {
         let lang = self.lang.get_untracked();
         let picture = self.board.picture;
         self.menu_groups(picture.with_value(|picture| hands::hands_for(picture, subject, lang)))
     }
 
-    /// Opens the actions of `subject` where a right click happened, or below the element when
-    /// the keyboard asked for it.
+    /// Opens the action menu of `subject` at the pointer for a right click, otherwise below the
+    /// element.
     pub fn open_context(self, event: &MouseEvent, subject: &Subject, name: &str) {
         event.prevent_default();
         event.stop_propagation();
@@ -53,7 +53,7 @@ impl Page {
         self.open_menu(anchor, element.id(), label, self.hands_of(subject));
     }
 
-    /// Opens the actions of `subject` below the element of this id.
+    /// Opens the action menu of `subject` below the element with this `id`.
     pub fn open_actions_at(self, id: &str, subject: &Subject, name: &str) {
         if let Some(element) = document().get_element_by_id(id) {
             let label = self.lang.get_untracked().actions_of(name);

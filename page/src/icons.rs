@@ -1,20 +1,20 @@
-//! The symbols of the page: own drawings on a grid of 16 pixels, and the shapes of the states.
+//! Icons: original drawings on a 16-pixel grid, and the state shapes.
 
 use leptos::prelude::*;
 
-/// All symbols, once in the document; every icon refers to one of them.
+/// The SVG symbols that every icon references.
 const SHEET: &str = include_str!("icons.svg");
 
-/// The sheet of symbols. It stands once in the document.
+/// The SVG sprite, rendered once per document.
 #[component]
 pub fn IconSheet() -> impl IntoView {
     view! { <svg class="icon-sheet" aria-hidden="true"><defs inner_html=SHEET></defs></svg> }
 }
 
-/// An icon. It says nothing by itself: what it stands on has a name.
+/// A decorative icon; the parent element must provide the accessible name.
 #[component]
 pub fn Icon(
-    /// Which one: the name of its symbol without `i-`.
+    /// The symbol's ID without the `i-` prefix.
     #[prop(into)]
     name: Signal<&'static str>,
 ) -> impl IntoView {

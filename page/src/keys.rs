@@ -1,4 +1,4 @@
-//! Key presses of the map and the timeline, done.
+//! Keyboard shortcuts for the map and the timeline.
 
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
@@ -8,16 +8,16 @@ use orrery_view::stage::roving::Direction;
 
 use super::page::{Dialog, Page};
 
-/// What only the place with the focus can do.
+/// A key action that the focused component must handle itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Local {
     /// Moves the focus on the map.
     Move(Direction),
-    /// Opens the actions of what has the focus.
+    /// Opens the action menu of the focused item.
     Menu,
 }
 
-/// Does what a key asks for in `area`. What is left to that place itself goes to `local`.
+/// Handles a key press in `area`, passing component-specific actions to `local`.
 pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(Local)) {
     let key = event.key();
     let press = Press {
@@ -33,7 +33,7 @@ pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(L
         return;
     };
     if done == KeyAction::Deselect && page.selected.with_untracked(Option::is_none) {
-        // Whoever is around may have a use for it.
+        // With nothing to deselect, let the event propagate to an ancestor.
         return;
     }
     event.prevent_default();

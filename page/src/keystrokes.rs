@@ -1,7 +1,7 @@
-//! The figure `keystroke-5000-lines` of the page: from a key that is pressed in the editor to the
-//! marks in its text.
+//! The `keystroke-5000-lines` benchmark: latency from a key press in the editor to updated
+//! diagnostics.
 //!
-//! Invariant: what is measured is what typing does; the text goes the way of every keystroke.
+//! Invariant: the measured input takes the same code path as real typing.
 
 use std::time::Duration;
 
@@ -13,26 +13,25 @@ use super::dom;
 use super::page::Page;
 use orrery_view::remote::Benchmarks;
 
-/// The code editor comes after the first paint; it is what shows the marks.
+/// Time allowed for CodeMirror, which displays the diagnostics, to load after the first paint.
 const EDITOR_COMES: Duration = Duration::from_secs(3);
-/// Keys that are not measured: a browser compiles what it runs while it runs it.
+/// Number of unmeasured keystrokes, which warm up the browser's JIT compiler.
 const KEYS_BEFORE: usize = 20;
-/// How long somebody waits between two keys.
 const BETWEEN_KEYS: Duration = Duration::from_millis(50);
 
-/// Receives the milliseconds that each key took.
+/// A callback that receives the latency of each keystroke, in milliseconds.
 type Report = Box<dyn FnOnce(&[f64])>;
 
-/// Somebody who types.
+/// A simulated user typing into the editor.
 struct Typist {
     letters: std::vec::IntoIter<char>,
-    /// When the last key was pressed; nothing until what it led to is shown.
+    /// The time of the last key press; `None` once its result has been displayed.
     pressed_ms: Option<f64>,
     spent_ms: Vec<f64>,
     then: Option<Report>,
 }
 
-/// Types into the editor and reports the milliseconds that each key took.
+/// Types into the editor and reports the latency of each keystroke, in milliseconds.
 pub fn measure(page: Page, input: Benchmarks, then: impl FnOnce(&[f64]) + 'static) {
     let typist = StoredValue::new_local(Typist {
         letters: input.typed.chars().collect::<Vec<_>>().into_iter(),
@@ -42,16 +41,16 @@ pub fn measure(page: Page, input: Benchmarks, then: impl FnOnce(&[f64]) + 'stati
     });
     Effect::new(move || {
         page.board.diagnostics.track();
-        // Whoever shows them has been told as well, and comes first.
+        // The microtask runs after the effects that render the diagnostics.
         queue_microtask(move || typist.update_value(Typist::shown));
     });
     page.files.open("shops.yaml".into(), input.manifest);
     set_timeout(move || go_to_mistake(typist), EDITOR_COMES);
 }
 
-/// Puts the cursor before what is wrong, by way of the list of problems.
+/// Moves the cursor to the first error by clicking it in the problem list.
 fn go_to_mistake(typist: StoredValue<Typist, LocalStorage>) {
-    // Without it the figure is infinite.
+    // Without a problem to click, the result is infinite.
     let problem = document().query_selector(".problems__one").ok().flatten();
     if let Some(problem) = problem.and_then(|problem| problem.dyn_into::<HtmlElement>().ok()) {
         problem.click();
@@ -64,7 +63,7 @@ fn press(typist: StoredValue<Typist, LocalStorage>) {
         Some(Some(letter)) => {
             typist.update_value(|typist| typist.pressed_ms = Some(dom::now_ms()));
             let letter = letter.to_string().into();
-            // The browser's own way to type for somebody: the editor cannot tell the difference.
+            // To the editor, `insertText` is indistinguishable from real typing.
             dom::call(&document(), "execCommand", &[&"insertText".into(), &false.into(), &letter]);
             set_timeout(move || press(typist), BETWEEN_KEYS);
         }
@@ -76,7 +75,7 @@ fn press(typist: StoredValue<Typist, LocalStorage>) {
 impl Typist {
     fn shown(&mut self) {
         if let Some(pressed) = self.pressed_ms.take() {
-            // What has changed is laid out as soon as somebody asks for it.
+            // Reading `offsetHeight` forces a layout.
             let _ = document().body().map(|body| body.offset_height());
             self.spent_ms.push(dom::now_ms() - pressed);
         }

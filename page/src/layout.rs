@@ -1,5 +1,5 @@
-//! How the panels lie: three columns over the time bar where there is room, one panel at a time
-//! where there is not. The style sheet decides; here every panel is always present.
+//! Page layout: three columns above the time bar on wide screens, one panel at a time on narrow
+//! ones. Every panel is always rendered; the stylesheet decides which are visible.
 
 use leptos::prelude::*;
 
@@ -24,7 +24,7 @@ use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
 use orrery_view::words::Lang;
 
-/// The whole page.
+/// The full (not embedded) page.
 #[component]
 pub fn Layout() -> impl IntoView {
     let page = page();
@@ -87,7 +87,7 @@ pub fn Layout() -> impl IntoView {
     }
 }
 
-/// Leads whoever uses the keyboard to the cluster at once.
+/// A skip link that takes keyboard users straight to the cluster map.
 #[component]
 fn SkipLink() -> impl IntoView {
     let page = page();
@@ -104,7 +104,7 @@ fn SkipLink() -> impl IntoView {
 
 #[component]
 fn LeftColumn(
-    /// The height of the lower half.
+    /// The console's height in pixels.
     console: RwSignal<f64>,
 ) -> impl IntoView {
     let label = t(Lang::resize_console);
@@ -129,16 +129,16 @@ fn LeftColumn(
     }
 }
 
-/// The edge of a side column. It hides the column on a double click.
+/// The splitter of a side column. A double click hides the column.
 #[component]
 fn ColumnEdge(
-    /// Its name.
+    /// The accessible name.
     label: fn(Lang) -> &'static str,
-    /// The width it sets.
+    /// The column's width in pixels.
     size: RwSignal<f64>,
     /// Whether the column is shown.
     open: RwSignal<bool>,
-    /// Whether the column lies after it.
+    /// Whether the column comes after the splitter.
     #[prop(optional)]
     after: bool,
 ) -> impl IntoView {
@@ -156,7 +156,7 @@ fn ColumnEdge(
     }
 }
 
-/// The bar that chooses the panel on small screens.
+/// The panel switcher for small screens.
 #[component]
 fn PanelBar() -> impl IntoView {
     let page = page();

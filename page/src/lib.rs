@@ -1,16 +1,16 @@
-//! The page: the only crate that uses Leptos.
+//! The web UI: the only crate that uses Leptos.
 //!
-//! Invariant: nothing here computes. Components place what `view` worked out, send an `Intent`
-//! when a person does something, and read signals that [`board`] keeps, one for each object, so
-//! that a change of one pod touches one pod's element.
+//! Invariant: this crate only renders. Components display what `view` computed, send an `Intent`
+//! for each user action, and read signals from [`store`]. There is one signal per object, so a
+//! change to one pod updates only that pod's element.
 //!
-//! - `page`: what the page itself remembers, handed to every component as a context.
+//! - `page`: UI state, provided to every component as a context.
 //! - `engine`: loads the engine, a second WebAssembly module.
-//! - `desk`: saves and restores the user's work; `embed`: the page inside another; `share`: links.
-//! - `board`: changes of the engine into signals, `steady` what is read of those that change with
-//!   every frame; `frame`: the clock that drives the engine.
-//! - `widgets`: the building blocks; `icons`: the symbols; `text`: words and sentences.
-//! - one folder for each panel, with a style sheet of the same name in `style/`.
+//! - `workspace`: saves and restores the user's work; `embed`: embedded mode; `share`: links.
+//! - `store`: turns engine changes into signals; `derived`: values derived from per-frame signals;
+//!   `frame`: the frame loop that drives the engine.
+//! - `widgets`: generic components; `icons`: SVG symbols; `text`: localized text.
+//! - one directory per panel, each with a stylesheet in `style/`.
 
 mod bench;
 mod board;
@@ -61,7 +61,7 @@ use orrery_view::remote::DEFAULT_SEED;
 
 use page::Page;
 
-/// Waits for the examples, then mounts the page in the document's body for good.
+/// Downloads the examples, then mounts the page permanently in the document body.
 pub async fn start() {
     let examples = engine::examples().await;
     if let Some(body) = document().body() {
@@ -69,7 +69,7 @@ pub async fn start() {
     }
 }
 
-/// Mounts the page, without examples, in an element of the document.
+/// Mounts the page in `parent`, without examples.
 pub fn mount(home: HtmlElement) -> UnmountHandle<impl Mountable> {
     mount_with(home, None)
 }
@@ -79,7 +79,7 @@ fn mount_with(home: HtmlElement, examples: Option<String>) -> UnmountHandle<impl
     mount_to(home, move || view! { <App examples=examples/> })
 }
 
-/// The page with the cluster that the address asks for.
+/// The root component: the page with the cluster that the URL specifies.
 #[component]
 fn App(examples: Option<String>) -> impl IntoView {
     let address = url::read();
@@ -94,10 +94,10 @@ fn App(examples: Option<String>) -> impl IntoView {
     let is_first_cluster = document.is_none()
         && (seed, address.masters, address.members) == (DEFAULT_SEED, None, None);
     if document.is_some() {
-        // It brings its own files.
+        // The document includes its own files.
         page.files.clear(false);
     }
-    // A whole cluster needs nothing else, but a manifest may want masters.
+    // A full session defines its own topology, but a manifest or example may need these settings.
     if document.is_none_or(|document| document.contains('=')) {
         if let Some(masters) = address.masters {
             page.send(Intent::Masters(masters));
@@ -108,7 +108,7 @@ fn App(examples: Option<String>) -> impl IntoView {
     }
     spawn_local_scoped_with_cancellation(connect(page, seed, examples.unwrap_or_default()));
     if page.embed {
-        // The shell stays until there is something to show in its place.
+        // The loading shell stays until the embed is ready to replace it.
         return view! {
             {move || page.desk.get().map(embed::embed)}
             <widgets::toast::Toasts/>
@@ -127,7 +127,7 @@ fn App(examples: Option<String>) -> impl IntoView {
 /// Connects the engine once it has downloaded.
 async fn connect(page: Page, seed: u64, examples: String) {
     let Some(remote) = engine::start(seed, examples).await else { return };
-    // Before any command runs, so that `kubectl explain` never prints an empty description.
+    // Load descriptions before any command runs, so `kubectl explain` never prints an empty one.
     if let Some(descriptions) = engine::descriptions().await {
         remote.describe(descriptions);
     }

@@ -1,4 +1,4 @@
-//! The live region: one voice for the whole page, never in a hurry.
+//! The page's single, rate-limited ARIA live region.
 
 use leptos::prelude::*;
 
@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::page::page;
 
-/// Says how the pods are, at most once in a second, and nothing while time is being dragged.
+/// Announces pod status at most once per second, and never while the user is scrubbing.
 #[component]
 pub fn LiveRegion() -> impl IntoView {
     let page = page();
@@ -30,7 +30,7 @@ pub fn LiveRegion() -> impl IntoView {
         page.board.revision.track();
         if !waiting.get_value() {
             waiting.set_value(true);
-            // A little longer than the pause, so that what changes together is said together.
+            // Wait slightly longer than the pause, so that related changes are announced together.
             set_timeout(speak, PAUSE + Duration::from_millis(50));
         }
     });

@@ -1,4 +1,4 @@
-//! What the page itself remembers, and how components reach the engine.
+//! `Page`: UI state, and the components' access to the engine.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -31,25 +31,25 @@ use super::frame::Frame;
 use super::url::{self, Address};
 use super::widgets::menu::OpenMenu;
 
-/// What the middle of the page shows.
+/// The view shown in the center of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Centre {
-    /// Where things run.
+    /// Pods on their nodes.
     #[default]
     Placement,
-    /// Who asks whom.
+    /// Services and requests.
     Network,
-    /// Who owns what.
+    /// Objects by owner.
     Objects,
-    /// The members of etcd.
+    /// The etcd members.
     Raft,
 }
 
 impl Centre {
-    /// All of them, in the order of the head.
+    /// All views, in header order.
     pub const ALL: [Self; 4] = [Self::Placement, Self::Network, Self::Raft, Self::Objects];
 
-    /// Its value in the address; none for the first.
+    /// Returns the value of the `view` query parameter; `None` for the default view.
     pub const fn slug(self) -> Option<&'static str> {
         match self {
             Self::Placement => None,
@@ -60,27 +60,23 @@ impl Centre {
     }
 }
 
-/// The panel in view where there is room for one only.
+/// The visible panel on screens that fit only one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Panel {
-    /// The cluster.
+    /// The cluster view.
     Stage,
-    /// The manifest.
     Editor,
-    /// The terminal.
     Terminal,
-    /// The record.
     Record,
-    /// The inspector.
     Inspector,
 }
 
 impl Panel {
-    /// All of them, in the order of the bar.
+    /// All panels, in panel bar order.
     pub const ALL: [Self; 5] =
         [Self::Stage, Self::Editor, Self::Terminal, Self::Record, Self::Inspector];
 
-    /// The value of `data-panel`.
+    /// Returns the value of `data-panel`.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Stage => "stage",
@@ -92,106 +88,101 @@ impl Panel {
     }
 }
 
-/// A dialog that is open.
+/// A modal dialog.
 #[derive(Clone, PartialEq, Eq)]
 pub enum Dialog {
-    /// The key sheet.
+    /// Keyboard help.
     Help,
-    /// What another cluster is made of.
     Begin,
-    /// To a real cluster, and from one.
+    /// Export and import.
     Portable,
-    /// A link, an embed, a picture.
+    /// Sharing as a link, an embed or an image.
     Share,
-    /// How many replicas, and how many there are now.
+    /// Scaling an object, with its current replica count.
     Scale(ObjectId, u32),
 }
 
-/// A short message.
+/// A temporary notification.
 #[derive(Clone)]
 pub struct Toast {
-    /// Its number.
     pub number: u64,
-    /// What it says.
     pub notice: Notice,
-    /// What can be done about it.
+    /// An optional action button.
     pub offer: Option<Offer>,
 }
 
-/// Something that can be done: its words, and what it does.
+/// A toast's button: its label and its handler.
 ///
-/// No `Callback`: that would end with whatever was shown when it was made, such as a dialog.
+/// Not a `Callback`, which would be disposed with the component that created it, such as a dialog.
 pub type Offer = (fn(Lang) -> &'static str, Arc<dyn Fn() + Send + Sync>);
 
-/// Everything a component may need. It is small and copied freely.
+/// The context shared by all components. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy)]
 pub struct Page {
-    /// What the engine says.
+    /// The signals fed by the engine.
     pub board: Board,
-    /// The language.
     pub lang: RwSignal<Lang>,
     /// Whether the theme is dark.
     pub dark: RwSignal<bool>,
-    /// What the middle shows.
+    /// The view shown in the center.
     pub centre: RwSignal<Centre>,
-    /// Whether the page stands within another.
+    /// Whether the page is embedded in another.
     pub embed: bool,
-    /// Whether the placement is a table.
+    /// Whether the Placement view is a table instead of a map.
     pub as_table: RwSignal<bool>,
-    /// The panel in view on small screens.
+    /// The visible panel on small screens.
     pub panel: RwSignal<Panel>,
-    /// Which of the tabs below the editor is chosen.
+    /// The selected tab below the editor.
     pub console: RwSignal<&'static str>,
     /// Whether the left column is shown on large screens.
     pub left_open: RwSignal<bool>,
-    /// Whether the right column is.
+    /// Whether the right column is shown on large screens.
     pub right_open: RwSignal<bool>,
-    /// What is selected.
     pub selected: RwSignal<Option<Subject>>,
-    /// What has the focus on the map.
+    /// The focused item on the map.
     pub map_focus: RwSignal<Option<MapKey>>,
-    /// The part of the history the lanes show.
+    /// The time range that the lanes show.
     pub window: RwSignal<Window>,
-    /// Whether the person drags through time.
+    /// Whether the user is dragging the timeline.
     pub scrubbing: RwSignal<bool>,
-    /// Whether keys that write a letter do anything.
+    /// Whether single-character shortcuts are enabled.
     pub single_keys: RwSignal<bool>,
-    /// The speed really reached, when it falls short.
+    /// The speed actually achieved, if lower than requested.
     pub reached: RwSignal<Option<Speed>>,
-    /// The open files.
+    /// The files open in the editor.
     pub files: Files,
-    /// The place that the editor is to show.
+    /// A position for the editor to jump to.
     pub reveal: RwSignal<Option<orrery_view::manuscript::Caret>>,
     /// The open menu.
     pub menu: RwSignal<Option<OpenMenu>>,
     /// The open dialog.
     pub dialog: RwSignal<Option<Dialog>>,
-    /// Messages in view.
+    /// The visible toasts.
     pub toasts: RwSignal<Vec<Toast>>,
     /// Saves and opens sessions; `None` until the engine has loaded.
     pub desk: RwSignal<Option<Desk>>,
-    /// Whether the map shows the recorded first cluster in place of a live one.
+    /// Whether the map shows the prerecorded default cluster instead of a live one.
     pub shows_preview: RwSignal<bool>,
-    /// The command lines that wait for the cluster.
+    /// Commands queued until the cluster is ready.
     pub queued: RwSignal<Vec<String>>,
-    /// The manifest that is open when no other file is.
+    /// The manifest to open when no other file is open.
     pub first_file: StoredValue<Option<FileView>>,
-    /// Counts what a person did that is to be kept.
+    /// The number of user actions that should be persisted.
     pub done: RwSignal<u64>,
-    /// What came of opening a document.
+    /// The result of opening a document.
     pub opened: RwSignal<Option<Opened>>,
     next_toast: StoredValue<u64>,
     relay: StoredValue<Rc<RefCell<Relay>>, LocalStorage>,
     frame: StoredValue<Frame, LocalStorage>,
 }
 
-/// The page a component belongs to.
+/// Returns the `Page` context.
 pub fn page() -> Page {
     expect_context()
 }
 
 impl Page {
-    /// A page that waits for the engine of this seed, as `address` asks for.
+    /// Creates a page configured by `params`, waiting for an engine with this seed.
     pub fn new(address: &Address, seed: u64, library: Library) -> Self {
         let relay = Relay::with_library(seed, &library);
         let page = Self {
@@ -231,7 +222,7 @@ impl Page {
         page
     }
 
-    /// Keeps the root element and the address as the page is.
+    /// Keeps the root element's attributes and the URL in sync with the page state.
     fn reflect_address(self) {
         Effect::new(move |before: Option<Lang>| {
             let lang = self.lang.get();
@@ -252,17 +243,17 @@ impl Page {
         });
         Effect::new(move |before: Option<()>| {
             let (centre, table) = (self.centre.get(), self.as_table.get());
-            // Within another page the address says what there is, not which of it is in view.
+            // In an embed, `view` lists the available panes, not the visible one.
             if before.is_some() && !self.embed {
                 url::write(&[("view", centre.slug()), ("as", table.then_some("table"))], false);
             }
         });
     }
 
-    /// Shows another view of the cluster, with the one before it a step back in the history.
+    /// Switches the center view and pushes a browser history entry.
     pub fn look_at(self, centre: Centre) {
         if self.centre.get_untracked() != centre {
-            // The history around an embed is that of another page.
+            // An embed must not add to the host page's history.
             url::write(&[("view", centre.slug())], !self.embed);
         }
         self.centre.set(centre);
@@ -270,28 +261,28 @@ impl Page {
         self.end_comparison();
     }
 
-    /// Shows one branch alone again.
+    /// Ends the branch comparison, if one is open.
     pub fn end_comparison(self) {
         if self.board.comparison.with_untracked(Option::is_some) {
             self.send(Intent::Compare(None));
         }
     }
 
-    /// Sends an intent to the engine and shows what came of it.
+    /// Sends an intent to the engine and applies the resulting changes.
     pub fn send(self, intent: Intent) {
         let (is_kept, is_reported) = (intent.is_kept(), intent.gives_command());
         if let Intent::Select(subject) = &intent {
             self.selected.set(subject.clone());
         }
         if matches!(intent, Intent::Run(_)) {
-            // Whatever is typed finds the files of the editor as they are there.
+            // Commands must see the current contents of the editor's files.
             for (file, text) in self.files.all() {
                 self.with_host(|host| host.send(Intent::Save { file, text }));
             }
         }
         self.with_host(|host| host.send(intent));
         if is_reported {
-            // At once and outside of wasm, for the page that is shown when wasm has died.
+            // Store the report outside wasm right away, for the crash page.
             super::panic::remember("report", &self.with_host(|host| host.report()));
         }
         if is_kept {
@@ -301,20 +292,20 @@ impl Page {
         self.wake();
     }
 
-    /// Puts the engine behind the page, with everything that was asked of it meanwhile.
+    /// Connects the engine and replays the intents queued so far.
     pub fn connect(self, engine: Box<dyn Host>) {
         self.relay.with_value(|relay| relay.borrow_mut().connect(engine));
         self.drain();
         self.wake();
     }
 
-    /// Shows the recorded first cluster until the engine has booted it.
+    /// Shows the prerecorded default cluster until the engine has booted it.
     pub fn show_preview(self, picture: Vec<PictureChange>) {
         self.relay.with_value(|relay| relay.borrow_mut().show_preview(picture));
         self.drain();
     }
 
-    /// Selects something. Where the inspector is not beside the map it comes to the front.
+    /// Selects `subject`. On narrow screens this also switches to the inspector.
     pub fn select(self, subject: Subject) {
         if dom::media("(max-width: 1179px)") {
             self.panel.set(Panel::Inspector);
@@ -322,12 +313,12 @@ impl Page {
         self.send(Intent::Select(Some(subject)));
     }
 
-    /// Does what an item of a menu stands for.
+    /// Performs the action of a menu item.
     pub fn act(self, act: Act) {
         match act {
             Act::Send(intent) => {
                 if matches!(intent, Intent::Run(_)) {
-                    // The line can be read where it runs.
+                    // Show the terminal so that the user sees the command run.
                     self.console.set("terminal");
                 }
                 self.send(intent);
@@ -336,12 +327,12 @@ impl Page {
         }
     }
 
-    /// Calls `with` on the engine, or on what stands for it.
+    /// Calls `with` on the relay, which stands in for the engine until it has loaded.
     pub fn with_host<T>(self, with: impl FnOnce(&mut dyn Host) -> T) -> T {
         self.relay.with_value(|relay| with(&mut *relay.borrow_mut()))
     }
 
-    /// Shows everything that changed.
+    /// Applies all pending changes from the engine.
     pub fn drain(self) {
         for change in self.with_host(|host| host.changes()) {
             match self.board.apply(change) {
@@ -371,18 +362,18 @@ impl Page {
         }
     }
 
-    /// Lets the frames run until nothing is left to do.
+    /// Runs the frame loop until the engine is idle.
     pub fn wake(self) {
         super::frame::wake(self, self.frame);
     }
 
-    /// Shows a short message for a while.
+    /// Shows a short-lived toast.
     pub fn notify(self, notice: Notice) {
         const STAYS: Duration = Duration::from_secs(6);
         self.toast(notice, None, STAYS);
     }
 
-    /// Shows a message that takes longer to read, and what can be done about it.
+    /// Shows a longer-lived toast, with an optional action button.
     pub fn offer(self, text: &str, offer: Option<Offer>) {
         const STAYS: Duration = Duration::from_secs(20);
         self.toast(Notice::Text(text.into()), offer, STAYS);
@@ -399,12 +390,12 @@ impl Page {
         set_timeout(move || self.dismiss(number), stays);
     }
 
-    /// Takes a message away.
+    /// Removes a toast.
     pub fn dismiss(self, number: u64) {
         self.toasts.update(|toasts| toasts.retain(|toast| toast.number != number));
     }
 
-    /// Takes over what was typed into the editor.
+    /// Updates the active file with text typed in the editor.
     pub fn type_text(self, text: String) {
         if let Some(file) = untrack(|| self.files.active())
             && file.text.with_untracked(|old| *old != text)
@@ -414,7 +405,7 @@ impl Page {
         }
     }
 
-    /// The file in the editor and its text.
+    /// Returns the name and text of the active file.
     pub fn manuscript(self) -> Option<(SmolStr, String)> {
         self.files.active_text()
     }

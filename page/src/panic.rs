@@ -1,28 +1,28 @@
-//! What a person sees when our own code has failed.
+//! Panic handling: the crash page.
 //!
-//! The page itself is drawn by a few lines of plain script in `index.html`, which need no wasm.
-//! Here the last words are handed over, and the person's text is kept where that script finds it.
+//! The crash page is rendered by plain JavaScript in `index.html`, so it works without wasm. This
+//! module passes it the panic message and stores the user's text where that script can read it.
 
 use leptos::prelude::window;
 
 use super::dom::{call, get};
 
-/// Makes panics visible: in the console for us, on the page for the person.
+/// Installs a panic hook that logs to the console and shows the crash page.
 pub fn install() {
     std::panic::set_hook(Box::new(|info| {
         console_error_panic_hook::hook(info);
-        // Where index.html has no rescue, there is the console.
+        // If `index.html` has no crash handler, the console message is all that remains.
         let _ = call(&get(&window(), "orrery"), "fail", &[&info.to_string().into()]);
     }));
 }
 
-/// Keeps a text outside of wasm under this name: `yaml` or `report`.
+/// Stores `text` outside wasm under `name` (`yaml` or `report`).
 pub fn remember(name: &str, text: &str) {
-    // The object is ours and stands in index.html; without it there is nothing to keep.
+    // `index.html` defines this object; without it there is no crash page to store anything for.
     let _ = js_sys::Reflect::set(&get(&window(), "orrery"), &name.into(), &text.into());
 }
 
-/// Whether our own code has failed, so that nothing it says can be relied upon.
+/// Returns whether Orrery has panicked, in which case its state cannot be trusted.
 pub fn has_failed() -> bool {
     let words = get(&get(&window(), "orrery"), "panic").as_string();
     words.is_some_and(|words| !words.is_empty())

@@ -1,4 +1,4 @@
-//! The dialog that takes the cluster to a real one, and a real one here.
+//! The export and import dialog, which moves objects to and from a real cluster.
 
 use leptos::prelude::*;
 
@@ -9,10 +9,10 @@ use crate::widgets::{Button, ButtonKind, Modal};
 use orrery_view::host::Notice;
 use orrery_view::words::Lang;
 
-/// The name of the file that is downloaded.
+/// The name of the downloaded script.
 const FILE: &str = "orrery.sh";
 
-/// What is here as one script, and a field for what a real cluster prints.
+/// The cluster as a shell script, and a field for pasting `kubectl get` output.
 #[component]
 pub fn Portable() -> impl IntoView {
     let page = page();
@@ -29,10 +29,9 @@ pub fn Portable() -> impl IntoView {
     }
 }
 
-/// The script, to be copied or downloaded.
+/// The export script, with copy and download buttons.
 #[component]
 fn Outwards(
-    /// The script.
     script: String,
 ) -> impl IntoView {
     let page = page();
@@ -59,7 +58,7 @@ fn Outwards(
     }
 }
 
-/// A field for objects of a real cluster.
+/// A text area for importing objects from a real cluster.
 #[component]
 fn Inwards() -> impl IntoView {
     let page = page();

@@ -1,15 +1,17 @@
-//! Values that are read from what changes with every frame, and are themselves seldom another.
+//! Derived values that rarely change, computed from signals that change every frame.
 //!
-//! Whoever follows a memo is asked anew whenever what the memo reads has changed, if only to find
-//! that the memo has not. Where much follows what the engine sends with every frame, that asking is
-//! most of the work. Invariant: whoever follows a steady value sleeps until it is another one.
+//! A memo's subscribers are woken whenever one of its sources changes, if only to find that the
+//! memo has not. With many subscribers downstream of per-frame signals, those checks are most of
+//! the work.
 //!
-//! Both functions hide what they are given in a box, so that they are compiled once for each type
-//! of value, and not for each of the hundred places they are called from.
+//! Invariant: subscribers of a `distinct` signal are not woken until its value changes.
+//!
+//! Both functions box their closure, so they are monomorphized once per value type instead of once
+//! for each of about a hundred call sites.
 
 use leptos::prelude::*;
 
-/// What `read` gives, worked out when somebody asks and something it reads has changed.
+/// Returns a memo of `read`, recomputed on access after a dependency has changed.
 pub fn memo<T>(read: impl Fn() -> T + Send + Sync + 'static) -> Memo<T>
 where
     T: PartialEq + Send + Sync + 'static,
@@ -18,8 +20,8 @@ where
     Memo::new(move |_| read())
 }
 
-/// What `read` gives, followed: it changes only when that is another value. To be used where a
-/// component is made, whose life it has.
+/// Returns a signal that tracks `read` and notifies only when the value changes. Call it during
+/// component setup; the component owns the signal.
 pub fn steady<T>(read: impl Fn() -> T + 'static) -> ReadSignal<T>
 where
     T: PartialEq + Send + Sync + 'static,

@@ -1,4 +1,4 @@
-//! Words and sentences as views.
+//! Components for localized text.
 
 use leptos::prelude::*;
 
@@ -8,7 +8,7 @@ use orrery_view::words::Lang;
 
 use super::page::page;
 
-/// A message that follows the language of the page.
+/// Returns a closure that yields `message` in the page's current language.
 pub fn t(
     word: fn(Lang) -> &'static str,
 ) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
@@ -16,10 +16,10 @@ pub fn t(
     move || word(lang.get())
 }
 
-/// A sentence with its names: what can be selected is a button.
+/// A sentence in which the names of selectable subjects are buttons.
 #[component]
 pub fn Words(
-    /// The sentence, in the language of the page.
+    /// The localized sentence.
     sentence: Sentence,
 ) -> impl IntoView {
     let page = page();
@@ -48,10 +48,10 @@ pub fn Words(
     bits.collect_view()
 }
 
-/// A sentence without buttons, for places that are a button themselves.
+/// A sentence without buttons, for use inside a button.
 #[component]
 pub fn PlainWords(
-    /// The sentence, in the language of the page.
+    /// The localized sentence.
     sentence: Sentence,
 ) -> impl IntoView {
     let bits = sentence.into_iter().map(|bit| match bit {
@@ -64,10 +64,9 @@ pub fn PlainWords(
     bits.collect_view()
 }
 
-/// The shape of a pod's state.
+/// The icon for a pod's display state.
 #[component]
 pub fn Look(
-    /// Which one.
     #[prop(into)]
     look: Signal<PodLook>,
 ) -> impl IntoView {

@@ -1,6 +1,7 @@
-//! The address of the page: what a link asks for, and keeping it true.
+//! The page's URL: parsing it and keeping it up to date.
 //!
-//! The query is presentation (language, theme, view), the hash is the document; `desk` keeps it.
+//! The query holds presentation settings (language, theme, view). The hash holds the document,
+//! which `workspace` maintains.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsValue;
@@ -10,40 +11,39 @@ use super::dom::{call, get};
 use super::page::Centre;
 use orrery_view::words::Lang;
 
-/// What the address asks for.
+/// The settings given in the URL.
 #[derive(Clone, Debug, Default)]
 pub struct Address {
-    /// The language.
     pub lang: Lang,
     /// Whether the theme is dark.
     pub dark: bool,
-    /// What the middle of the page shows.
+    /// The view shown in the center.
     pub centre: Centre,
-    /// Whether the placement is shown as a table.
+    /// Whether the Placement view is a table.
     pub table: bool,
-    /// Where the cluster's luck comes from.
+    /// The cluster's random seed.
     pub seed: Option<u64>,
-    /// Whether the page stands within another: the middle and the time bar alone.
+    /// Whether the page is embedded in another.
     pub embed: bool,
-    /// So many masters are there: 1, 3 or 5.
+    /// The number of masters: 1, 3 or 5.
     pub masters: Option<u8>,
-    /// So many members of etcd alone are on the Raft bench.
+    /// The number of standalone etcd members in the Raft sandbox.
     pub members: Option<u8>,
 }
 
-/// Reads the address.
+/// Parses the current URL.
 pub fn read() -> Address {
     let path = window().location().pathname().unwrap_or_default();
     let query = query();
     let get = |name: &str| query.as_ref().and_then(|query| query.get(name));
-    // An embed may name several; the whole page has room for the first.
+    // An embed may list several views; the full page shows the first.
     let view = get("view").unwrap_or_default();
     let centre = |name| Centre::ALL.into_iter().find(|c| c.slug().unwrap_or("placement") == name);
     let preferred = window().navigator().language().unwrap_or_default();
     let root_theme = super::dom::root().and_then(|root| root.get_attribute("data-theme"));
     Address {
         lang: Lang::choose(get("lang").as_deref(), &path, &preferred),
-        // The shell has settled it before the first paint.
+        // The script in `index.html` chose the theme before the first paint.
         dark: root_theme.as_deref() == Some("dark"),
         centre: view.split(',').find_map(centre).unwrap_or_default(),
         table: get("as").as_deref() == Some("table"),
@@ -54,17 +54,17 @@ pub fn read() -> Address {
     }
 }
 
-/// What stands behind the `?`.
+/// Returns the parsed query string.
 fn query() -> Option<UrlSearchParams> {
     UrlSearchParams::new_with_str(&window().location().search().unwrap_or_default()).ok()
 }
 
-/// What the address says of `name`; nothing is the same as an empty text.
+/// Returns the query parameter `name`, or an empty string if it is absent.
 pub fn asked(name: &str) -> String {
     query().and_then(|query| query.get(name)).unwrap_or_default()
 }
 
-/// The address of the same page when it does not stand within another.
+/// Returns the current URL without `embed`.
 pub fn whole() -> String {
     let location = window().location();
     let path = location.pathname().unwrap_or_default();
@@ -76,8 +76,7 @@ pub fn whole() -> String {
     format!("{path}?{query}{hash}")
 }
 
-/// Writes values into the query; none removes one. `adds` says whether that is an entry of the
-/// history.
+/// Sets query parameters; `None` removes one. Adds a history entry if `push` is set.
 pub fn write(values: &[(&str, Option<&str>)], adds: bool) {
     let location = window().location();
     let Some(query) = query() else {
@@ -99,8 +98,8 @@ pub fn write(values: &[(&str, Option<&str>)], adds: bool) {
     show(&format!("{path}{mark}{query}{hash}"), &state(), adds);
 }
 
-/// The document that the address asks for: its hash, where that is one (`s1.…`, `yaml=…`,
-/// `example=…`), or the lesson that `scene` names in the query.
+/// Returns the document that the URL refers to: the hash if it is one (`s1.…`, `yaml=…`,
+/// `example=…`), otherwise the lesson named by the `scene` parameter.
 pub fn document() -> Option<String> {
     let hash = window().location().hash().unwrap_or_default();
     let document = hash.strip_prefix('#').filter(|document| document.contains(['.', '=']));
@@ -108,17 +107,16 @@ pub fn document() -> Option<String> {
     document.map(str::to_string).or_else(lesson)
 }
 
-/// What the entry of the history that is shown remembers.
+/// Returns `history.state`.
 pub fn state() -> JsValue {
     window().history().map(|history| get(&history, "state")).unwrap_or_default()
 }
 
-/// Shows another address and loads nothing: as an entry of the history, or in place of the one that
-/// is shown. The entry remembers `state`.
+/// Changes the URL without loading it, pushing or replacing a history entry that holds `state`.
 pub fn show(address: &str, state: &JsValue, adds: bool) {
     if let Ok(history) = window().history() {
         let how = if adds { "pushState" } else { "replaceState" };
-        // A sandboxed frame may forbid it; the page works without.
+        // A sandboxed iframe may forbid this; the page works without it.
         let _ = call(&history, how, &[state, &"".into(), &address.into()]);
     }
 }

@@ -1,4 +1,4 @@
-//! Which of the futures is shown, once there is more than one.
+//! The branch menu, which switches between and compares timeline branches.
 
 use leptos::prelude::*;
 use web_sys::MouseEvent;
@@ -12,7 +12,7 @@ use orrery_view::format::instant;
 use orrery_view::intent::Intent;
 use orrery_view::words::Lang;
 
-/// What a branch is called.
+/// Returns the display name of a branch.
 pub fn name_of(branch: &BranchView, lang: Lang) -> String {
     match (branch.name.as_str(), branch.id.0) {
         ("", 0) => lang.branch_main().to_string(),
@@ -21,7 +21,7 @@ pub fn name_of(branch: &BranchView, lang: Lang) -> String {
     }
 }
 
-/// The menu of branches; nothing while there is only one.
+/// The branch menu; hidden while there is only one branch.
 #[component]
 pub fn Branches() -> impl IntoView {
     let page = page();
@@ -59,7 +59,7 @@ pub fn Branches() -> impl IntoView {
         });
         let all = Group { title: String::new(), items };
         let compare = Group { title: lang.compare_with().to_string(), items: others };
-        // Members of etcd alone have no map.
+        // Standalone etcd members have no map to compare.
         let has_map = page.board.workers.len() > 0;
         let groups = [Some(all), has_map.then_some(compare)].into_iter().flatten().collect();
         page.open_menu_below(&event, lang.branch().to_string(), groups);

@@ -1,4 +1,4 @@
-//! What the last step did, told above the stage, and whether time is held or rewound.
+//! The caption above the stage: the latest event and the playback state.
 
 use leptos::prelude::*;
 
@@ -11,13 +11,12 @@ use orrery_view::story::Bit;
 use orrery_view::subject::Subject;
 use orrery_view::words::Lang;
 
-/// The caption.
 #[component]
 pub fn Caption() -> impl IntoView {
     let page = page();
     let sentence = move || {
         let lang = page.lang.get();
-        // The map shows a command's story then, and nothing else.
+        // During a walkthrough the map shows nothing else, so its title is the caption.
         let followed = page.board.inspector.with(|view| {
             let view = view.as_ref()?;
             let title = view.story.as_ref()?.title[lang as usize].clone();
@@ -36,7 +35,7 @@ pub fn Caption() -> impl IntoView {
     }
 }
 
-/// Playing, paused, rewound: a word and a shape.
+/// The playback state (booting, seeking, playing or paused) as a label and a shape.
 #[component]
 fn State() -> impl IntoView {
     let page = page();
@@ -63,7 +62,7 @@ fn State() -> impl IntoView {
     view! { <span class=class>{word}</span> }
 }
 
-/// How far behind now the page is, and the way back.
+/// The button that jumps to the present, shown while paused in the past.
 #[component]
 pub fn Rewound() -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The middle of the page: what happened last above, below it one of the views.
+//! The center panel: a caption for the latest event above the selected view.
 
 mod branches;
 mod caption;
@@ -20,7 +20,6 @@ use super::widgets::Segmented;
 use super::widgets::segmented::Choice;
 use orrery_view::words::Lang;
 
-/// The middle of the page.
 #[component]
 pub fn CentrePanel() -> impl IntoView {
     let page = page();
@@ -49,7 +48,7 @@ pub fn CentrePanel() -> impl IntoView {
     }
 }
 
-/// The placement as a map or as a table.
+/// The map/table toggle of the Placement view.
 #[component]
 fn FormChoice() -> impl IntoView {
     let page = page();

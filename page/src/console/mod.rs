@@ -1,4 +1,4 @@
-//! Below the editor: the terminal and the record.
+//! The console below the editor: the terminal and the activity log.
 
 mod record;
 pub mod terminal;
@@ -11,10 +11,10 @@ use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Tab, Tabs};
 use orrery_view::words::Lang;
 
-/// The name of these tabs.
+/// The element ID prefix of these tabs.
 const NAME: &str = "console";
 
-/// Terminal and record, one at a time.
+/// Tabs for the terminal and the activity log.
 #[component]
 pub fn Console() -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The record: everything that happened, filtered, and only its visible rows in the document.
+//! The activity log: a filterable, virtualized list of everything that happened.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -16,15 +16,14 @@ use orrery_view::story::plain;
 use orrery_view::stream::{RecordKind, StreamFilter, StreamQuery, StreamRow, Viewport};
 use orrery_view::words::Lang;
 
-/// What is shown at first: without the chatter of messages.
+/// The kinds shown by default; network and Raft messages are too noisy.
 const KINDS: [RecordKind; 3] = [RecordKind::Command, RecordKind::Action, RecordKind::Write];
-/// The height of a row.
 const ROW_PX: f64 = 26.0;
 
-/// The record with its filters.
+/// The activity log with its filters.
 #[component]
 pub fn Record(
-    /// Whether it is in view; otherwise it asks for nothing.
+    /// Whether the log is visible. A hidden log requests no rows.
     shown: Signal<bool>,
 ) -> impl IntoView {
     let page = page();
@@ -69,7 +68,7 @@ pub fn Record(
     }
 }
 
-/// Keeps the row of the instant shown in view, whenever time moves.
+/// Keeps the row for the current time scrolled into view.
 fn follow_the_instant(
     page: Page,
     list: NodeRef<html::Div>,
@@ -79,7 +78,7 @@ fn follow_the_instant(
     let current = memo(move || page.board.stream.with(|stream| stream.current));
     let height = memo(move || port.with(|port| port.height_px));
     Effect::new(move || {
-        // Only what is read of a memo is followed.
+        // Reading the memo subscribes this effect to it.
         height.get();
         let (Some(row), true, Some(list)) = (current.get(), shown.get(), list.get()) else {
             return;
@@ -92,9 +91,8 @@ fn follow_the_instant(
 
 #[component]
 fn Rows(
-    /// How many rows there are in all.
+    /// The number of rows that match the filter.
     total: Memo<usize>,
-    /// What filters them.
     filter: RwSignal<StreamFilter>,
 ) -> impl IntoView {
     let stream = page().board.stream;
@@ -130,11 +128,10 @@ fn Rows(
 
 #[component]
 fn RecordRow(
-    /// Its number in the filtered list.
+    /// The row's index in the filtered list.
     index: usize,
-    /// What it says.
     row: StreamRow,
-    /// Whether it is where the page stands.
+    /// Whether this is the row for the current time.
     current: Signal<bool>,
 ) -> impl IntoView {
     let page = page();
@@ -172,7 +169,6 @@ fn RecordRow(
 
 #[component]
 fn Filters(
-    /// What is wanted.
     filter: RwSignal<StreamFilter>,
 ) -> impl IntoView {
     let page = page();
@@ -203,9 +199,7 @@ fn Filters(
 
 #[component]
 fn KindToggle(
-    /// Which kind.
     kind: RecordKind,
-    /// What is wanted.
     filter: RwSignal<StreamFilter>,
 ) -> impl IntoView {
     let word: fn(Lang) -> &'static str = match kind {
@@ -239,7 +233,6 @@ fn KindToggle(
 
 #[component]
 fn HostFilter(
-    /// What is wanted.
     filter: RwSignal<StreamFilter>,
 ) -> impl IntoView {
     let page = page();

@@ -1,7 +1,7 @@
-//! The terminal: printed lines above, a line to type below.
+//! The terminal: output lines above an input line.
 //!
-//! It is a native input, so that Korean and screen readers work as everywhere else; names in the
-//! output lead to what they name.
+//! The input is a native `<input>`, so Korean IMEs and screen readers work as usual. Object names
+//! in the output are links.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -15,21 +15,20 @@ use orrery_view::intent::Intent;
 use orrery_view::subject::Subject;
 use orrery_view::words::Lang;
 
-/// The `id` of the line to type in.
+/// The `id` of the input element.
 pub const INPUT: &str = "terminal-input";
 
-/// Longer output is not read aloud; its length is.
+/// Maximum number of new lines read aloud; for more, only the count is announced.
 const READ_ALOUD_MAX: usize = 4;
 
-/// The terminal.
 #[component]
 pub fn Terminal() -> impl IntoView {
     let page = page();
     let lines = page.board.lines;
     let output: NodeRef<html::Div> = NodeRef::new();
     let input: NodeRef<html::Input> = NodeRef::new();
-    // The style keeps the last line in view. Who reads further up is left there until something is
-    // typed; 0 is the end, and what lies above it is negative.
+    // CSS keeps the last line in view. A user who has scrolled up stays there until the next
+    // command. `scrollTop` is 0 at the bottom and negative above it.
     let reads_above = StoredValue::new(false);
     let on_scroll = move |_| {
         let above = output.get_untracked().is_some_and(|output| output.scroll_top() < 0);
@@ -48,7 +47,7 @@ pub fn Terminal() -> impl IntoView {
         last
     });
     let to_input = move |_| {
-        // A click that ends a selection must not take it away.
+        // Focusing the input would clear a text selection that this click just made.
         let selected = window().get_selection().ok().flatten();
         let selecting = selected.is_some_and(|selection| !selection.is_collapsed());
         if let (false, Some(input)) = (selecting, input.get_untracked()) {
@@ -81,7 +80,7 @@ pub fn Terminal() -> impl IntoView {
     }
 }
 
-/// The commands that wait while the engine downloads and the cluster boots.
+/// The commands queued while the engine downloads and the cluster boots.
 #[component]
 fn Queued() -> impl IntoView {
     let queued = page().queued;
@@ -99,7 +98,6 @@ fn Queued() -> impl IntoView {
 
 #[component]
 fn OutputLine(
-    /// The line.
     line: Line,
 ) -> impl IntoView {
     let page = page();
@@ -139,10 +137,10 @@ fn OutputLine(
     view! { <div class=class>{pieces.collect_view()}</div> }.into_any()
 }
 
-/// Tells what came of a command.
+/// The button that opens a command's trace.
 #[component]
 fn Follow(
-    /// The command.
+    /// The command to trace.
     subject: Subject,
 ) -> impl IntoView {
     let page = page();
@@ -166,20 +164,20 @@ fn Follow(
     }
 }
 
-/// The line being typed.
+/// The input line.
 #[component]
 fn Prompt(
-    /// The input.
+    /// The input element.
     node: NodeRef<html::Input>,
 ) -> impl IntoView {
     let page = page();
     let history = StoredValue::new(History::default());
-    // After Escape, Tab leaves the line as everywhere else.
+    // After Escape, Tab moves the focus instead of completing.
     let leaves = StoredValue::new(false);
     let write = move |text: &str| write_to(node, text);
     let typed = move || node.get_untracked().map(|input| input.value()).unwrap_or_default();
     let on_key = move |event: KeyboardEvent| {
-        // While a syllable is being composed, Enter belongs to the input method.
+        // During IME composition, Enter belongs to the input method.
         if event.is_composing() || event.key_code() == 229 {
             return;
         }
@@ -199,7 +197,7 @@ fn Prompt(
                 page.send(Intent::Interrupt);
                 Some(String::new())
             }
-            // What ends a shell in a container, and a text that is typed into a program.
+            // Ctrl-D is end of file: it exits a container shell or ends a program's input.
             "d" if event.ctrl_key() && typed().is_empty() => {
                 page.send(Intent::Run("^D".to_string()));
                 None
@@ -237,7 +235,7 @@ fn Prompt(
     }
 }
 
-/// What stands before the line.
+/// Returns the prompt string.
 fn sign(page: Page) -> String {
     match page.board.in_container.get().or_else(|| page.board.prompt.get()) {
         Some(prompt) => prompt.trim_end().to_owned(),
@@ -245,7 +243,7 @@ fn sign(page: Page) -> String {
     }
 }
 
-/// What an empty line says.
+/// Returns the input's placeholder.
 fn hint(page: Page) -> &'static str {
     let lang = page.lang.get();
     match (page.board.busy.get(), page.board.in_container.get().as_deref()) {
@@ -257,7 +255,7 @@ fn hint(page: Page) -> &'static str {
     }
 }
 
-/// Puts a text into the line, with the caret behind it.
+/// Replaces the input's text and moves the caret to the end.
 fn write_to(node: NodeRef<html::Input>, text: &str) {
     if let Some(input) = node.get_untracked() {
         input.set_value(text);
@@ -266,7 +264,8 @@ fn write_to(node: NodeRef<html::Input>, text: &str) {
     }
 }
 
-/// Asks what the line can become, if the key is a Tab that means so.
+/// Requests tab completion if the key calls for it, otherwise clears the completions. Returns
+/// whether the key was consumed.
 fn completes(
     page: Page,
     event: &KeyboardEvent,
@@ -285,10 +284,10 @@ fn completes(
     false
 }
 
-/// What the word before the caret can be; what is certain of it is written into the line.
+/// Lists the completion candidates and writes their common part into the input.
 #[component]
 fn Options(
-    /// The input.
+    /// The input element.
     node: NodeRef<html::Input>,
 ) -> impl IntoView {
     let page = page();
@@ -311,7 +310,7 @@ fn Options(
     }
 }
 
-/// Whether something has been typed and the caret is behind it.
+/// Returns whether the input is not blank and the caret is at its end.
 fn at_end(node: NodeRef<html::Input>) -> bool {
     node.get_untracked().is_some_and(|input| {
         let text = input.value();
@@ -325,7 +324,7 @@ fn no_selection() -> bool {
     selection.is_none_or(|selection| selection.is_collapsed())
 }
 
-/// What a screen reader hears of new output: short output as it is, of long output its length.
+/// Announces new output to screen readers: short output verbatim, long output as a line count.
 #[component]
 fn Spoken() -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The dialog that asks what another cluster is made of.
+//! The New cluster dialog.
 
 use leptos::prelude::*;
 
@@ -9,11 +9,11 @@ use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented};
 use orrery_view::document::{Machines, Make};
 use orrery_view::words::Lang;
 
-/// How many masters there can be.
+/// The master counts on offer.
 const MASTERS: [u8; 3] = [1, 3, 5];
-/// How large a worker can be: its processors and its memory in GiB.
+/// The worker sizes on offer, as CPUs and GiB of memory.
 const SIZES: [(u32, u32); 3] = [(2, 4), (4, 8), (16, 64)];
-/// How many zones the workers can be spread over.
+/// The zone counts on offer.
 const ZONES: [u8; 3] = [1, 2, 3];
 
 /// A kind of machines, with its label and its help text.
@@ -25,10 +25,9 @@ const KINDS: [Kind; 4] = [
     (Machines::ByHand, Lang::machines_by_hand, Lang::machines_by_hand_hint),
 ];
 
-/// Asks for masters, workers, their size and their zones.
+/// The form for a new cluster: masters, workers, worker size, zones, network, machines and runtime.
 #[component]
 pub fn Begin(
-    /// What keeps the cluster that is there.
     desk: Desk,
 ) -> impl IntoView {
     let page = desk.page;
@@ -49,7 +48,7 @@ pub fn Begin(
             machines: KINDS[kind.get_untracked()].0,
             runtime: Make::RUNTIMES[runtime.get_untracked()],
         };
-        // What was chosen goes with the dialog.
+        // Closing disposes the dialog's signals, so they are read first.
         close();
         desk.begin(make);
     };
@@ -125,16 +124,16 @@ fn MachineKinds(
     }
 }
 
-/// One of a few options, behind its name.
+/// A labeled row of options.
 #[component]
 fn Row(
-    /// A name for its elements, once in the document.
+    /// A unique prefix for element IDs.
     name: &'static str,
-    /// What is chosen here.
+    /// The row's label.
     word: fn(Lang) -> &'static str,
-    /// The options: their values and words.
+    /// The value and label of each option.
     options: Vec<(usize, Signal<String>)>,
-    /// The value of the chosen one.
+    /// The selected value.
     chosen: RwSignal<usize>,
 ) -> impl IntoView {
     let label = t(word);

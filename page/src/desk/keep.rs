@@ -1,4 +1,4 @@
-//! When the address is written, and what is put away when a cluster is left.
+//! Autosave: writes the session to the URL, and to session storage on leaving a cluster.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,36 +17,35 @@ use orrery_view::document::{self, Kept, Stand};
 use orrery_view::manuscript::FileView;
 use orrery_view::words::Lang;
 
-/// So long after the last thing that was done it is kept.
+/// The delay between the last change and saving it.
 const REST: Duration = Duration::from_secs(1);
-/// What keeping may take between two frames while time runs. Where it takes longer it waits until
-/// time is held.
+/// The time a save may take during playback. If the last save took longer, saving waits for a
+/// pause.
 const SHARE_MS: f64 = 4.0;
-/// The longest document that goes into the address; many a program cuts longer ones.
+/// Maximum length of a document in the URL; many programs truncate longer URLs.
 const HASH_MAX: usize = 8000;
-/// How the hash begins that leads to a document of this tab's storage.
+/// The prefix of a hash that refers to a document in session storage.
 pub const IN_TAB: &str = "tab.";
 
-/// What keeps the cluster of a page.
+/// Saves and restores the page's session.
 #[derive(Clone, Copy)]
 pub struct Desk {
-    /// The page.
     pub page: Page,
-    /// Which cluster this is, among those that the history of this tab leads to.
+    /// The ID of this cluster among those in the tab's history.
     pub(super) name: StoredValue<String>,
-    /// Whether a document is being opened, so that there is nothing to keep yet.
+    /// Whether a document is being opened, in which case there is nothing to save yet.
     pub(super) opens: StoredValue<bool>,
-    /// What follows when it is there.
+    /// The callback to run once the document has opened.
     pub(super) then: StoredValue<Option<Then>>,
     waits: StoredValue<Option<TimeoutHandle>>,
-    /// How long it took to keep what there is.
+    /// The duration of the last save.
     spent_ms: StoredValue<f64>,
-    /// Whether the person knows that it cannot be kept.
+    /// Whether the user has been warned that the session cannot be saved.
     told: StoredValue<bool>,
 }
 
 impl Desk {
-    /// A desk for a cluster that has no name yet.
+    /// Creates a workspace with a fresh cluster name.
     pub fn new(page: Page) -> Self {
         Self {
             page,
@@ -59,10 +58,10 @@ impl Desk {
         }
     }
 
-    /// Keeps what is done from now on.
+    /// Starts saving changes automatically.
     pub fn watch(self) {
         let page = self.page;
-        // A text rests, time is held, a seek has arrived.
+        // Save when typing stops, playback pauses or a seek completes.
         let clock = page.board.clock;
         let state = steady(move || {
             clock.with(|clock| (clock.playing, clock.booting, clock.seeking_percent.is_some()))
@@ -76,7 +75,7 @@ impl Desk {
             let listener = window_event_listener_untyped(event, move |_| act(self));
             on_cleanup(move || listener.remove());
         };
-        // The line of the terminal is the browser's own.
+        // The terminal's input is a native element whose text is in no signal.
         listen("input", |desk| desk.page.done.update(|count| *count += 1));
         listen("focusout", Self::write_what_waits);
         listen("visibilitychange", Self::write);
@@ -103,7 +102,7 @@ impl Desk {
         }
     }
 
-    /// Writes the address, if anything has been done.
+    /// Saves the session to the URL if the user has changed anything.
     fn write(self) {
         let start = dom::now_ms();
         if self.page.done.get_untracked() > 0
@@ -114,7 +113,8 @@ impl Desk {
         }
     }
 
-    /// The document to keep; none while there is nothing that could be kept.
+    /// Returns the document to save, or `None` while booting, seeking or opening, and after a
+    /// panic.
     pub fn kept(self) -> Option<Kept> {
         let page = self.page;
         let moves = page.board.clock.with_untracked(|c| c.booting || c.seeking_percent.is_some());
@@ -124,17 +124,17 @@ impl Desk {
         Some(self.document())
     }
 
-    /// Everything there is at this moment, as a document.
+    /// Serializes the current session and stores it for the crash page.
     pub fn document(self) -> Kept {
         let kept = self.document_at(Stand::Back);
         panic::remember("report", &kept.script);
         kept
     }
 
-    /// The same for whoever is to stand there.
+    /// Serializes the session so that it opens at `start_at`.
     pub fn document_at(self, stand: Stand) -> Kept {
         let page = self.page;
-        // The one that is shown comes first.
+        // The active file comes first.
         let mut drafts = page.files.all();
         let shown = page.manuscript();
         orrery_view::order::sort_by_key(&mut drafts, |draft| shown.as_ref() != Some(draft));
@@ -147,7 +147,7 @@ impl Desk {
         page.with_host(|host| host.keep(&extras, stand))
     }
 
-    /// Has the address lead to a document.
+    /// Points the URL at `document`, through session storage if it is too long.
     pub fn show(self, document: &str) {
         let name = self.name.get_value();
         let hash = if document.len() <= HASH_MAX {
@@ -158,12 +158,12 @@ impl Desk {
         } else {
             return self.tell_once();
         };
-        // What they said is in the document.
+        // The document supersedes these parameters.
         url::write(&[("seed", None), ("masters", None), ("scene", None)], false);
         url::show(&format!("#{hash}"), &name.into(), false);
     }
 
-    /// Says once that a cluster cannot be kept.
+    /// Warns, only once, that the session cannot be saved.
     fn tell_once(self) {
         if !self.told.get_value() {
             self.told.set_value(true);
@@ -173,13 +173,13 @@ impl Desk {
         }
     }
 
-    /// Puts the cluster away as it is at this moment, for an address that is left can no longer be
-    /// written. Gives its document.
+    /// Saves the cluster to session storage, since the URL of a history entry cannot be changed
+    /// after leaving it. Returns its document.
     pub fn leave(self) -> Option<String> {
         self.stop_waiting();
         let document = self.kept()?.hash;
         if self.page.done.get_untracked() > 0 {
-            // Without storage there is what the address said last.
+            // Without storage, the last document written to the URL remains.
             shelf::put(&self.name.get_value(), &document);
             self.page.done.set(0);
         }
@@ -187,12 +187,12 @@ impl Desk {
     }
 }
 
-/// The line of the terminal.
+/// Returns the terminal's input element.
 pub fn prompt() -> Option<HtmlInputElement> {
     document().get_element_by_id(terminal::INPUT)?.dyn_into().ok()
 }
 
-/// A name that no other cluster of this tab has.
+/// Returns a cluster name that is unique in this tab, based on the current time.
 pub fn new_name() -> String {
     let now = dom::call(&dom::get(&window(), "Date"), "now", &[]);
     format!("{:x}", now.and_then(|now| now.as_f64()).unwrap_or_default() as u64)

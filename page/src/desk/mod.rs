@@ -1,15 +1,15 @@
-//! Nothing is lost: what a person does is kept, and opened again.
+//! Session persistence: saves the user's work and restores it.
 //!
-//! The hash of the address holds the document, so that reload, Back and a tab that crashed lead to
-//! the same cluster, moment and half-typed text. It starts once the engine has loaded.
+//! The URL hash holds the document, so a reload, Back or a crashed tab returns to the same cluster,
+//! time and half-typed text. Persistence starts once the engine has loaded.
 //!
-//! - `keep`: when the address is written, and what is put away when a cluster is left.
-//! - `open`: what the address and the history ask for, and what came of opening it.
-//! - `shelf`: the storage of this tab, where there is some.
-//! - `files`: files that are saved, chosen and dropped; `begin`: another cluster.
+//! - `persist`: when the URL is written, and what is stored on leaving a cluster.
+//! - `open`: opens the document in the URL or history entry and applies the result.
+//! - `session_storage`: this tab's storage, where available.
+//! - `files`: saving, picking and dropping files; `new_cluster`: the New cluster dialog.
 //!
-//! Invariant: a cluster that gives way to another is a step back in the history. An embed keeps
-//! nothing.
+//! Invariant: a cluster that is replaced by another stays one step back in the browser history. An
+//! embed persists nothing.
 
 mod begin;
 mod files;
@@ -27,7 +27,7 @@ pub use begin::Begin;
 pub use files::save_script;
 pub use keep::Desk;
 
-/// Opens what the address holds, and keeps what a person does from now on.
+/// Opens the document in the URL and starts persisting the user's changes.
 pub fn start(page: Page) {
     let desk = Desk::new(page);
     page.desk.set(Some(desk));
@@ -40,7 +40,7 @@ pub fn start(page: Page) {
     }
 }
 
-/// What can be done with the cluster as a whole.
+/// Returns the cluster menu: new cluster, open and save.
 pub fn menu(desk: Desk) -> Group {
     let lang = desk.page.lang.get_untracked();
     let item = |word: fn(Lang) -> &'static str, act: Callback<()>| Item {

@@ -1,4 +1,4 @@
-//! What the address and the history ask for, and what came of opening it.
+//! Opening documents from the URL and the browser history, and applying the result.
 
 use std::sync::Arc;
 
@@ -13,14 +13,14 @@ use orrery_view::intent::Intent;
 use orrery_view::manuscript::FileView;
 use orrery_view::words::Lang;
 
-/// A message that follows the language.
+/// A localized message.
 type Word = fn(Lang) -> &'static str;
 
-/// What follows when a document has been opened.
+/// A callback to run once a document has opened.
 pub type Then = Box<dyn FnOnce() + Send + Sync>;
 
 impl Desk {
-    /// Opens what the address asks for when the page is loaded.
+    /// Opens the document in the URL on page load.
     pub fn open_first(self) {
         match url::state().as_string() {
             Some(name) => self.name.set_value(name),
@@ -34,7 +34,8 @@ impl Desk {
         }
     }
 
-    /// Shows what came of opening a document: its texts, its half-typed line, what went wrong.
+    /// Applies the result of each open: restores the files and the half-typed line, and reports
+    /// errors.
     pub fn show_opened(self) {
         let page = self.page;
         Effect::new(move || {
@@ -44,7 +45,7 @@ impl Desk {
             self.opens.set_value(false);
             let then = self.then.try_update_value(Option::take).flatten();
             if opened.is_there {
-                // What has been typed meanwhile stays.
+                // Keep whatever the user typed while the document was loading.
                 let is_typed = page.done.get_untracked() > 0;
                 page.files.clear(is_typed);
                 if let Some(prompt) = prompt()
@@ -57,13 +58,13 @@ impl Desk {
             if opened.files.is_empty() && is_empty {
                 opened.files.extend(page.first_file.get_value());
             }
-            // The one that is shown is the first.
+            // Open in reverse, so that the first file ends up active.
             for FileView { name, text } in opened.files.into_iter().rev() {
                 page.files.open(name, text);
             }
             match then {
                 Some(then) if opened.is_there => then(),
-                // What there is still has to be kept, whatever the address asked for.
+                // The open failed, so the current cluster must be saved again.
                 Some(_) => page.done.update(|count| *count += 1),
                 None => {}
             }
@@ -73,13 +74,13 @@ impl Desk {
         });
     }
 
-    /// Follows the steps a person takes in the history.
+    /// Listens for browser history navigation.
     pub fn follow_history(self) {
         let listener = window_event_listener_untyped("popstate", move |_| self.arrive());
         on_cleanup(move || listener.remove());
     }
 
-    /// An entry of the history is shown, or a link that has been put into the address.
+    /// Handles navigation to a history entry, or to a link pasted into the address bar.
     fn arrive(self) {
         let page = self.page;
         let address = url::read();
@@ -87,7 +88,7 @@ impl Desk {
         page.as_table.set(address.table);
         let name = url::state().as_string();
         if name == Some(self.name.get_value()) {
-            // Another view of this cluster. The entry does not know yet what was done since.
+            // This is another view of the same cluster, whose entry lacks the latest changes.
             return page.done.update(|count| *count += 1);
         }
         let is_mine = page.done.get_untracked() > 0;
@@ -97,7 +98,7 @@ impl Desk {
                 self.name.set_value(name);
                 match self.asked() {
                     Some(document) => self.open(document, None),
-                    // Nothing had been done there.
+                    // The entry has no document because the user changed nothing there.
                     None => drop(window().location().reload()),
                 }
             }
@@ -112,7 +113,7 @@ impl Desk {
         }
     }
 
-    /// Has the entry of the history remember which cluster it belongs to.
+    /// Stores the cluster's name in the current history entry.
     fn name_entry(self) {
         let hash = window().location().hash().unwrap_or_default();
         if !self.page.embed {
@@ -120,8 +121,8 @@ impl Desk {
         }
     }
 
-    /// The document of the entry that is shown: what was put away when it was left is newer than
-    /// what its address says.
+    /// Returns the document of the current history entry. Session storage, written on leaving the
+    /// entry, is newer than the URL and takes precedence.
     fn asked(self) -> Option<String> {
         let hash = url::document();
         if self.page.embed {
@@ -143,19 +144,19 @@ impl Desk {
         }
     }
 
-    /// Opens a document; `then` is what follows when it is there.
+    /// Opens a document and calls `on_opened` if that succeeds.
     fn open(self, document: String, then: Option<Then>) {
         self.opens.set_value(true);
         self.then.set_value(then);
         self.page.send(Intent::Open(document));
     }
 
-    /// Puts the cluster of a script in the place of this one.
+    /// Replaces the cluster with the one that `script` describes.
     pub fn open_script(self, script: String) {
         self.open_beside(script, Lang::file_opened, Lang::undo);
     }
 
-    /// The same with that of a lesson of the library.
+    /// Replaces the cluster with that of a lesson from the library.
     pub fn open_lesson(self, script: String) {
         self.open_beside(script, Lang::lesson_opened, Lang::leave_lesson);
     }
@@ -169,17 +170,17 @@ impl Desk {
         self.open(script, Some(Box::new(then)));
     }
 
-    /// Puts a new cluster in the place of this one.
+    /// Replaces the cluster with a new one.
     pub fn begin(self, make: Make) {
         let mine = self.leave();
         self.add_entry();
-        // It also ends what is being opened.
+        // Starting a new cluster also cancels an open in progress.
         self.opens.set_value(false);
         self.page.send(Intent::Begin(make));
         self.offer(Lang::has_begun, Lang::undo, mine);
     }
 
-    /// Takes over objects of a real cluster. With nodes among them that is another cluster.
+    /// Imports objects from a real cluster. If they include nodes, the cluster is replaced.
     pub fn import(self, text: String) {
         let mine = self.leave();
         let then: Then = Box::new(move || {
@@ -190,7 +191,7 @@ impl Desk {
         self.page.send(Intent::Import(text));
     }
 
-    /// Has the cluster that is there now be an entry of its own, after that of the one before it.
+    /// Pushes a new history entry for the current cluster.
     fn add_entry(self) {
         let location = window().location();
         let path = location.pathname().unwrap_or_default();
@@ -198,11 +199,11 @@ impl Desk {
         self.name.set_value(new_name());
         url::show(&format!("{path}{query}"), &self.name.get_value().into(), true);
         url::write(&[("scene", None)], false);
-        // Its address says nothing yet.
+        // The new entry's URL has no document yet, so trigger a save.
         self.page.done.update(|count| *count += 1);
     }
 
-    /// Says what has taken the place of a document, and offers the way back to that.
+    /// Shows `message` in a toast, with a button that reopens the replaced `document`.
     fn offer(self, said: Word, back: Word, document: Option<String>) {
         let offer = |document: String| -> Offer {
             let open = move || {

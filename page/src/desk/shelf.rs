@@ -1,29 +1,31 @@
-//! The storage of this tab: what is too long for the address, and what a page leaves behind.
+//! `sessionStorage` access, for documents too long for the URL and for clusters the user has left.
 //!
-//! Every tab has its own, so that two never overwrite each other. Invariant: storage that throws,
-//! is full or forbidden is ordinary, and whoever asks is told.
+//! Each tab has its own storage, so tabs never overwrite each other.
+//!
+//! Invariant: storage that throws, is full or is forbidden is an expected case, reported to the
+//! caller.
 
 use leptos::prelude::window;
 use wasm_bindgen::JsValue;
 
 use crate::dom::{call, get};
 
-/// Puts a document away under a name; tells whether it is there now.
+/// Stores a document under `name`. Returns whether that succeeded.
 pub fn put(name: &str, document: &str) -> bool {
     ask("setItem", &[&key(name), &document.into()]).is_some()
 }
 
-/// The document of a name.
+/// Returns the document stored under `name`.
 pub fn find(name: &str) -> Option<String> {
     ask("getItem", &[&key(name)])?.as_string()
 }
 
-/// Forgets the document of a name.
+/// Removes the document stored under `name`.
 pub fn clear(name: &str) {
     ask("removeItem", &[&key(name)]);
 }
 
-/// Other pages of this address have storage as well.
+/// Prefixes `name`, because other pages of the same origin share the storage.
 fn key(name: &str) -> JsValue {
     format!("orrery.{name}").into()
 }

@@ -1,8 +1,7 @@
-//! CodeMirror behind a few functions: the bundle `editor.js` is loaded when the page stands.
+//! CodeMirror bindings. The `editor.js` bundle is loaded after the page has rendered.
 //!
 //! The bundle exports `create`, `setDoc`, `setDiagnostics`, `setCompletions`, `reveal`,
-//! `setLanguage` and `destroy`; it knows nothing of this page, and this page knows nothing of it
-//! beyond these names.
+//! `setLanguage` and `destroy`. These functions are the whole interface between it and the page.
 
 use js_sys::{Array, Object, Reflect};
 use leptos::prelude::*;
@@ -14,23 +13,23 @@ use crate::dom::{self, call};
 use orrery_view::manuscript::{Caret, Diagnostic, Suggestion, Suggestions};
 use orrery_view::words::{EDITOR_PHRASES, Lang};
 
-/// An editor in the page.
+/// A mounted CodeMirror instance.
 pub struct CodeMirror {
     module: JsValue,
     handle: JsValue,
-    // The editor calls these as long as it lives.
+    // These closures must live as long as the editor that calls them.
     _changed: Closure<dyn Fn(String)>,
     _applied: Closure<dyn Fn()>,
     _completed: Closure<dyn Fn(String, u32, u32) -> JsValue>,
 }
 
-/// Loads the bundle and calls `then` with its module; when it does not come the plain editor stays.
+/// Loads the bundle and passes its module to `callback`. On failure the plain text area stays.
 pub fn load(then: impl FnOnce(JsValue) + 'static) {
     dom::load("load", "./lazy/editor.js", then);
 }
 
 impl CodeMirror {
-    /// Makes an editor inside of `parent`.
+    /// Creates an editor inside `parent`.
     pub fn create(
         module: &JsValue,
         parent: &HtmlElement,
@@ -51,7 +50,7 @@ impl CodeMirror {
         ]);
         let handle = call(module, "create", &[parent, &options])?;
         if let Ok(Some(content)) = parent.query_selector(".cm-content") {
-            // What is editable can be focused anyway; checkers believe it only with this.
+            // Editable content is already focusable, but accessibility checkers require `tabindex`.
             let _ = content.set_attribute("tabindex", "0");
         }
         let completed =
@@ -68,12 +67,11 @@ impl CodeMirror {
         })
     }
 
-    /// Shows another text; the same text is left alone, with its cursor and its history.
+    /// Replaces the text. Setting the same text preserves the cursor and the undo history.
     pub fn set_doc(&self, text: &str) {
         self.call("setDoc", &[&text.into()]);
     }
 
-    /// Shows what is wrong.
     pub fn set_diagnostics(&self, diagnostics: &[Diagnostic], lang: Lang) {
         let list: Array = (diagnostics.iter())
             .map(|one| {
@@ -90,12 +88,12 @@ impl CodeMirror {
         self.call("setDiagnostics", &[&list]);
     }
 
-    /// Speaks another language.
+    /// Switches the editor's UI language.
     pub fn set_language(&self, lang: Lang) {
         self.call("setLanguage", &[&lang.editor_label().into(), &phrases(lang)]);
     }
 
-    /// Goes to a place.
+    /// Moves the cursor to `at`.
     pub fn reveal(&self, at: Caret) {
         self.call("reveal", &[&at.line.into(), &at.col.into()]);
     }
@@ -113,7 +111,7 @@ impl Drop for CodeMirror {
     }
 }
 
-/// What may be written at a place, as the editor takes it; null where nothing is known.
+/// Converts suggestions to the bundle's format; `None` becomes `null`.
 fn completions(found: Option<Suggestions>) -> JsValue {
     let Some(found) = found else {
         return JsValue::NULL;
@@ -129,11 +127,11 @@ fn completions(found: Option<Suggestions>) -> JsValue {
     object(&[("column", &found.column.into()), ("options", &options)])
 }
 
-/// CodeMirror's own words in a language.
+/// Returns the translations of CodeMirror's built-in phrases.
 fn phrases(lang: Lang) -> JsValue {
     let table = Object::new();
     for texts in &EDITOR_PHRASES {
-        // A fresh object takes every field.
+        // Setting a property on a new object cannot fail.
         let _ = Reflect::set(&table, &texts[0].into(), &(*lang.pick(texts)).into());
     }
     table.into()
@@ -142,7 +140,7 @@ fn phrases(lang: Lang) -> JsValue {
 fn object(fields: &[(&str, &JsValue)]) -> JsValue {
     let object = Object::new();
     for (name, value) in fields {
-        // A fresh object takes every field.
+        // Setting a property on a new object cannot fail.
         let _ = Reflect::set(&object, &(*name).into(), value);
     }
     object.into()

@@ -1,4 +1,5 @@
-//! The text itself: a plain text area at once, CodeMirror as soon as it has come.
+//! The editor's text field: a plain text area at first, replaced by CodeMirror once that has
+//! loaded.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -12,7 +13,7 @@ use orrery_view::words::Lang;
 
 use super::codemirror::{self, CodeMirror};
 
-/// The text of the active file.
+/// The text field for the active file.
 #[component]
 pub fn Field(
     /// Applies the file.
@@ -29,7 +30,7 @@ pub fn Field(
     keep_in_step(page, rich, has_rich);
     reveal_on_request(area, rich);
 
-    // A text of thousands of lines takes a text area milliseconds, even one that is not shown.
+    // Updating a text area with thousands of lines takes milliseconds, even when it is hidden.
     let text = move || {
         let file = page.files.active().filter(|_| !has_rich.get());
         file.map(|file| file.text.get()).unwrap_or_default()
@@ -59,7 +60,7 @@ pub fn Field(
     }
 }
 
-/// Loads CodeMirror after the first paint; when it does not come, the text area stays.
+/// Loads CodeMirror after the first paint. On failure the text area stays.
 fn mount_rich(
     page: Page,
     parent: NodeRef<html::Div>,
@@ -86,7 +87,7 @@ fn mount_rich(
     });
 }
 
-/// Gives the editor the active file's text and problems, and has each text checked.
+/// Syncs the language, text and diagnostics to CodeMirror, and requests a check of each new text.
 fn keep_in_step(
     page: Page,
     rich: StoredValue<Option<CodeMirror>, LocalStorage>,
@@ -129,7 +130,7 @@ fn keep_in_step(
     });
 }
 
-/// Keeps all files outside of wasm, for the page that is shown when wasm has died.
+/// Stores all files outside wasm, for the crash page.
 fn keep_all(page: Page) {
     let files = page.files.all();
     let files = files.iter().filter(|(_, text)| !text.trim().is_empty());
@@ -137,7 +138,7 @@ fn keep_all(page: Page) {
     crate::panic::remember("yaml", &files.join("\n---\n"));
 }
 
-/// Goes to a place when the list of problems asks for it.
+/// Moves the cursor when `Page::reveal` is set.
 fn reveal_on_request(
     area: NodeRef<html::Textarea>,
     rich: StoredValue<Option<CodeMirror>, LocalStorage>,
@@ -152,7 +153,7 @@ fn reveal_on_request(
         if let (None, Some(area)) = (done, area.get_untracked()) {
             let offset = orrery_view::manuscript::offset(&area.value(), at);
             let _ = area.focus();
-            // Fails only for elements without text.
+            // This fails only for elements that have no text selection.
             let _ = area.set_selection_range(offset, offset);
         }
     });

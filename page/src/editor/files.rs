@@ -1,4 +1,4 @@
-//! The open files and the bar that shows them.
+//! The editor's open files and their tab bar.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -12,18 +12,15 @@ use orrery_view::words::Lang;
 
 use super::library::LibraryButton;
 
-/// One open file.
 #[derive(Clone)]
 pub struct OpenFile {
-    /// Its number, which never changes.
+    /// A stable ID.
     pub number: u64,
-    /// Its name.
     pub name: SmolStr,
-    /// Its text.
     pub text: ArcRwSignal<String>,
 }
 
-/// The open files. One of them is in the editor.
+/// The open files, one of which is active.
 #[derive(Clone, Copy)]
 pub struct Files {
     list: RwSignal<Vec<OpenFile>>,
@@ -32,7 +29,6 @@ pub struct Files {
 }
 
 impl Files {
-    /// No files.
     pub fn new() -> Self {
         Self {
             list: RwSignal::new(Vec::new()),
@@ -41,8 +37,8 @@ impl Files {
         }
     }
 
-    /// Opens a file and shows it, in place of those that are empty. A file of this name and text is
-    /// shown as it is; a name that is taken by another text gets a number.
+    /// Opens and activates a file, closing blank files unless it is empty itself. An open file with
+    /// the same name and text is reused; if only the name is taken, a number is added to it.
     pub fn open(self, name: SmolStr, text: String) {
         let known = self.list.with_untracked(|list| {
             let same = |file: &&OpenFile| {
@@ -68,7 +64,7 @@ impl Files {
         self.active.set(number);
     }
 
-    /// Writes a file anew and shows it.
+    /// Overwrites or creates a file and activates it.
     pub fn put(self, name: SmolStr, text: String) {
         let known =
             self.list.with_untracked(|list| list.iter().find(|file| file.name == name).cloned());
@@ -81,7 +77,7 @@ impl Files {
         }
     }
 
-    /// Closes a file; one always stays open.
+    /// Closes a file. Closing the last one opens an empty file.
     pub fn close(self, number: u64) {
         self.list.update(|list| list.retain(|file| file.number != number));
         if self.list.with_untracked(Vec::is_empty) {
@@ -92,34 +88,34 @@ impl Files {
         }
     }
 
-    /// Closes all files, but for the one in the editor if that `stays`.
+    /// Closes all files, except the active one if `keep_active` is set.
     pub fn clear(self, stays: bool) {
         let number = self.active.get_untracked();
         self.list.update(|list| list.retain(|file| stays && file.number == number));
         self.close(0);
     }
 
-    /// The file in the editor.
+    /// Returns the active file.
     pub fn active(self) -> Option<OpenFile> {
         let number = self.active.get();
         self.list.with(|list| list.iter().find(|file| file.number == number).cloned())
     }
 
-    /// The names and texts of all files, without following them.
+    /// Returns the name and text of every file, untracked.
     pub fn all(self) -> Vec<(SmolStr, String)> {
         self.list.with_untracked(|list| {
             list.iter().map(|file| (file.name.clone(), file.text.get_untracked())).collect()
         })
     }
 
-    /// The name and the text of the file in the editor, without following them.
+    /// Returns the name and text of the active file, untracked.
     pub fn active_text(self) -> Option<(SmolStr, String)> {
         let file = untrack(|| self.active())?;
         Some((file.name, file.text.get_untracked()))
     }
 }
 
-/// The files as tabs, a new one, and the library.
+/// The file tabs, the New file button and the Examples menu.
 #[component]
 pub fn FileBar() -> impl IntoView {
     let files = page().files;
@@ -147,7 +143,6 @@ pub fn FileBar() -> impl IntoView {
 
 #[component]
 fn FileTab(
-    /// The file.
     file: OpenFile,
 ) -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The library of examples as a menu.
+//! The Examples menu.
 
 use leptos::prelude::*;
 use web_sys::MouseEvent;
@@ -11,7 +11,7 @@ use orrery_view::library::SCRIPT;
 use orrery_view::manuscript::ExampleView;
 use orrery_view::words::Lang;
 
-/// The button that opens the library.
+/// The button that opens the Examples menu.
 #[component]
 pub fn LibraryButton() -> impl IntoView {
     let page = page();
@@ -23,7 +23,7 @@ pub fn LibraryButton() -> impl IntoView {
             harmful: false,
             checked: false,
             on_choose: Callback::new(move |()| match page.desk.get_untracked() {
-                // It brings a cluster of its own.
+                // A lesson script replaces the cluster.
                 Some(desk) if file.ends_with(SCRIPT) => desk.open_lesson(text.clone()),
                 _ => page.files.open(file.clone(), text.clone()),
             }),

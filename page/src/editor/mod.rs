@@ -1,4 +1,4 @@
-//! The editor: open files, the text, what is wrong with it, and Apply.
+//! The manifest editor: file tabs, the text, diagnostics and the Apply button.
 
 mod codemirror;
 mod field;
@@ -13,7 +13,6 @@ use orrery_view::intent::Intent;
 
 pub use files::Files;
 
-/// The editor panel.
 #[component]
 pub fn Editor() -> impl IntoView {
     let page = page();
@@ -32,7 +31,7 @@ pub fn Editor() -> impl IntoView {
     }
 }
 
-/// Opens the first example and applies it: what an empty page offers.
+/// Opens the Deployment example (or else the first one), applies it and starts playback.
 pub fn run_first_example(page: super::page::Page) {
     let example = page.board.examples.with_untracked(|groups| {
         let all = groups.iter().flat_map(|group| &group.examples);

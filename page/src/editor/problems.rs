@@ -1,4 +1,4 @@
-//! What is wrong with the text, below it, and the button that applies it all the same.
+//! The diagnostics list below the editor, and the Apply button, which works even with errors.
 
 use leptos::prelude::*;
 
@@ -12,7 +12,7 @@ use orrery_view::words::Lang;
 
 use orrery_view::sheet::is_on_machine;
 
-/// The list of problems of the file in the editor.
+/// The diagnostics of the active file.
 #[component]
 pub fn Problems(
     /// Applies the file.
@@ -66,7 +66,6 @@ pub fn Problems(
 
 #[component]
 fn Problem(
-    /// What is wrong.
     one: Diagnostic,
 ) -> impl IntoView {
     let page = page();

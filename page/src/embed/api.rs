@@ -1,7 +1,8 @@
-//! What the page around an embed can ask of it, and is told: `embed/orrery.js` is the other end.
+//! The embed's `postMessage` API: requests from the host page and events to it. `embed/orrery.js`
+//! is the client.
 //!
-//! Invariant: whatever arrives is only read, never trusted. What is not a request is passed over; a
-//! request that cannot be done is answered with a sentence.
+//! Invariant: incoming messages are untrusted data. A message that is not a request is ignored; a
+//! request that fails gets an error message in response.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -23,16 +24,16 @@ use orrery_view::embed::Pane;
 use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::pod::PodId;
 
-/// The file of the editor that the page around writes.
+/// The editor file that `apply` requests write to.
 const FILE: &str = "page.yaml";
-/// Longer texts are refused.
+/// Maximum length of a string argument, in bytes.
 const TEXT_MAX: usize = 1 << 20;
-/// More steps at once are refused.
+/// Maximum number of steps per request.
 const STEPS_MAX: f64 = 1000.0;
-/// How often it is looked whether a command has ended.
+/// The interval for checking whether a command has finished.
 const LOOK: Duration = Duration::from_millis(30);
 
-/// Tells the page around that there is a cluster, and sends the port to talk through.
+/// Sends the host page a `ready` message with the port for all further messages.
 pub fn start(desk: Desk) {
     let page = desk.page;
     let (Ok(channel), Ok(Some(around))) = (MessageChannel::new(), window().parent()) else {
@@ -46,27 +47,27 @@ pub fn start(desk: Desk) {
         return;
     }
     port.start();
-    // It lives as long as the page does.
+    // The listener lives as long as the page.
     hear.forget();
     tell_time(page, port.clone());
     tell_pods(page, port);
     let hello = object(&[("orrery", 1.into()), ("type", "ready".into())]);
-    // Anybody may put the cluster into a page, and there is nothing secret in this.
+    // Any origin may embed the page, and this message holds nothing secret.
     let _ = around.post_message_with_transfer(&hello, "*", &Array::of1(&channel.port2()));
 }
 
-/// An object with these properties.
+/// Builds a JavaScript object from `properties`.
 fn object(properties: &[(&str, JsValue)]) -> JsValue {
     let object = Object::new();
     for (name, value) in properties {
-        // A new object takes everything.
+        // Setting a property on a new object cannot fail.
         let _ = Reflect::set(&object, &(*name).into(), value);
     }
     object.into()
 }
 
 fn say(port: &MessagePort, message: &[(&str, JsValue)]) {
-    // Whoever has gone hears nothing.
+    // A failure means the receiver is gone, so it is ignored.
     let _ = port.post_message(&object(message));
 }
 
@@ -86,7 +87,7 @@ fn hear(desk: Desk, port: &MessagePort, event: &Event) {
     }
 }
 
-/// Does what is asked for, and gives what came of it.
+/// Executes a request and returns its result.
 fn answer(desk: Desk, kind: &str, value: &JsValue) -> Result<JsValue, String> {
     let page = desk.page;
     match kind {
@@ -139,7 +140,7 @@ fn number(value: &JsValue) -> Result<f64, String> {
     value.as_f64().filter(|number| number.is_finite()).ok_or_else(|| "expected a number".into())
 }
 
-/// Runs a line in the terminal, and answers with what it printed when it has ended.
+/// Runs a command in the terminal and responds with its output once it has finished.
 fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
     let line = match text(value) {
         Ok(line) => line,
@@ -163,7 +164,7 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
     });
 }
 
-/// Tells where in time the embed is, a few times in a second.
+/// Emits a `tick` event whenever the clock changes, a few times per second.
 fn tell_time(page: Page, port: MessagePort) {
     let port = StoredValue::new_local(port);
     let clock = page.board.clock;
@@ -179,10 +180,11 @@ fn tell_time(page: Page, port: MessagePort) {
     });
 }
 
-/// What is told of a pod: its namespace, its name, its node, its status.
+/// The reported fields of a pod: namespace, name, node and status.
 type Told = (SmolStr, SmolStr, Option<SmolStr>, SmolStr);
 
-/// Tells of each pod that comes, moves or changes its status. One that has gone has none.
+/// Emits a `pod` event when a pod is added, moves or changes status. A deleted pod has an empty
+/// status.
 fn tell_pods(page: Page, port: MessagePort) {
     let port = StoredValue::new_local(port);
     Effect::new(move |before: Option<BTreeMap<PodId, Told>>| {

@@ -1,8 +1,8 @@
-//! The page within another: the panes that `view=` names, side by side where there is room for all,
-//! else one at a time.
+//! Embedded mode: shows the panes listed in `view=`, side by side if they all fit, otherwise one at
+//! a time.
 //!
-//! Invariant: nothing here takes anything from the page around it before somebody has clicked: no
-//! focus, no keys, no wheel (`style/embed.css`). Escape gives all of it back.
+//! Invariant: until the user clicks it, the embed captures no focus, keys or wheel events from the
+//! host page (`style/embed.css`). Escape releases them again.
 
 mod api;
 
@@ -28,7 +28,7 @@ use orrery_view::embed::Pane;
 use orrery_view::intent::Intent;
 use orrery_view::words::Lang;
 
-/// The page within another.
+/// Starts the embed API and renders the embed.
 pub fn embed(desk: Desk) -> AnyView {
     dom::remove("shell");
     api::start(desk);
@@ -59,7 +59,7 @@ fn Embed() -> impl IntoView {
             places.push(panel);
         }
     }
-    // What shares a place with another is always chosen with the bar.
+    // Panes that share a panel can only be switched with the pane bar.
     let columns = if places.len() < panes.len() { 0 } else { places.len() };
     let has_inspector = panes.contains(&Pane::Inspector);
     let booting = steady(move || page.board.clock.with(|clock| clock.booting));
@@ -110,7 +110,7 @@ fn Embed() -> impl IntoView {
     }
 }
 
-/// What stands in a place.
+/// Renders the contents of a panel.
 fn inside(panel: Panel, panes: &[Pane]) -> AnyView {
     let page = page();
     match panel {
@@ -125,11 +125,11 @@ fn inside(panel: Panel, panes: &[Pane]) -> AnyView {
     }
 }
 
-/// What is selected, over the map, where it has no place of its own.
+/// The inspector as an overlay on the map, for embeds without an inspector pane.
 #[component]
 fn Sheet() -> impl IntoView {
     let page = page();
-    // Members of etcd tell of themselves on their bench, but for a story.
+    // The Raft sandbox already shows member details, so there only a walkthrough opens the overlay.
     let open = memo(move || {
         let has_room = page.centre.get() != Centre::Raft || page.board.follows();
         has_room && page.selected.with(Option::is_some)
@@ -143,12 +143,11 @@ fn Sheet() -> impl IntoView {
     }
 }
 
-/// The bar that chooses the pane where they do not all fit.
+/// The pane switcher, shown when the panes do not all fit.
 #[component]
 fn PaneBar(
-    /// What there is to choose from.
     panes: Vec<Pane>,
-    /// What is shown.
+    /// The visible pane.
     shown: Memo<Pane>,
 ) -> impl IntoView {
     let page = page();
@@ -182,7 +181,7 @@ fn PaneBar(
     }
 }
 
-/// The panel in whose place a pane stands.
+/// Returns the panel that displays `pane`.
 const fn place_of(pane: Pane) -> Panel {
     match pane {
         Pane::Placement | Pane::Network | Pane::Raft | Pane::Objects | Pane::Time => Panel::Stage,
@@ -192,7 +191,7 @@ const fn place_of(pane: Pane) -> Panel {
     }
 }
 
-/// The pane that the page wants to be in view.
+/// Returns the pane that matches the page's current panel and view.
 fn pane_of(page: Page) -> Pane {
     match (page.panel.get(), page.centre.get()) {
         (Panel::Editor, _) => Pane::Yaml,
@@ -221,13 +220,13 @@ pub fn show(page: Page, pane: Pane) {
     page.panel.set(if pane == Pane::Record { Panel::Record } else { place_of(pane) });
 }
 
-/// Gives the keys back to the page around this one.
+/// Returns the keyboard focus to the host page.
 fn give_back() {
     if let Some(element) = document().active_element() {
         let _ = dom::call(&element, "blur", &[]);
     }
     if let Ok(Some(around)) = window().parent() {
-        // It may be of another origin; this much is allowed.
+        // `focus()` is allowed even on a cross-origin window.
         let _ = around.focus();
     }
 }

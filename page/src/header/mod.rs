@@ -1,4 +1,4 @@
-//! The head of the page: its name, the views, what breaks things, language, theme, help.
+//! The page header: logo, view tabs, fault menu, language, theme, help and sharing.
 
 use leptos::prelude::*;
 use web_sys::MouseEvent;
@@ -12,10 +12,9 @@ use orrery_view::hands::break_menu;
 use orrery_view::raft::{RaftView, Troupe};
 use orrery_view::words::Lang;
 
-/// The mark of the page, from the sheet of symbols.
+/// The logo, a reference into the icon sprite.
 const MARK: &str = r##"<use href="#orrery"/>"##;
 
-/// The head of the page.
 #[component]
 pub fn Header() -> impl IntoView {
     view! {
@@ -37,7 +36,7 @@ pub fn Header() -> impl IntoView {
     }
 }
 
-/// How large the cluster is, and a menu of what can be done with it as a whole.
+/// The cluster's size, as a button that opens the cluster menu.
 #[component]
 fn Size() -> impl IntoView {
     let page = page();
@@ -51,7 +50,7 @@ fn Size() -> impl IntoView {
         }
         let (masters, workers) = (board.masters.len(), board.workers.len());
         if masters == 0 {
-            // There is nothing to count before the cluster has been loaded.
+            // The cluster has not loaded yet.
             return String::new();
         }
         page.lang.get().cluster_summary(masters, workers, board.seed.get())
@@ -77,7 +76,7 @@ fn Size() -> impl IntoView {
     }
 }
 
-/// The views of the middle.
+/// The buttons that switch the center view.
 #[component]
 fn Views() -> impl IntoView {
     let page = page();
@@ -104,7 +103,7 @@ fn Views() -> impl IntoView {
     }
 }
 
-/// The menu of what a person can break without selecting anything first.
+/// The Break something menu: faults that need no selection.
 #[component]
 fn BreakButton() -> impl IntoView {
     let page = page();
@@ -114,7 +113,7 @@ fn BreakButton() -> impl IntoView {
         let label = lang.break_something().to_string();
         let mut groups = page.menu_groups(hands);
         if dom::media("(max-width: 899px)") {
-            // There is no room for a menu of their own.
+            // Narrow screens have no separate cluster menu.
             groups.extend(page.desk.get_untracked().map(crate::desk::menu));
         }
         page.open_menu_below(&event, label, groups);
@@ -136,7 +135,7 @@ fn BreakButton() -> impl IntoView {
     }
 }
 
-/// Shows and hides the side columns, where there are any.
+/// The buttons that show and hide the side columns on wide screens.
 #[component]
 fn PanelToggles() -> impl IntoView {
     let page = page();
@@ -158,7 +157,7 @@ fn PanelToggles() -> impl IntoView {
     }
 }
 
-/// Opens what the cluster can be handed on with.
+/// The button that opens the Share dialog.
 #[component]
 fn ShareButton() -> impl IntoView {
     let page = page();
@@ -175,7 +174,7 @@ fn ShareButton() -> impl IntoView {
     }
 }
 
-/// Language, theme, help.
+/// The export/import, language, theme and help buttons.
 #[component]
 fn Switches() -> impl IntoView {
     let page = page();

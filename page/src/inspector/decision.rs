@@ -1,4 +1,4 @@
-//! How the scheduler compared the nodes for a pod: the chosen one first, the refused ones last.
+//! The scheduler's decision for a pod: the selected node first, filtered nodes last.
 
 use leptos::prelude::*;
 
@@ -8,10 +8,10 @@ use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
 use orrery_view::subject::Subject;
 use orrery_view::words::Lang;
 
-/// The table of scores.
+/// The table of node scores.
 #[component]
 pub fn DecisionTable(
-    /// One cycle of the scheduler.
+    /// The result of one scheduling cycle.
     decision: Decision,
 ) -> impl IntoView {
     let page = page();
@@ -49,9 +49,8 @@ pub fn DecisionTable(
 
 #[component]
 fn Line(
-    /// One node.
     row: NodeScore,
-    /// How many cells there are beside its name.
+    /// The number of cells after the node name.
     width: usize,
 ) -> impl IntoView {
     let page = page();

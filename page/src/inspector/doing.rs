@@ -1,4 +1,4 @@
-//! What a scheduler or a controller manager is at.
+//! The work queues and recent activity of a scheduler or controller manager.
 
 use leptos::prelude::*;
 
@@ -9,10 +9,8 @@ use orrery_view::words::Lang;
 
 use super::summary::FieldView;
 
-/// Its queues, and what it did last.
 #[component]
 pub fn DoingView(
-    /// What it is at.
     doing: Doing,
 ) -> impl IntoView {
     let lang = page().lang;

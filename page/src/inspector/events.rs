@@ -1,4 +1,4 @@
-//! The events of an object, the newest first, in the words of who reported them.
+//! The Events tab: an object's events, newest first, with their original messages.
 
 use std::sync::Arc;
 
@@ -12,10 +12,8 @@ use orrery_view::format::instant;
 use orrery_view::inspector::{EventView, InspectorView};
 use orrery_view::words::Lang;
 
-/// The events.
 #[component]
 pub fn Events(
-    /// What is inspected.
     view: Arc<InspectorView>,
 ) -> impl IntoView {
     if view.events.is_empty() {
@@ -40,7 +38,6 @@ pub fn Events(
 
 #[component]
 fn Event(
-    /// One of them.
     event: EventView,
 ) -> impl IntoView {
     let page = page();

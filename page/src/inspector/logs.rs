@@ -1,4 +1,4 @@
-//! What the containers of a pod print, as it comes.
+//! The Logs tab: live output of a pod's containers.
 
 use std::sync::Arc;
 
@@ -8,15 +8,14 @@ use crate::page::page;
 use crate::steady::memo;
 use orrery_view::inspector::InspectorView;
 
-/// The end of the logs.
+/// The tail of the logs.
 #[component]
 pub fn Logs(
-    /// What is inspected.
     view: Arc<InspectorView>,
 ) -> impl IntoView {
     let page = page();
     let text = memo(move || {
-        // The clock is told a few times a second, often enough to read along.
+        // The clock updates a few times per second, often enough to follow the logs.
         page.board.clock.track();
         match page.with_host(|host| host.logs(&view.subject)) {
             text if text.is_empty() => page.lang.get().no_logs().to_string(),

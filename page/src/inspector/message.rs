@@ -1,4 +1,4 @@
-//! A message of Raft, field by field, each with what it means.
+//! The fields of a Raft message, each with an explanation.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -8,10 +8,8 @@ use crate::text::t;
 use orrery_view::raft::MessageView;
 use orrery_view::words::{Lang, Texts};
 
-/// The fields of a message.
 #[component]
 pub fn Message(
-    /// The message.
     message: MessageView,
 ) -> impl IntoView {
     let page = page();

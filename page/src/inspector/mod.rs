@@ -1,4 +1,4 @@
-//! The inspector: one thing in full. Why it is as it is comes first.
+//! The inspector: details of the selection. The first tab explains why it is in its current state.
 
 mod decision;
 mod doing;
@@ -29,16 +29,15 @@ use orrery_view::sheet::Topic;
 use orrery_view::subject::Subject;
 use orrery_view::words::Lang;
 
-/// The name of these tabs.
+/// The element ID prefix of these tabs.
 const NAME: &str = "inspect";
 
-/// The inspector panel.
 #[component]
 pub fn Inspector() -> impl IntoView {
     let page = page();
     let inspected = page.board.inspector;
     let chosen = RwSignal::new("why");
-    // Back and Next, where there is anything to go through.
+    // Back and Next are shown only when there are steps to go through.
     let tells = memo(move || {
         let steps =
             inspected.with(|view| view.as_ref().map(|it| (it.steps().len(), it.story.is_some())));
@@ -100,7 +99,7 @@ fn panel(chosen: &str, view: Arc<InspectorView>) -> AnyView {
 
 #[component]
 fn Bar(
-    /// The chosen tab.
+    /// The selected tab.
     chosen: RwSignal<&'static str>,
 ) -> impl IntoView {
     let page = page();
@@ -136,7 +135,7 @@ fn Bar(
     }
 }
 
-/// What is inspected: its name, its kind, where it is, how it is, and what can be done to it.
+/// The selection's name, kind, namespace and state, with its action menu.
 #[component]
 fn Head() -> impl IntoView {
     let page = page();
@@ -186,7 +185,6 @@ fn Head() -> impl IntoView {
 
 #[component]
 fn Facts(
-    /// What is inspected.
     view: Arc<InspectorView>,
 ) -> impl IntoView {
     let page = page();

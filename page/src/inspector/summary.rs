@@ -1,4 +1,4 @@
-//! The fields of an object, in Kubernetes' names.
+//! The Summary tab: an object's fields under their Kubernetes names.
 
 use std::sync::Arc;
 
@@ -8,10 +8,9 @@ use crate::page::page;
 use crate::text::Look;
 use orrery_view::inspector::{Field, InspectorView, Section, Value};
 
-/// The fields in their sections.
+/// The fields, grouped into sections.
 #[component]
 pub fn Summary(
-    /// What is inspected.
     view: Arc<InspectorView>,
 ) -> impl IntoView {
     let sections = view.summary.clone().into_iter();
@@ -20,7 +19,6 @@ pub fn Summary(
 
 #[component]
 fn SectionView(
-    /// Fields under one title.
     section: Section,
 ) -> impl IntoView {
     let title = section.title.to_string();
@@ -36,10 +34,9 @@ fn SectionView(
     }
 }
 
-/// A field with its value.
+/// A key and its value in a description list.
 #[component]
 pub fn FieldView(
-    /// A key and its value.
     field: Field,
 ) -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! Why it is as it is: one sentence, the scheduler's numbers, the chain of causes.
+//! The Why tab: a one-sentence explanation, the scheduler's scores and the chain of causes.
 
 use std::sync::Arc;
 
@@ -14,10 +14,8 @@ use super::decision::DecisionTable;
 use super::doing::DoingView;
 use super::message::Message;
 
-/// The answer.
 #[component]
 pub fn Why(
-    /// What is inspected.
     view: Arc<InspectorView>,
 ) -> impl IntoView {
     let page = page();
@@ -44,10 +42,9 @@ pub fn Why(
     }
 }
 
-/// The stages of the request that made it, and what each did.
+/// The apiserver stages that the object's write request passed through, and what each did.
 #[component]
 fn Stages(
-    /// The request.
     write: WriteView,
 ) -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The object as `kubectl get -o yaml` prints it.
+//! The YAML tab: the object as `kubectl get -o yaml` prints it.
 
 use std::sync::Arc;
 
@@ -13,10 +13,9 @@ use orrery_view::host::Notice;
 use orrery_view::inspector::InspectorView;
 use orrery_view::words::Lang;
 
-/// The YAML, with colours, to be read and copied.
+/// Highlighted YAML with a copy button.
 #[component]
 pub fn Yaml(
-    /// What is inspected.
     view: Arc<InspectorView>,
 ) -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! Pods in the grid.
+//! The pod cards in the network grid.
 
 use leptos::prelude::*;
 
@@ -13,28 +13,26 @@ use orrery_view::words::Lang;
 
 use super::grid::{Scene, seen};
 
-/// How many letters of a name a card has room for.
+/// Maximum number of characters of a name on a card.
 const LETTERS: usize = 13;
-/// How many requests are drawn as dots.
+/// Maximum number of requests drawn as dots.
 const DOTS_MAX: u32 = 10;
 
-/// The element of a pod at a place.
+/// Returns the element ID of the card at a grid position.
 pub fn dom_id((row, column, place): Place) -> String {
     format!("net-{row}-{column}-{place}")
 }
 
-/// The place that such an element stands for.
+/// Parses an element ID from `dom_id` back into a grid position.
 pub fn place_of(id: &str) -> Option<Place> {
     let mut numbers = id.strip_prefix("net-")?.split('-').map_while(|number| number.parse().ok());
     Some((numbers.next()?, numbers.next()?, numbers.next()?))
 }
 
-/// What a row has on a node. Row 0 is that of who asks, behind it are the Services.
+/// The pods of one row on one node. Row 0 holds the clients; the other rows are Services.
 #[component]
 pub fn Cell(
-    /// The row.
     row: usize,
-    /// The column.
     column: usize,
 ) -> impl IntoView {
     let page = page();
@@ -53,7 +51,7 @@ pub fn Cell(
             cell.with(|cell| cell.pods.iter().map(|spot| spot.pod.clone()).collect::<Vec<_>>());
         pods.into_iter().enumerate().collect::<Vec<_>>()
     });
-    // The line of the way: it leaves the callers, passes rows, and turns into one.
+    // The request path leaves the clients' row, crosses other rows and ends in the target's.
     let line = memo(move || {
         scene.way.with(|way| {
             let way = way.as_ref()?;
@@ -91,12 +89,10 @@ pub fn Cell(
     }
 }
 
-/// A pod: its name, how it is, its address, and what came to it.
+/// A pod's card: name, state, IP and the requests it received.
 #[component]
 fn Card(
-    /// Where it stands.
     place: Place,
-    /// The pod.
     spot: Memo<Option<Spot>>,
 ) -> impl IntoView {
     let page = page();
@@ -150,7 +146,8 @@ fn Card(
     .into_any()
 }
 
-/// Whether the way begins or ends at a place. Who asks stands last in its cell.
+/// Returns whether the request path starts or ends at this grid position. The client is last in its
+/// cell.
 fn is_on(way: &Way, (row, column, place): Place) -> bool {
     match row {
         0 => way.caller == Some((column, place)),
@@ -158,7 +155,7 @@ fn is_on(way: &Way, (row, column, place): Place) -> bool {
     }
 }
 
-/// The number of the step that happened there.
+/// Renders the badge of the step that happened at this card, if any.
 fn disc(scene: Scene, place: Place) -> Option<impl IntoView> {
     let way = scene.way.get().filter(|way| is_on(way, place))?;
     let has_ended = scene.is_past(|way| way.end);
@@ -178,10 +175,9 @@ fn disc(scene: Scene, place: Place) -> Option<impl IntoView> {
     })
 }
 
-/// How many requests came to a pod: a dot each, and the number.
+/// The number of requests a pod received, as dots and a count.
 #[component]
 fn Got(
-    /// How many.
     count: u32,
 ) -> impl IntoView {
     let page = page();

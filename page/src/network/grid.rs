@@ -1,4 +1,4 @@
-//! The grid: who asks, the rules of each node, and the Services with their pods.
+//! The network grid: clients, each node's rules, and Services with their pods.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -19,33 +19,33 @@ use super::card::{Cell, dom_id, place_of};
 use super::rules::Reader;
 use super::service::Service;
 
-/// So many columns leave room for large letters.
+/// Maximum number of columns before the compact layout is used.
 const ROOMY_MAX: usize = 4;
-/// So many Services are looked through without a filter.
+/// Maximum number of Services before a filter field is shown.
 const UNFILTERED_MAX: usize = 6;
 
-/// What the parts of the grid share.
+/// The context shared by the grid's components.
 #[derive(Clone, Copy)]
 pub struct Scene {
-    /// The way of the chosen request.
+    /// The path of the selected request.
     pub way: Memo<Option<Way>>,
-    /// The step of it at which one stands.
+    /// The current step of that request's trace.
     pub now: Memo<Option<usize>>,
-    /// The pod that Tab comes to.
+    /// The card that is the grid's tab stop.
     pub stop: Memo<Place>,
-    /// The one that had the focus last.
+    /// The most recently focused card.
     pub last: RwSignal<Place>,
 }
 
 impl Scene {
-    /// Whether one stands at a step or behind it.
+    /// Returns whether the trace has reached the given step.
     pub fn is_past(self, step: impl Fn(&Way) -> Option<usize>) -> bool {
         let step = self.way.with(|way| way.as_ref().and_then(step));
         step.zip(self.now.get()).is_some_and(|(step, now)| step <= now)
     }
 }
 
-/// What `read` finds in the network.
+/// Returns a memo of `read` applied to the network view.
 pub fn seen<T>(page: Page, read: impl Fn(&NetworkView) -> T + Send + Sync + 'static) -> Memo<T>
 where
     T: PartialEq + Send + Sync + 'static,
@@ -53,7 +53,6 @@ where
     memo(move || page.board.network.with(|view| read(view)))
 }
 
-/// The grid.
 #[component]
 pub fn Grid() -> impl IntoView {
     let page = page();
@@ -122,7 +121,7 @@ pub fn Grid() -> impl IntoView {
     }
 }
 
-/// How many columns there are, and how far the chosen request has come.
+/// Returns the CSS variables for the column count and the selected request's progress.
 fn style(columns: &[Column], scene: Scene) -> String {
     let line = |is_past| if is_past { "solid" } else { "dotted" };
     let stopped = scene.way.with(|way| way.as_ref().and_then(|way| way.stopped));
@@ -138,10 +137,9 @@ fn style(columns: &[Column], scene: Scene) -> String {
     )
 }
 
-/// The head of a column.
+/// A column header: the node and its readiness.
 #[component]
 fn Head(
-    /// The column.
     column: Column,
 ) -> impl IntoView {
     let page = page();
@@ -156,14 +154,13 @@ fn Head(
     }
 }
 
-/// What the rules of a node are worth, and what they choose for the request that is drawn.
+/// A node's rules: whether they are up to date, or the endpoint they pick for the selected request.
 #[component]
 fn Rules(
-    /// Its place among the columns.
+    /// The column index.
     at: usize,
-    /// The column.
     column: Column,
-    /// The node whose rules are read.
+    /// The node whose rules are expanded.
     reads: RwSignal<Option<String>>,
 ) -> impl IntoView {
     let page = page();
@@ -229,7 +226,7 @@ fn Rules(
     .into_any()
 }
 
-/// Where the way turns from the sender's node to that of the pod.
+/// The path segment from the client's node to the target pod's node.
 #[component]
 fn Turn() -> impl IntoView {
     let scene: Scene = expect_context();
@@ -245,7 +242,7 @@ fn Turn() -> impl IntoView {
     }
 }
 
-/// The arrow keys go from pod to pod.
+/// Moves the focus between pod cards with the arrow keys.
 fn move_focus(page: Page, scene: Scene, event: &KeyboardEvent) {
     let direction = match event.key().as_str() {
         _ if event.ctrl_key() || event.alt_key() || event.meta_key() => return,

@@ -1,6 +1,6 @@
-//! The network: a grid of Services and nodes, the requests that pass through it, and rules to read.
+//! The Network view: a grid of Services by node, the requests through it, and kube-proxy's rules.
 //!
-//! It is worked out by the engine only while it is shown, and loaded with it.
+//! The engine computes it only while it is visible, and it appears once the engine has loaded.
 
 mod card;
 mod grid;
@@ -21,13 +21,12 @@ use orrery_view::words::Lang;
 
 pub use rules::Met;
 
-/// The example that brings a Service and a pod that calls it.
+/// The ID of the example with a Service and a client pod.
 const EXAMPLE: &str = "caller";
 
-/// The element that scrolls the grid.
+/// The `id` of the grid's scroll container.
 pub const GRID: &str = "network-grid";
 
-/// The view.
 #[component]
 pub fn Network() -> impl IntoView {
     let page = page();
@@ -35,7 +34,7 @@ pub fn Network() -> impl IntoView {
     on_cleanup(move || page.send(Intent::Network(false)));
     let is_empty = memo(move || {
         page.board.network.with(|view| {
-            // Before the first look there are not even nodes.
+            // There are no columns until the engine's first update.
             !view.columns.is_empty() && view.services.is_empty() && view.requests.is_empty()
         })
     });
@@ -74,7 +73,7 @@ pub fn Network() -> impl IntoView {
     }
 }
 
-/// Opens the example, applies it, and lets time run.
+/// Opens the example, applies it and starts playback.
 fn run_example(page: Page) {
     let example = page.board.examples.with_untracked(|groups| {
         let mut all = groups.iter().flat_map(|group| &group.examples);

@@ -1,4 +1,4 @@
-//! The list of requests. The one that is chosen is drawn in the grid and told in the inspector.
+//! The request list. The selected request is drawn in the grid and traced in the inspector.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -17,11 +17,11 @@ use orrery_view::words::Lang;
 use super::GRID;
 use super::grid::seen;
 
-/// The list, the latest first. One Tab stop; the arrow keys choose.
+/// The requests, newest first. The list is one tab stop; the arrow keys move the selection.
 #[component]
 pub fn Requests() -> impl IntoView {
     let page = page();
-    // A row stays while others of its kind are added.
+    // Rows are keyed by index, so a row keeps its element as similar requests are added.
     let rows = seen(page, |view| (0..view.requests.len()).collect::<Vec<usize>>());
     view! {
         <section class="asked" aria-label=t(Lang::network_requests)>
@@ -46,10 +46,9 @@ fn dom_id(row: usize) -> String {
     format!("request-{row}")
 }
 
-/// One row.
 #[component]
 fn Request(
-    /// Its place in the list.
+    /// The row index.
     row: usize,
 ) -> impl IntoView {
     let page = page();
@@ -93,19 +92,19 @@ fn Request(
     }
 }
 
-/// Has the request in a row drawn and told.
+/// Selects the request in `row`.
 fn choose(page: Page, row: usize) {
     let id = page.board.network.with_untracked(|view| view.requests.get(row).map(|it| it.id));
     if let Some(id) = id {
         page.select(Subject::Request(id));
-        // Its way begins above.
+        // The request path starts at the top of the grid.
         if let Some(grid) = document().get_element_by_id(GRID) {
             grid.set_scroll_top(0);
         }
     }
 }
 
-/// The arrow keys choose the request above or below.
+/// Selects the previous or next request with the arrow keys.
 fn choose_next(page: Page, event: &KeyboardEvent) {
     let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let row = element.and_then(|it| it.id().strip_prefix("request-")?.parse::<usize>().ok());

@@ -1,4 +1,4 @@
-//! The rules of a node in few words, the ones that were hit marked.
+//! A summary of a node's kube-proxy rules, with matched rules highlighted.
 
 use leptos::prelude::*;
 
@@ -12,10 +12,10 @@ use orrery_view::words::Lang;
 
 use super::grid::seen;
 
-/// The rules of the node that somebody reads.
+/// The expanded rules of one node.
 #[component]
 pub fn Reader(
-    /// The node.
+    /// The node whose rules are expanded.
     reads: RwSignal<Option<String>>,
 ) -> impl IntoView {
     let page = page();
@@ -47,10 +47,8 @@ pub fn Reader(
     }
 }
 
-/// Chains with their rules.
 #[component]
 fn Chains(
-    /// The rules of a node.
     rules: NodeRules,
 ) -> impl IntoView {
     let line = |rule| view! { <Line rule=rule/> };
@@ -63,10 +61,8 @@ fn Chains(
     view! { <div class="ipt">{rules.chains.into_iter().map(chain).collect_view()}</div> }
 }
 
-/// One rule.
 #[component]
 fn Line(
-    /// The rule.
     rule: Rule,
 ) -> impl IntoView {
     let page = page();
@@ -80,11 +76,11 @@ fn Line(
     }
 }
 
-/// What a packet met on a node, below the step that tells of it: the rules among which one was
-/// chosen while the network is looked at, and always those that were hit, as they are printed.
+/// The rules a packet traversed on a node, shown under its trace step: the candidate rules (in the
+/// Network view only) and the matched rules verbatim.
 #[component]
 pub fn Met(
-    /// What the step tells.
+    /// The step's content; only a routing step renders anything.
     told: Told,
 ) -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! A Service: where it is reached, who may ask, and its pods on each node.
+//! A Service's row in the network grid: its address, allowed clients, and pods on each node.
 
 use leptos::prelude::*;
 
@@ -14,12 +14,10 @@ use orrery_view::words::Lang;
 use super::card::Cell;
 use super::grid::{Scene, seen};
 
-/// The row of a Service.
 #[component]
 pub fn Service(
-    /// Its place among the Services.
+    /// The Service's index.
     row: usize,
-    /// Which.
     id: ObjectId,
 ) -> impl IntoView {
     let page = page();
@@ -80,10 +78,10 @@ pub fn Service(
     }
 }
 
-/// Who may ask the pods of a Service.
+/// The clients that NetworkPolicies allow to reach a Service's pods.
 #[component]
 fn Guards(
-    /// Its place among the Services.
+    /// The Service's index.
     row: usize,
 ) -> impl IntoView {
     let page = page();
@@ -115,7 +113,7 @@ fn Guards(
     }
 }
 
-/// The name of a policy, which leads to it.
+/// Renders a link to a NetworkPolicy.
 fn policy(page: Page, guard: Guard) -> impl IntoView {
     let name = guard.policy.name.to_string();
     view! {

@@ -1,4 +1,4 @@
-//! Who owns what: every object as a tree by namespace and owner, pods as its leaves.
+//! The object tree: all objects by namespace and owner reference, with pods as leaves.
 
 use std::collections::BTreeSet;
 
@@ -14,11 +14,10 @@ use orrery_view::object::{Leaf, NodeKey, tree_rows};
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_view::words::Lang;
 
-/// The tree of objects.
 #[component]
 pub fn Objects() -> impl IntoView {
     let page = page();
-    // What belongs to no namespace is a long list that few ask for.
+    // Cluster-scoped objects start collapsed: the list is long and rarely needed.
     let closed = RwSignal::new(BTreeSet::from([NodeKey::Namespace("".into())]));
     let leaves = memo(move || leaves(page));
     let rows = memo(move || {
@@ -81,7 +80,7 @@ pub fn Objects() -> impl IntoView {
     }
 }
 
-/// Everything in the tree. It follows what comes and goes, not how things are.
+/// Returns every object in the tree. Tracks additions and removals, but not status changes.
 fn leaves(page: Page) -> Vec<Leaf> {
     let (objects, pods) = (page.board.objects, page.board.pods);
     let object = |id: ObjectId| {
@@ -144,7 +143,7 @@ fn object_cells(page: Page, id: &ObjectId) -> Cells {
         let cell = cell.clone();
         move || cell.with(|object| object.ready)
     };
-    // A list without spaces may go on in the next line after each comma.
+    // A zero-width space lets a comma-separated list wrap.
     let note = move || cell.with(|object| object.note.replace(',', ",\u{200b}"));
     let meter = move || {
         ready().map(|(ready, wanted)| {

@@ -1,4 +1,4 @@
-//! The dials: how patient the members are, how bad the cables, and what comes of it.
+//! The sandbox's settings: Raft timeouts, network delay and loss, and warnings about them.
 
 use leptos::prelude::*;
 
@@ -10,7 +10,7 @@ use orrery_view::intent::Intent;
 use orrery_view::raft::{Cables, RaftDeed, RaftView, Timing};
 use orrery_view::words::Lang;
 
-/// One dial: what it sets, where it can stand, and how it reads and changes the bench.
+/// A slider's definition: its label, its values, and how it reads and updates the sandbox.
 #[derive(Clone, Copy)]
 struct Setting {
     word: fn(Lang) -> &'static str,
@@ -67,12 +67,12 @@ const SETTINGS: [Setting; 6] = [
     },
 ];
 
-/// The dials, with a warning where a leader could hardly last.
+/// The sliders, with a warning if the settings make leadership unstable.
 #[component]
 pub fn Dials() -> impl IntoView {
     let page = page();
     let raft = page.board.raft;
-    // What etcd said to timeouts that it does not take.
+    // etcd's error message for timeouts that it rejects.
     let refused = RwSignal::new(None::<String>);
     let warning = steady(move || raft.with(|raft| raft.cables.unrest(raft.timing)));
     view! {
@@ -96,14 +96,13 @@ pub fn Dials() -> impl IntoView {
     }
 }
 
-/// Sets all election timers.
+/// A button that resets all election timers.
 #[component]
 fn Timers(
-    /// Whether they go off at once.
+    /// Whether the timers are set to expire simultaneously.
     aligned: bool,
-    /// What the button says.
     word: fn(Lang) -> &'static str,
-    /// What it does.
+    /// The tooltip.
     hint: fn(Lang) -> &'static str,
 ) -> impl IntoView {
     let page = page();
@@ -121,9 +120,8 @@ fn Timers(
 
 #[component]
 fn Dial(
-    /// What it sets.
     setting: Setting,
-    /// What etcd says to a setting that it does not take.
+    /// Set to etcd's error message if it rejects the value.
     refused: RwSignal<Option<String>>,
 ) -> impl IntoView {
     let page = page();

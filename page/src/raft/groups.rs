@@ -1,5 +1,5 @@
-//! Partitions: a member dragged away is on its own, dragged to another it joins its group. The
-//! menu of cables does the same by keyboard, and one way only.
+//! Network partitions: dragging a member away isolates it, and dragging it onto another joins that
+//! member's partition. The links menu does the same by keyboard and adds one-way cuts.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -13,42 +13,41 @@ use orrery_view::intent::Intent;
 use orrery_view::raft::{RING, RaftDeed, member_radius, seat};
 use orrery_view::stage::Point;
 
-/// A drag shorter than this is a click.
+/// Maximum drag distance that still counts as a click.
 const CLICK_PX: f64 = 8.0;
 
-/// A member that is being dragged: which, from where, and how far it has come.
+/// A member being dragged.
 #[derive(Clone, Copy, PartialEq)]
 pub struct Drag {
-    /// Its place in the list.
+    /// The member's index.
     pub at: usize,
     from: (f64, f64),
-    /// How far, in pixels.
+    /// The distance dragged, in pixels.
     pub by: (f64, f64),
 }
 
 impl Drag {
-    /// A drag of member `at` that begins with `event`.
+    /// Starts dragging the member at index `at`.
     pub fn begin(at: usize, event: &PointerEvent) -> Self {
         if let Some(element) = event.current_target().and_then(|it| it.dyn_into::<Element>().ok()) {
-            // Without the capture the drag ends at the edge of the window, which is good enough.
+            // If capture fails, the drag ends at the window's edge, which is acceptable.
             let _ = element.set_pointer_capture(event.pointer_id());
         }
         Self { at, from: (event.client_x().into(), event.client_y().into()), by: (0.0, 0.0) }
     }
 
-    /// The same drag after the pointer has moved.
+    /// Returns the drag updated to the pointer's position.
     pub fn moved(self, event: &PointerEvent) -> Self {
         let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
         Self { by: (x - self.from.0, y - self.from.1), ..self }
     }
 
-    /// Whether it has gone far enough to be no click.
+    /// Returns whether the pointer has moved too far for a click.
     pub fn counts(self) -> bool {
         self.by.0.abs() + self.by.1.abs() > CLICK_PX
     }
 
-    /// Puts the member where it was let go: beside another into its group, else into one of its
-    /// own.
+    /// Drops the member: into the partition of a nearby member, otherwise into a new one.
     pub fn drop(self, page: Page) {
         let Some(ring) = document().query_selector(".ring").ok().flatten() else { return };
         let rect = dom::rect(&ring.unchecked_into());
@@ -74,7 +73,7 @@ impl Drag {
     }
 }
 
-/// Opens the menu of what can be done to the cables of a member.
+/// Opens the menu of partitions and link cuts for a member.
 pub fn open_cables(page: Page, event: &MouseEvent, name: &SmolStr) {
     let lang = page.lang.get_untracked();
     let item = move |label: String, deed: RaftDeed, checked: bool| Item {

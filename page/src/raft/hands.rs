@@ -1,4 +1,4 @@
-//! What a person can do on the bench to a message or to a member.
+//! The sandbox's actions on a message or a member.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -15,7 +15,7 @@ use orrery_view::words::Lang;
 
 use super::groups::open_cables;
 
-/// What can be done to what is selected.
+/// The action buttons for the selection.
 #[component]
 pub fn Hands() -> impl IntoView {
     let page = page();
@@ -46,14 +46,14 @@ pub fn Hands() -> impl IntoView {
     }
 }
 
-/// What is selected, and what can be done to it.
+/// The selection's name, and its actions with their labels.
 type Offered = (String, Vec<(RaftDeed, String)>);
 
 fn offered(page: Page) -> Option<Offered> {
     let lang = page.lang.get();
     let raft = page.board.raft;
     match page.selected.get()? {
-        // What has arrived is only looked at.
+        // A delivered message has no actions.
         Subject::Message(id @ MessageId::UnderWay(number)) => raft.with(|raft| {
             let message = raft.messages.iter().find(|message| message.id == id)?;
             let names = [message.from, message.to].map(|at| raft.members[at].name.as_str());
@@ -71,7 +71,7 @@ fn offered(page: Page) -> Option<Offered> {
     }
 }
 
-/// Menus of the cables and of the disk of the member that is selected.
+/// The links and disk menus of the selected member.
 #[component]
 fn Menus() -> impl IntoView {
     let page = page();
@@ -104,10 +104,10 @@ fn Menus() -> impl IntoView {
     }
 }
 
-/// Opens a menu for the member of this name.
+/// A function that opens a menu for the named member.
 type Opens = fn(Page, &MouseEvent, &SmolStr);
 
-/// Opens the menu of what can befall the disk of a member.
+/// Opens the menu of disk faults for a member.
 fn open_disk(page: Page, event: &MouseEvent, name: &SmolStr) {
     let lang = page.lang.get_untracked();
     let item = |deed: MemberDeed| {

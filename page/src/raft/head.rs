@@ -1,4 +1,4 @@
-//! Who is on the bench, and the lessons that are told there.
+//! The sandbox's toolbar and its lesson list.
 
 use leptos::prelude::*;
 
@@ -14,7 +14,7 @@ use orrery_view::raft::Troupe;
 use orrery_view::story::Fault;
 use orrery_view::words::Lang;
 
-/// Who is on the bench, and what mends everything.
+/// The member selector, the quorum summary, and the fold and Clear all faults buttons.
 #[component]
 pub fn Head() -> impl IntoView {
     let page = page();
@@ -72,7 +72,7 @@ pub fn Head() -> impl IntoView {
     }
 }
 
-/// The lessons about Raft. Whoever is in one needs the room for that.
+/// The Raft lessons; hidden during a walkthrough to free up space.
 #[component]
 pub fn Lessons() -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The logs of all members below one another: entries by term, and how far each has come.
+//! The members' Raft logs, one per row: entries colored by term, with their replication status.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -11,10 +11,9 @@ use crate::text::t;
 use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
 use orrery_view::words::Lang;
 
-/// How many colours terms have.
+/// The number of colors that terms cycle through.
 pub const TERM_COLOURS: u64 = 4;
 
-/// The logs.
 #[component]
 pub fn Logs() -> impl IntoView {
     let page = page();
@@ -71,16 +70,16 @@ pub fn Logs() -> impl IntoView {
 /// The log of one member.
 #[component]
 fn Row(
-    /// Its place in the list.
+    /// The member's index.
     at: usize,
-    /// The indexes that are shown.
+    /// The visible log indexes.
     columns: Memo<Vec<u64>>,
 ) -> impl IntoView {
     let page = page();
     let raft = page.board.raft;
     let name = steady(move || member(raft, at, |member, _| member.name.to_string()));
-    // Most frames change nothing here, and the others little: words and classes are made only when
-    // something is another, and a column is drawn only when its own is.
+    // Most frames change little or nothing here, so classes are rebuilt only on a change, and a
+    // cell rerenders only when its own entry changes.
     let seen = steady(move || {
         member(raft, at, |member, raft| (member.cells.clone(), member.log, raft.window))
     });
@@ -113,10 +112,10 @@ fn member<T>(
     raft.with(|raft| raft.members.get(at).map(|member| read(member, raft)))
 }
 
-/// What stands in the columns, from that of the first index on.
+/// The first visible log index, and the entry in each column from there.
 type Shown = (u64, Vec<Option<Entry>>);
 
-/// An entry, with its class.
+/// A log entry and its CSS class.
 type Entry = (LogCell, String);
 
 fn shown(cells: &[LogCell], log: LogEdges, (first, last): (u64, u64)) -> Shown {
@@ -131,14 +130,13 @@ fn shown(cells: &[LogCell], log: LogEdges, (first, last): (u64, u64)) -> Shown {
     (first, (first..=last).map(entry).collect())
 }
 
-/// A column of a row.
+/// One log entry of one member.
 #[component]
 fn Cell(
-    /// The place of the member in the list.
+    /// The member's index.
     at: usize,
-    /// The index it is of.
+    /// The log index.
     index: u64,
-    /// The row.
     row: Memo<Option<Shown>>,
 ) -> impl IntoView {
     let page = page();
@@ -148,7 +146,7 @@ fn Cell(
             entries.get(index.checked_sub(*first)? as usize)?.clone()
         })
     });
-    // How it stands changes a few times while it is agreed on: the entry is drawn once.
+    // An entry's status changes several times as it commits, but its element is created once.
     let is_there = memo(move || entry.with(Option::is_some));
     let class = move || entry.with(|entry| entry.as_ref().map(|(_, class)| class.clone()));
     let label =
@@ -178,12 +176,12 @@ fn Cell(
     view! { <td class="logs__cell">{drawn}</td> }
 }
 
-/// What an entry of a member is called in the document.
+/// Returns the element ID of a member's log entry.
 fn entry_id(at: usize, index: u64) -> String {
     format!("entry-{at}-{index}")
 }
 
-/// Arrow keys go from entry to entry, and each tells what it is.
+/// Moves the focus between entries with the arrow keys, which shows each entry's tooltip.
 fn walk(event: KeyboardEvent) {
     let (down, right) = match event.key().as_str() {
         "ArrowUp" => (-1, 0),
@@ -207,7 +205,7 @@ fn walk(event: KeyboardEvent) {
     }
 }
 
-/// The entry from which the keys set out: on a phone the oldest ones are not shown.
+/// Returns the ID of the first visible entry; phones hide the oldest ones.
 fn first_entry() -> Option<String> {
     let entries = document().query_selector_all(".entry").ok()?;
     let entry = |at| entries.item(at)?.dyn_into::<Element>().ok();

@@ -1,6 +1,6 @@
-//! The Raft bench: members on a ring, their messages and timers, and below it their logs.
+//! The Raft sandbox: members on a ring with their messages and timers, and their logs below.
 //!
-//! It is worked out by the engine only while it is shown.
+//! The engine computes it only while it is visible.
 
 mod dials;
 mod groups;
@@ -17,7 +17,6 @@ use super::page::page;
 use orrery_view::intent::Intent;
 use orrery_view::keys::Area;
 
-/// The bench.
 #[component]
 pub fn RaftBench() -> impl IntoView {
     let page = page();
@@ -39,8 +38,8 @@ pub fn RaftBench() -> impl IntoView {
     }
 }
 
-/// What always holds and what etcd says. Where there is room they stand in the inspector as long as
-/// that has nothing to show, and not below the logs.
+/// The safety invariants and etcd's log output. On wide screens they appear in the inspector while
+/// nothing is selected, instead of below the Raft logs.
 #[component]
 pub fn RaftNotes() -> impl IntoView {
     view! {

@@ -1,4 +1,4 @@
-//! Beside the picture: what must always hold, and what etcd says.
+//! The sandbox's side notes: Raft's safety invariants and etcd's log output.
 
 use leptos::prelude::*;
 
@@ -8,7 +8,7 @@ use crate::text::t;
 use orrery_view::raft::{Lamp, Saying};
 use orrery_view::words::Lang;
 
-/// What must always hold, each with a lamp that turns red when it does not.
+/// The safety invariants, each with an indicator that turns red on a violation.
 #[component]
 pub fn Lamps() -> impl IntoView {
     let page = page();
@@ -39,7 +39,7 @@ pub fn Lamps() -> impl IntoView {
     }
 }
 
-/// What the members said last, in etcd's own words.
+/// The members' latest log lines, verbatim from etcd.
 #[component]
 pub fn Sayings() -> impl IntoView {
     let page = page();

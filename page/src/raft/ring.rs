@@ -1,4 +1,4 @@
-//! The members on their ring, the ways between them, and what travels on these.
+//! The Raft ring: the members, the links between them and the messages in flight.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -20,7 +20,6 @@ use orrery_view::words::Lang;
 use super::groups::Drag;
 use super::logs::TERM_COLOURS;
 
-/// The ring.
 #[component]
 pub fn Ring() -> impl IntoView {
     let page = page();
@@ -62,16 +61,16 @@ pub fn Ring() -> impl IntoView {
     }
 }
 
-/// A place on the ring, in percent of it.
+/// Returns the CSS position of a point, as percentages of the ring's size.
 fn standing(at: Point) -> String {
     format!("left:{:.2}%;top:{:.2}%", at.x * 100.0 / RING.0, at.y * 100.0 / RING.1)
 }
 
-/// The ways between members; one that is cut is drawn so.
+/// The links between members, with cut links marked.
 #[component]
 fn Ways() -> impl IntoView {
     let raft = page().board.raft;
-    // The lines are drawn anew only when what they depend on is another.
+    // Redraw the lines only when the cuts or the leader change.
     let seen = steady(move || {
         raft.with(|raft| {
             let leads = |member: &RaftMember| member.runs && member.role == RaftRole::Leader;
@@ -104,7 +103,7 @@ fn ways(raft: &RaftView) -> String {
             _ if both(|member| member.runs && member.role == RaftRole::Leader) => "way way--led",
             _ => "way",
         };
-        // Of one that is cut one way, the half from which nothing comes is drawn as cut.
+        // For a one-way cut, the half at the blocked sender is drawn as cut.
         let middle = Point { x: (from.x + to.x) / 2.0, y: (from.y + to.y) / 2.0 };
         let half = match (raft.is_cut(a, b), raft.is_cut(b, a)) {
             (true, false) => stroke("way way--cut", from, middle),
@@ -121,7 +120,7 @@ fn stroke(class: &str, from: Point, to: Point) -> String {
     format!("<line class=\"{class}\" x1=\"{x}\" y1=\"{y}\" x2=\"{x2}\" y2=\"{y2}\"/>")
 }
 
-/// A band around each group, where there is more than one: through all of its members.
+/// Renders a band through the members of each partition, if there is more than one.
 fn hulls(raft: &RaftView) -> String {
     let (count, groups) = (raft.members.len(), raft.groups());
     let last = groups.iter().copied().max().unwrap_or(0);
@@ -132,7 +131,7 @@ fn hulls(raft: &RaftView) -> String {
         let members = (0..count).filter(|at| groups[*at] == group);
         let points = members.map(|at| seat(at, count)).map(|p| format!("{} {}", p.x, p.y));
         let points: Vec<String> = points.collect();
-        // A line of no length shows its round ends.
+        // A zero-length line still shows its round caps, which covers a lone member.
         let path = format!("M{}L{}", points[0], points.join("L"));
         let close = if points.len() > 2 { "Z" } else { "" };
         format!("<path class=\"hull hull--{}\" d=\"{path}{close}\"/>", group % 4)
@@ -140,7 +139,7 @@ fn hulls(raft: &RaftView) -> String {
     (0..=last).map(hull).collect()
 }
 
-/// What a member's circle is: its role by shape.
+/// Returns the CSS class that gives a member the shape for its role.
 const fn form(member: &RaftMember) -> &'static str {
     match (member.runs, member.role) {
         (false, _) => "member member--stopped",
@@ -167,12 +166,12 @@ fn role_word(member: &RaftMember, lang: Lang) -> &'static str {
     }
 }
 
-/// A member. A click inspects its etcd; its menu is that of the component.
+/// A member. A click inspects its etcd, and the context menu has that component's actions.
 #[component]
 fn Member(
-    /// Its place in the list.
+    /// The member's index.
     at: usize,
-    /// How many members there are.
+    /// The number of members.
     members: ReadSignal<usize>,
 ) -> impl IntoView {
     let page = page();
@@ -195,7 +194,7 @@ fn Member(
             drag.drop(page);
         }
     };
-    // The click that follows a drag selects nothing.
+    // The click event that ends a drag must not select the member.
     let click = move |_| {
         let dragged = drag.get_untracked().is_some_and(Drag::counts);
         drag.set(None);
@@ -237,12 +236,11 @@ fn Member(
     }
 }
 
-/// What stands in a member's circle, and below it.
+/// A member's name, role, term and status tag.
 #[component]
 fn Face(
-    /// Its place in the list.
+    /// The member's index.
     at: usize,
-    /// The member.
     seen: ReadSignal<Option<RaftMember>>,
 ) -> impl IntoView {
     let page = page();
@@ -272,10 +270,10 @@ fn leads(member: &RaftMember) -> bool {
     member.runs && member.role == RaftRole::Leader
 }
 
-/// Among more members there is no room for whom each voted for.
+/// Maximum number of members for which there is space to show each follower's vote.
 const VOTES_TOLD_MAX: usize = 5;
 
-/// What a member is busy with, or how its election stands.
+/// Returns a member's status tag: its vote count, pending disk or apply work, or the vote it cast.
 fn tag(page: Page, at: usize) -> Option<String> {
     let lang = page.lang.get();
     page.board.raft.with(|raft| {
@@ -295,12 +293,11 @@ fn tag(page: Page, at: usize) -> Option<String> {
     })
 }
 
-/// The election timer around a member: when the ring is full it stands for election.
+/// The election timer, drawn around a member. The member campaigns when the circle is complete.
 #[component]
 fn Timer(
-    /// The page.
     page: Page,
-    /// The place of the member in the list.
+    /// The member's index.
     at: usize,
 ) -> impl IntoView {
     let timers = page.board.timers;
@@ -323,14 +320,14 @@ fn Timer(
     }
 }
 
-/// A message on its way.
+/// A message in flight.
 #[component]
 fn Message(
-    /// The message as it was first seen.
+    /// The message's initial state.
     message: RaftMessage,
-    /// How many members there are.
+    /// The number of members.
     members: ReadSignal<usize>,
-    /// The width and height of the ring in pixels.
+    /// The ring's width and height in pixels.
     size: RwSignal<(f64, f64)>,
 ) -> impl IntoView {
     let page = page();
@@ -342,7 +339,7 @@ fn Message(
         Point { x: at.x * width / RING.0, y: at.y * height / RING.1 }
     };
     if let Pose::Flies(behind) = message.pose {
-        // It is gone in a moment: nothing about it changes, and nobody can reach it with keys.
+        // A moving message is short-lived, so it is not reactive and is not a tab stop.
         let (count, size) = (members.get_untracked(), size.get_untracked());
         let style = flight(|fraction| at(count, size, fraction), behind, message.lost);
         let class = format!("{look} ring__message--flies");
@@ -383,13 +380,13 @@ const fn look_of(message: &RaftMessage) -> &'static str {
     }
 }
 
-/// A place for the style sheet; `of` names which end of a way it is.
+/// Returns CSS variables for a point; `suffix` selects the end of the path.
 fn place(of: &str, Point { x, y }: Point) -> String {
     format!("--x{of}:{x:.1}px;--y{of}:{y:.1}px;")
 }
 
-/// The way of a message that flies, and how far along it is already: the browser moves it. One that
-/// is lost stays half way.
+/// Returns the CSS animation of a moving message, starting at `progress`. A lost message stops
+/// halfway.
 fn flight(at: impl Fn(f64) -> Point, behind: f64, lost: bool) -> String {
     let end = if lost { 0.5 } else { 1.0 };
     let whole_ms = SEEN.as_secs_f64() * 1000.0;

@@ -3,22 +3,22 @@
 use leptos::prelude::*;
 use qrcodegen::{QrCode, QrCodeEcc};
 
-/// The empty modules around a code: readers want four.
+/// The quiet zone, in modules; scanners require four.
 const MARGIN: i32 = 4;
 
-/// A code as a drawing.
+/// A QR code as an SVG path.
 #[derive(Clone, PartialEq)]
 pub struct Code {
-    /// How many modules it has in each direction, its margin included.
+    /// The side length in modules, including the margin.
     size: i32,
-    /// The dark ones.
+    /// The path data of the dark modules.
     path: String,
 }
 
 impl Code {
-    /// The code of `text`; none when that is too long for one that can be read from a screen.
+    /// Encodes `text`. Returns `None` if the code would be too dense to scan from a screen.
     pub fn new(text: &str) -> Option<Self> {
-        // Larger ones exist, but no telephone reads them off a wall.
+        // Larger codes exist, but phones cannot scan them from a projection.
         const SIZE_MAX: i32 = 133;
         let code = QrCode::encode_text(text, QrCodeEcc::Low).ok()?;
         let size = code.size();
@@ -30,7 +30,7 @@ impl Code {
         (size <= SIZE_MAX).then_some(Self { size: size + 2 * MARGIN, path })
     }
 
-    /// The drawing. Its colours are those of paper, whatever the theme.
+    /// Renders the code, dark on light in either theme.
     pub fn view(self, label: String) -> impl IntoView {
         let Self { size, path } = self;
         view! {

@@ -1,4 +1,4 @@
-//! The dialog: the link is ready when it opens, and everything below changes it at once.
+//! The Share dialog. The link is ready when the dialog opens and updates as options change.
 
 use std::time::Duration;
 
@@ -27,20 +27,20 @@ use super::address;
 use super::code::Code;
 use super::pictures::Pictures;
 
-/// How long a button says that it has copied.
+/// The time a button shows "Copied" for.
 const SAID: Duration = Duration::from_secs(2);
-/// The name of the tabs.
+/// The element ID prefix of the tabs.
 const NAME: &str = "share";
 
-/// What was chosen in the dialog. A number is the place in its row of buttons; the first of
-/// language and theme leaves them to the reader.
+/// The dialog's options. Each number is an index into a row of buttons; for language and theme, 0
+/// is Auto.
 #[derive(Clone, Copy)]
 struct Chosen {
     from_start: RwSignal<usize>,
     lang: RwSignal<usize>,
     theme: RwSignal<usize>,
     panes: RwSignal<Vec<Pane>>,
-    /// This moment and the start, as they were when the dialog opened.
+    /// The session at the current time and at the start, captured when the dialog opened.
     kept: StoredValue<[Kept; 2]>,
     sketch: StoredValue<String>,
 }
@@ -85,10 +85,8 @@ impl Chosen {
     }
 }
 
-/// The dialog.
 #[component]
 pub fn Share(
-    /// What keeps the cluster.
     desk: Desk,
 ) -> impl IntoView {
     let page = page();
@@ -115,12 +113,10 @@ pub fn Share(
     }
 }
 
-/// The link, and the button that copies it.
+/// The link field and its copy button.
 #[component]
 fn Link(
-    /// The link.
     link: Memo<String>,
-    /// What it is made of.
     chosen: Chosen,
 ) -> impl IntoView {
     let page = page();
@@ -175,14 +171,12 @@ fn Link(
     }
 }
 
-/// What is in the link, and what should be known before it is sent.
+/// A summary of the link's contents, with warnings about its length and Secrets.
 #[component]
 fn Note(
-    /// The link.
     link: Memo<String>,
-    /// What it is made of.
     chosen: Chosen,
-    /// Whether it could not be copied.
+    /// Whether the browser denied clipboard access.
     refused: RwSignal<bool>,
 ) -> impl IntoView {
     let page = page();
@@ -212,10 +206,9 @@ fn Note(
     }
 }
 
-/// Where it opens, in which language, in which theme.
+/// The controls for the link's start time, language and theme.
 #[component]
 fn Choices(
-    /// What is chosen.
     chosen: Chosen,
 ) -> impl IntoView {
     let page = page();
@@ -260,12 +253,11 @@ fn Choices(
     }
 }
 
-/// The code of the link, small.
+/// The link's QR code as a thumbnail.
 #[component]
 fn QrCode(
-    /// The link.
     link: Memo<String>,
-    /// Whether it is shown large.
+    /// Whether the code is enlarged.
     large: RwSignal<bool>,
 ) -> impl IntoView {
     let page = page();
@@ -284,12 +276,11 @@ fn QrCode(
     }
 }
 
-/// The code over the whole window, to be read from the last row. Any key or click ends it.
+/// The QR code at full window size, for a classroom. A click or Escape closes it.
 #[component]
 fn Large(
-    /// The link.
     link: Memo<String>,
-    /// Whether it is shown large.
+    /// Whether the code is enlarged.
     large: RwSignal<bool>,
 ) -> impl IntoView {
     let page = page();
@@ -301,7 +292,7 @@ fn Large(
     });
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
-            // The dialog behind it stays.
+            // Escape must not also close the dialog underneath.
             event.prevent_default();
             event.stop_propagation();
             large.set(false);
@@ -325,10 +316,9 @@ fn Large(
     }
 }
 
-/// What an embed shows, and the line for each place it can be put.
+/// The embed's panes, and a snippet for each supported platform.
 #[component]
 fn Embed(
-    /// What is chosen.
     chosen: Chosen,
 ) -> impl IntoView {
     let page = page();
@@ -398,10 +388,9 @@ fn Embed(
     }
 }
 
-/// What an embed shows; what is chosen last comes last.
+/// Checkboxes for the embed's panes, which appear in the order they were checked.
 #[component]
 fn Panes(
-    /// What is chosen.
     chosen: Chosen,
 ) -> impl IntoView {
     let item = move |pane: Pane| {
@@ -441,7 +430,7 @@ fn Panes(
     }
 }
 
-/// Puts `text` onto the clipboard; tells whether the browser allowed it.
+/// Copies `text` to the clipboard. Returns whether the browser allowed it.
 async fn copy(text: &str) -> bool {
     match dom::copy(text).and_then(|written| written.dyn_into::<Promise>().ok()) {
         Some(written) => JsFuture::from(written).await.is_ok(),

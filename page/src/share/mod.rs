@@ -1,8 +1,7 @@
-//! Handing the cluster on: the link, the line for somebody's page, pictures. All of it is loaded
-//! with the engine.
+//! Sharing: links, embed snippets and images. Available once the engine has loaded.
 //!
-//! - `dialog`: what a person sees of it. `code`: the QR code.
-//! - `picture`: the map as a file, `pictures` the buttons for it.
+//! - `dialog`: the Share dialog; `qr`: the QR code.
+//! - `image`: renders the map to a file; `image_buttons`: the controls for that.
 
 mod code;
 mod dialog;
@@ -15,12 +14,12 @@ use crate::desk::Desk;
 
 pub use dialog::Share;
 
-/// The link to this moment.
+/// Returns a link to the session at the current time.
 pub fn link(desk: Desk) -> String {
     format!("{}#{}", address(), desk.document().hash)
 }
 
-/// Where the playground is, without what it shows.
+/// Returns the playground's URL without query or hash.
 fn address() -> String {
     let location = window().location();
     location.origin().unwrap_or_default() + &location.pathname().unwrap_or_default()

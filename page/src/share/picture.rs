@@ -1,4 +1,4 @@
-//! The map as a file: SVG, PNG, and a span of time that moves by itself.
+//! Image export: the map as SVG, PNG or an animated SVG of a time range.
 
 use std::time::Duration;
 
@@ -12,14 +12,14 @@ use crate::page::Page;
 use orrery_view::drawing::{Frame, Ink, film, still};
 use orrery_view::intent::{Intent, SeekTo};
 
-/// Pixels of a PNG for each of the drawing: sharp on any screen.
+/// PNG pixels per SVG pixel, for high-density screens.
 const SHARPNESS: f64 = 2.0;
-/// The most moments of a film.
+/// Maximum number of frame intervals in an animation.
 const FRAMES_MAX: u32 = 48;
-/// The least time between two.
+/// Minimum simulated time between frames.
 const FRAME_LEAST: Duration = Duration::from_millis(100);
 
-/// Draws with the colours and symbols that the page has now.
+/// Calls `draw` with the page's current colors and symbols.
 fn with_ink<T>(page: Page, draw: impl FnOnce(&Ink<'_>) -> T) -> T {
     let style = dom::root().and_then(|root| window().get_computed_style(&root).ok().flatten());
     let colour = |name: &str| {
@@ -32,17 +32,17 @@ fn with_ink<T>(page: Page, draw: impl FnOnce(&Ink<'_>) -> T) -> T {
     draw(&Ink { colour: &colour, symbol: &symbol, lang: page.lang.get_untracked() })
 }
 
-/// The map as it is now.
+/// Renders the current map as SVG.
 pub fn svg(page: Page) -> String {
     with_ink(page, |ink| page.board.picture.with_value(|picture| still(picture, ink)))
 }
 
-/// A drawing as an address that needs no server.
+/// Encodes an SVG as a `data:` URL.
 pub fn data(svg: &str) -> String {
     format!("data:image/svg+xml;charset=utf-8,{}", js_sys::encode_uri_component(svg))
 }
 
-/// The same drawing as pixels; none when the browser refuses.
+/// Rasterizes an SVG to a PNG `data:` URL. Returns `None` if the browser fails to.
 pub async fn png(svg: String) -> Option<String> {
     let image = document().create_element("img").ok()?;
     image.set_attribute("src", &data(&svg)).ok()?;
@@ -59,8 +59,7 @@ pub async fn png(svg: String) -> Option<String> {
     dom::call(&canvas, "toDataURL", &[&"image/png".into()])?.as_string()
 }
 
-/// A span of time as one drawing that moves by itself. The page goes through it while it is made,
-/// and back to where it was.
+/// Renders a time range as an animated SVG. Seeks through the range, then restores the position.
 pub async fn animation(page: Page, from: Duration, to: Duration) -> String {
     let (position, playing) = page.board.clock.with_untracked(|now| (now.position, now.playing));
     page.send(Intent::Pause);
@@ -84,7 +83,7 @@ pub async fn animation(page: Page, from: Duration, to: Duration) -> String {
     with_ink(page, |ink| film(&frames, ink))
 }
 
-/// Goes to a moment and waits until the page shows it.
+/// Seeks and waits until the seek has completed.
 async fn go(page: Page, to: SeekTo) {
     const LOOK: Duration = Duration::from_millis(4);
     page.send(Intent::Seek(to));

@@ -1,4 +1,4 @@
-//! The buttons that make pictures: the map as it is, and a span of time.
+//! The Share dialog's image export controls.
 
 use std::time::Duration;
 
@@ -12,12 +12,12 @@ use orrery_view::words::Lang;
 
 use super::picture;
 
-/// The map as a file, and a span of time.
+/// The buttons that save the map as an image or a time range as an animation.
 #[component]
 pub fn Pictures() -> impl IntoView {
     let page = page();
     let (now, end) = page.board.clock.with_untracked(|clock| (clock.time, clock.time_end));
-    // What came of the last thing a person did is what is worth showing.
+    // The default range starts at the latest marker, which is usually the user's last action.
     let begin = page.board.lanes.with_untracked(|lanes| {
         let before = lanes.markers.iter().rev().find(|marker| marker.at < now);
         before.map_or(now.saturating_sub(Duration::from_secs(10)), |marker| marker.at)

@@ -1,6 +1,7 @@
-//! The blocks of a sheet as elements.
+//! Renders a panel's blocks as DOM elements.
 //!
-//! They are plain functions, so that a sheet that changes keeps its elements and the focus.
+//! These are plain functions, not components, so that an updated panel keeps its elements and the
+//! focus.
 
 use leptos::prelude::*;
 
@@ -11,7 +12,7 @@ use orrery_view::intent::Intent;
 use orrery_view::manuscript::Caret;
 use orrery_view::sheet::{Block, Cell, Gauge, Head, Press};
 
-/// Blocks, one below the other.
+/// Renders blocks in a vertical stack.
 pub fn all(page: Page, blocks: Vec<Block>) -> AnyView {
     blocks.into_iter().map(|one| block(page, one)).collect_view().into_any()
 }
@@ -145,7 +146,7 @@ fn press(page: Page, press: Press) {
             page.files.put(file.name, file.text);
             page.left_open.set(true);
             page.panel.set(Panel::Editor);
-            // The editor has the text by then.
+            // By the next frame the editor has the new text.
             request_animation_frame(move || {
                 page.reveal.set(Some(Caret { line: line as u32, col: 1 }))
             });

@@ -1,4 +1,4 @@
-//! The view *Objects*: their tree, their tables, what they use, their logs, and the cloud.
+//! The Objects view: the object tree, tables, resource usage, logs and the cloud.
 
 use leptos::prelude::*;
 
@@ -13,7 +13,7 @@ use crate::widgets::segmented;
 use orrery_view::sheet::{Choice, Filter, Topic};
 use orrery_view::words::Lang;
 
-/// A part of the view: its value of `tab` in the address, its name, and its sheet if it is one.
+/// A dashboard tab: its `tab` query value, its label, and its panel topic (`None` for the tree).
 type Part = (&'static str, fn(Lang) -> &'static str, Option<fn(Filter) -> Topic>);
 
 const PARTS: [Part; 5] = [
@@ -24,7 +24,6 @@ const PARTS: [Part; 5] = [
     ("cloud", Lang::sheet_cloud, Some(|_| Topic::Cloud)),
 ];
 
-/// The view.
 #[component]
 pub fn Dashboard() -> impl IntoView {
     let page = page();
@@ -82,7 +81,7 @@ pub fn Dashboard() -> impl IntoView {
     }
 }
 
-/// The list that sets one value of a filter.
+/// Renders the dropdown for the filter value at index `at`.
 fn list(at: usize, Choice { label, options }: Choice, filter: RwSignal<Filter>) -> impl IntoView {
     let chosen =
         filter.with_untracked(|it| options.iter().position(|(value, _)| *value == it.chosen[at]));

@@ -1,6 +1,7 @@
-//! Sheets: the drill and the machine below the map, the dashboard, and charts in the inspector.
+//! Engine-defined panels: the drill and machine panels below the map, the dashboard, and the
+//! inspector's charts.
 //!
-//! The engine says what is on a sheet, `blocks` places it.
+//! The engine supplies a panel's content and `blocks` renders it.
 
 mod blocks;
 mod dashboard;
@@ -16,7 +17,7 @@ use orrery_view::words::Lang;
 
 pub use dashboard::Dashboard;
 
-/// The sheet of a topic, which follows time, language and what a person does.
+/// Returns a memo of the panel for `topic`, refreshed on clock, language and user changes.
 fn follow(page: Page, topic: impl Fn() -> Option<Topic> + Send + Sync + 'static) -> Memo<Sheet> {
     memo(move || {
         let Some(topic) = topic() else { return Sheet::default() };
@@ -27,10 +28,9 @@ fn follow(page: Page, topic: impl Fn() -> Option<Topic> + Send + Sync + 'static)
     })
 }
 
-/// A sheet, which takes no room while there is nothing on it.
+/// The panel for a topic; takes no space while empty.
 #[component]
 pub fn SheetOf(
-    /// What it is about.
     topic: Topic,
 ) -> impl IntoView {
     let page = page();
@@ -38,7 +38,7 @@ pub fn SheetOf(
     view! { <div class="sheet">{move || blocks::all(page, sheet.get().blocks)}</div> }
 }
 
-/// Below the views: the drill, and the machine that the person is logged in to.
+/// The area below the views: the drill, and the machine that the user is logged in to.
 #[component]
 pub fn Dock() -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The load balancer, and the terminal that talks to the cluster through it.
+//! The map's API load balancer, and the terminal that reaches the cluster through it.
 
 use leptos::prelude::*;
 
@@ -14,7 +14,7 @@ use orrery_view::words::Lang;
 use super::disc::Disc;
 use super::scene::{acts, is_selected, scene, tab_stop};
 
-/// The load balancer with a dot for each apiserver it knows.
+/// The load balancer, with a health dot for each apiserver backend.
 #[component]
 pub fn Balancer() -> impl IntoView {
     let page = page();
@@ -53,7 +53,7 @@ pub fn Balancer() -> impl IntoView {
     }
 }
 
-/// Where `kubectl` runs.
+/// The terminal on the map, where `kubectl` runs.
 #[component]
 pub fn TerminalMark() -> impl IntoView {
     let page = page();

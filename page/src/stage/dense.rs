@@ -1,4 +1,4 @@
-//! Workers when there are many: small cells with counts, or squares.
+//! Compact workers for large clusters: small cells with pod counts, or squares.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -16,12 +16,10 @@ use orrery_view::subject::Subject;
 
 use super::scene::{changed, is_selected, scene, tab_stop};
 
-/// A worker among many.
+/// A worker drawn as a cell or a square.
 #[component]
 pub fn DenseWorker(
-    /// Its name.
     name: SmolStr,
-    /// Cell or square.
     form: WorkerForm,
 ) -> impl IntoView {
     let page = page();
@@ -78,16 +76,13 @@ pub fn DenseWorker(
     .into_any()
 }
 
-/// What a cell says: how the worker is, its name, how many pods it has.
+/// A cell's contents: the worker's state, name and pod count.
 #[component]
 fn CellText(
-    /// Its name.
     name: SmolStr,
-    /// How it is.
     look: Signal<PodLook>,
-    /// Its pods.
     pods: ArcRwSignal<Vec<PodId>>,
-    /// Where the cell stands.
+    /// The cell's bounds.
     rect: Memo<Rect>,
 ) -> impl IntoView {
     let page = page();

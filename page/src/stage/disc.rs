@@ -1,4 +1,4 @@
-//! The numbers that the steps of a story leave on the map.
+//! Walkthrough step numbers on the map.
 
 use leptos::prelude::*;
 
@@ -8,16 +8,15 @@ use crate::telling::{self, now};
 use orrery_view::subject::Place;
 use orrery_view::telling::Step;
 
-/// The number of the last step that had to do with any of these places.
+/// The badge of the latest step so far that involved any of `components`.
 #[component]
 pub fn Disc(
-    /// The places.
     places: Vec<Place>,
 ) -> impl IntoView {
     let page = page();
     let now = now(page);
     let told = memo(move || {
-        // Nothing depends on the time while no story is told.
+        // Avoid subscribing to the current step while there is no walkthrough.
         if !page.board.follows() {
             return None;
         }

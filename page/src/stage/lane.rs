@@ -1,4 +1,4 @@
-//! Pods that no node would take, with the reason in Kubernetes' words. Always in view.
+//! The lane of unscheduled pods, with the scheduler's messages. Always visible.
 
 use leptos::prelude::*;
 
@@ -12,7 +12,6 @@ use orrery_view::words::Lang;
 use super::pod::Pod;
 use super::scene::scene;
 
-/// The lane of unscheduled pods.
 #[component]
 pub fn Lane() -> impl IntoView {
     let page = page();

@@ -1,5 +1,5 @@
-//! The title of the workers and, beside it, the workloads with their colours: the legend of the
-//! map, and the place where a Deployment can be taken hold of.
+//! The workers' heading and the map's legend: each workload with its color, as a button to select
+//! it or open its actions.
 
 use leptos::prelude::*;
 
@@ -13,7 +13,6 @@ use orrery_view::words::Lang;
 
 use super::scene::{changed, is_selected, scene};
 
-/// The title and the legend.
 #[component]
 pub fn WorkersTitle() -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The map: cards on a canvas, wires behind them, messages before them.
+//! The cluster map: cards on a canvas, with wires behind them and messages in front.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -29,12 +29,12 @@ use super::scene::Scene;
 use super::wires::{InnerWires, Wires};
 use super::worker::Worker;
 
-/// The map. One Tab stop; the arrow keys move over it.
+/// The map. It is one tab stop; the arrow keys move the focus within it.
 #[component]
 pub fn Map() -> impl IntoView {
     let page = page();
     let port: NodeRef<html::Div> = NodeRef::new();
-    // A common size until the first measurement, so that the first frame is already right.
+    // Assume a typical size until the first measurement, so the first frame is about right.
     let size = RwSignal::new((704.0, 640.0));
     let scene = Scene::new(page, size);
     provide_context(scene);
@@ -67,7 +67,6 @@ pub fn Map() -> impl IntoView {
 
 #[component]
 fn Canvas(
-    /// Where everything stands.
     scene: Scene,
 ) -> impl IntoView {
     let page = page();
@@ -83,7 +82,7 @@ fn Canvas(
     };
     let title = move || scene.layout.with(|layout| layout.masters_title.style());
     let form = memo(move || scene.layout.with(|layout| layout.worker_form));
-    // The preview invites too, until a command waits for the engine.
+    // The preview also shows the empty state, until a command is queued.
     let is_idle_preview = move || page.shows_preview.get() && page.queued.with(Vec::is_empty);
     let booting =
         steady(move || page.board.clock.with(|clock| clock.booting) && !is_idle_preview());
@@ -121,14 +120,14 @@ fn Canvas(
     }
 }
 
-/// Whether nobody has asked for any pods yet: those of the masters are the cluster's own.
+/// Returns whether there are no user pods yet; pods on masters belong to the cluster itself.
 fn is_empty(page: Page) -> bool {
     let board = page.board;
     let none = |node: Option<SmolStr>| board.pods_of(node).with(Vec::is_empty);
     none(None) && board.workers.keys().into_iter().all(|name| none(Some(name)))
 }
 
-/// Whether something has been applied that is to have pods.
+/// Returns whether any workload exists.
 fn has_workloads(page: Page) -> bool {
     let objects = page.board.objects;
     let coloured =
@@ -136,7 +135,7 @@ fn has_workloads(page: Page) -> bool {
     objects.with_keys(|ids| ids.iter().any(coloured))
 }
 
-/// What an empty cluster says: apply something; and when that is done, let time pass.
+/// The empty state: prompts the user to apply a manifest, and then to start playback.
 #[component]
 fn Invitation() -> impl IntoView {
     let page = page();
@@ -145,7 +144,8 @@ fn Invitation() -> impl IntoView {
         scene.layout.with(|layout| {
             let first = layout.workers.first().copied().unwrap_or(layout.workers_title);
             let (left, right) = layout.content;
-            // Down to where the card stands on the workers; it may rise, see the style sheet.
+            // The box extends down to the card's position over the workers; the stylesheet may
+            // raise the card.
             Rect::new(left, 0.0, right - left, first.y + 206.0).style()
         })
     };
@@ -173,7 +173,7 @@ fn Invitation() -> impl IntoView {
     }
 }
 
-/// Something on the map can always be reached with Tab, also when what had the focus is gone.
+/// Keeps a valid tab stop on the map, even after the focused item is removed.
 fn keep_a_tab_stop(page: Page, scene: Scene) {
     Effect::new(move || {
         page.board.pods.with_keys(|_| ());

@@ -1,4 +1,4 @@
-//! A master: its etcd member, its apiserver, and below that what asks the apiserver.
+//! A master's card: its etcd member and apiserver, above the scheduler and controller manager.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -17,10 +17,8 @@ use super::more::MoreButton;
 use super::part::MasterPart;
 use super::scene::{changed, is_selected, scene, tab_stop};
 
-/// The card of a master.
 #[component]
 pub fn Master(
-    /// Its name.
     name: SmolStr,
 ) -> impl IntoView {
     let page = page();
@@ -90,11 +88,9 @@ fn card_of(layout: &StageLayout, index: usize) -> orrery_view::stage::Rect {
 
 #[component]
 fn MasterHead(
-    /// The name of the master.
     name: SmolStr,
-    /// What it is like.
     cell: ArcRwSignal<MasterView>,
-    /// What a click selects.
+    /// The subject that a click selects.
     subject: Subject,
 ) -> impl IntoView {
     let page = page();
@@ -116,7 +112,7 @@ fn MasterHead(
         let (scene, name) = (scene(), name.clone());
         move || {
             let bare = scene.layout.with(|layout| layout.master_form == MasterForm::Bare);
-            // Where the parts are not shown, the card says which of them acts.
+            // A card too small to show its components names the active one instead.
             let part = bare.then(|| page.board.step.with(|step| step.part_of(&name))).flatten();
             part.map_or_else(|| cell.with(|view| role_word(view, page.lang.get())), Part::short)
         }
@@ -142,7 +138,7 @@ fn MasterHead(
     }
 }
 
-/// What a master is, in a word.
+/// Returns a master's power state or Raft role as a label.
 fn role_word(view: &MasterView, lang: Lang) -> &'static str {
     match (view.power, &view.etcd) {
         (Power::Off, _) => lang.power_off(),

@@ -1,4 +1,4 @@
-//! The stage: the cluster as a map, or as a table with the same contents.
+//! The stage (the Placement view): the cluster as a map or as an equivalent table.
 
 mod balancer;
 mod dense;
@@ -22,7 +22,6 @@ use super::page::page;
 use super::text::t;
 use orrery_view::words::Lang;
 
-/// The stage.
 #[component]
 pub fn Stage() -> impl IntoView {
     let page = page();

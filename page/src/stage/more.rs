@@ -1,4 +1,4 @@
-//! The button that opens the actions of a thing on the map. The keyboard has its own way there.
+//! The button that opens a map item's action menu. Keyboard users have a shortcut instead.
 
 use leptos::prelude::*;
 use web_sys::MouseEvent;
@@ -7,16 +7,15 @@ use crate::icons::Icon;
 use crate::page::page;
 use orrery_view::subject::Subject;
 
-/// Three dots.
+/// A three-dot menu button.
 #[component]
 pub fn MoreButton(
-    /// What the actions are for.
     subject: Subject,
-    /// Its name.
+    /// The subject's name, for the accessible label.
     name: String,
-    /// The `id` of the element, for giving the focus back.
+    /// The element's `id`, used to restore the focus.
     id: String,
-    /// Its class, which says where it stands.
+    /// The CSS class that positions the button.
     class: &'static str,
 ) -> impl IntoView {
     let page = page();

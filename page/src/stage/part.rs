@@ -1,4 +1,4 @@
-//! A component of a master: what it is, what it is at, whether it acts.
+//! A control plane component on a master's card, with its status and activity.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -15,7 +15,7 @@ use orrery_view::words::Lang;
 use super::disc::Disc;
 use super::scene::{acts, changed, is_selected, scene, tab_stop};
 
-/// What a part shows beside its name.
+/// The status shown next to a component's name.
 #[derive(Clone, PartialEq)]
 struct Told {
     text: String,
@@ -23,16 +23,14 @@ struct Told {
     active: bool,
 }
 
-/// A part of a master.
+/// One component of a master.
 #[component]
 pub fn MasterPart(
-    /// The master.
+    /// The master's name.
     host: SmolStr,
-    /// Which part.
     part: Part,
-    /// What the master is like.
     cell: ArcRwSignal<MasterView>,
-    /// The number of the master.
+    /// The master's index.
     index: Memo<usize>,
 ) -> impl IntoView {
     let page = page();
@@ -91,14 +89,15 @@ pub fn MasterPart(
     }
 }
 
-/// How much a part can say.
+/// The space available for a component's status.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Room {
     Enough,
     Little,
 }
 
-/// What a part says in at most `letters` letters; of a number that does not fit, the end counts.
+/// Returns a component's status in at most `max_chars` characters. A number that does not fit keeps
+/// its last digits.
 fn tell(view: &MasterView, part: Part, lang: Lang, room: Room, letters: usize) -> Told {
     let duty = |duty: Option<Duty>| {
         duty.map(|duty| match duty {
@@ -110,7 +109,7 @@ fn tell(view: &MasterView, part: Part, lang: Lang, room: Room, letters: usize) -
         let fits = room == Room::Enough && long.chars().count() <= letters;
         let text = match letters {
             _ if fits => long,
-            // An ellipsis alone would say nothing.
+            // An ellipsis alone would carry no information.
             0..3 if short.chars().count() > letters => String::new(),
             letters => keep_end(&short, letters),
         };

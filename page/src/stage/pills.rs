@@ -1,4 +1,4 @@
-//! The labels of messages in flight, on their wires.
+//! The labels ("pills") of in-flight messages, positioned along their wires.
 
 use std::collections::BTreeMap;
 
@@ -17,23 +17,24 @@ use orrery_view::subject::{MessageId, Subject};
 
 use super::scene::{Scene, scene};
 
-/// How long a label takes to glide to where a step puts it.
+/// The duration of a label's glide to its position after a step.
 const GLIDE_MS: f64 = 320.0;
 
-/// Where each label stands and how far its message has come on the screen.
+/// The position and direction of each message's label.
 type Places = BTreeMap<MessageId, (Point, Heading)>;
 
-/// Where a label stands, and whose.
+/// The position of one message's label.
 #[derive(Clone, Copy, PartialEq)]
 struct Stand {
     id: MessageId,
     at: Point,
     heading: Heading,
-    /// Whether it glides there from where it was, for it is told a few times while it moves.
+    /// Whether a CSS transition smooths the move, since positions arrive only a few times per
+    /// flight.
     glides: bool,
 }
 
-/// All labels.
+/// The labels of all in-flight messages.
 #[component]
 pub fn Pills() -> impl IntoView {
     let page = page();
@@ -74,7 +75,8 @@ fn heading(path: &Path, fraction: f64) -> Heading {
     Heading::along(path, fraction)
 }
 
-/// Lets labels glide to where a step puts them; while time plays they follow it directly.
+/// Animates labels to their positions after a step. During playback they track the messages
+/// directly.
 fn glide(shown: RwSignal<BTreeMap<MessageId, f64>>) {
     let page = page();
     let running = StoredValue::new(false);
@@ -100,7 +102,7 @@ fn glide_frame(
     before_ms: f64,
 ) {
     request_animation_frame(move || {
-        // Who looks at something else meanwhile has no labels any more.
+        // The signal is disposed if the user has switched to another view.
         let Some(before) = shown.try_get_untracked() else { return };
         let now = dom::now_ms();
         let share = ((now - before_ms) / GLIDE_MS).clamp(0.0, 1.0);
@@ -108,7 +110,7 @@ fn glide_frame(
         let mut next = BTreeMap::new();
         for Flight { id, fraction: target, .. } in untrack(|| page.board.flights.flights()) {
             let start = before.get(&id).copied().unwrap_or(0.0);
-            // Each frame covers a share of what is left, which slows down softly.
+            // Each frame covers a fraction of the remaining distance, which eases out.
             let at = start + (target - start) * (share * 3.0).min(1.0);
             let there = (target - at).abs() < 0.004;
             moving |= !there;
@@ -130,8 +132,8 @@ impl Stand {
     }
 }
 
-/// Where the label of the message `id` stands, whose `place` is none when it has arrived: there the
-/// label waits for the next message.
+/// Returns a memo of a label's position. Once the message has arrived (`position` is `None`), the
+/// label stays put until its slot is reused.
 fn stand(
     place: Memo<Option<(Point, Heading)>>,
     id: impl Fn() -> MessageId + Send + Sync + 'static,
@@ -146,12 +148,10 @@ fn stand(
     })
 }
 
-/// The label of the message that is in a slot.
+/// The label of the message in a slot.
 #[component]
 fn PillView(
-    /// The slot.
     of: Slot,
-    /// Where the labels stand.
     places: Memo<Places>,
 ) -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! A pod as a tile: its owner's colour, its shape, its word.
+//! A pod's tile: its owner's color, its state icon and its status.
 
 use leptos::prelude::*;
 use web_sys::{MouseEvent, PointerEvent};
@@ -14,15 +14,13 @@ use orrery_view::subject::Subject;
 use super::more::MoreButton;
 use super::scene::{changed, is_selected, scene, tab_stop};
 
-/// How many letters a tile of the lane has room for.
+/// Maximum number of name characters on a tile in the unscheduled lane.
 const LANE_LETTERS: usize = 10;
 
-/// The tile of a pod.
 #[component]
 pub fn Pod(
-    /// Which one.
     id: PodId,
-    /// Whether it stands in the lane of unscheduled pods, where tiles are always full.
+    /// Whether the tile is in the unscheduled lane, where tiles are always full size.
     #[prop(optional)]
     lane: bool,
 ) -> impl IntoView {
@@ -90,8 +88,8 @@ pub fn Pod(
     .into_any()
 }
 
-/// The button for a pod's actions, there from the first time a mouse points at the tile: tiles
-/// come by the dozen, and few are ever pointed at.
+/// Renders the action button only after the first hover, since there are many tiles and few are
+/// ever hovered.
 fn more_when(
     pointed_at: RwSignal<bool>,
     subject: Subject,
@@ -106,19 +104,18 @@ fn more_when(
     move || pointed_at.get().then(&button)
 }
 
-/// Notes that a mouse has come: a finger has no use for what shows under a mouse only.
+/// Records a hover. Touch is ignored, because the button is visible only under a mouse.
 fn point_at(event: &PointerEvent, pointed_at: RwSignal<bool>) {
     if event.pointer_type() != "touch" {
         pointed_at.set(true);
     }
 }
 
-/// What a tile says: the name, the shape, the word.
+/// A tile's contents: name, state icon and status.
 #[component]
 pub fn PodFace(
-    /// The pod.
     cell: ArcRwSignal<PodView>,
-    /// Its name as it is shown.
+    /// The shortened name.
     name: Signal<String>,
 ) -> impl IntoView {
     let word_of = cell.clone();

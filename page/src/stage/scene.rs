@@ -1,4 +1,4 @@
-//! What everything on the map needs: the layout, and who stands where in it.
+//! The map's shared context: the layout and each host's index in it.
 
 use std::collections::BTreeMap;
 
@@ -15,24 +15,23 @@ use orrery_view::stage::roving::{MapKey, Roving};
 use orrery_view::stage::tiles::TileSize;
 use orrery_view::subject::{Part, Place, Subject};
 
-/// The layout as signals.
+/// The map's layout, as memos.
 #[derive(Clone, Copy)]
 pub struct Scene {
-    /// Where everything stands.
     pub layout: Memo<StageLayout>,
-    /// The number of each master by name.
+    /// The index of each master, by name.
     masters: Memo<BTreeMap<SmolStr, usize>>,
-    /// The number of each worker by name.
+    /// The index of each worker, by name.
     workers: Memo<BTreeMap<SmolStr, usize>>,
 }
 
-/// The scene a component stands in.
+/// Returns the `Scene` context.
 pub fn scene() -> Scene {
     expect_context()
 }
 
 impl Scene {
-    /// A scene for a window of this size.
+    /// Creates a scene for a viewport of this size.
     pub fn new(page: Page, size: RwSignal<(f64, f64)>) -> Self {
         let board = page.board;
         let numbers = |keys: &[SmolStr]| -> BTreeMap<SmolStr, usize> {
@@ -62,17 +61,17 @@ impl Scene {
         Self { layout, masters, workers }
     }
 
-    /// The number of a master.
+    /// Returns a master's index.
     pub fn master(self, name: &str) -> Option<usize> {
         self.masters.with(|masters| masters.get(name).copied())
     }
 
-    /// The number of a worker.
+    /// Returns a worker's index.
     pub fn worker(self, name: &str) -> Option<usize> {
         self.workers.with(|workers| workers.get(name).copied())
     }
 
-    /// Where a worker stands.
+    /// Returns a memo of a worker's bounds.
     pub fn worker_rect(self, name: SmolStr) -> Memo<Rect> {
         memo(move || {
             let index = self.worker(&name).unwrap_or(0);
@@ -80,7 +79,7 @@ impl Scene {
         })
     }
 
-    /// Where a place is.
+    /// Returns the wire endpoint of a component.
     pub fn spot(self, place: &Place) -> Option<Spot> {
         match place {
             Place::Balancer => Some(Spot::Balancer),
@@ -92,7 +91,8 @@ impl Scene {
         }
     }
 
-    /// Where a host is; a master stands for its etcd member among masters, else for its apiserver.
+    /// Returns the wire endpoint of a host: for a master, its etcd member if `among_masters` is
+    /// set, otherwise its apiserver.
     pub fn host_spot(self, host: &str, among_masters: bool) -> Option<Spot> {
         let part = if among_masters { Part::Etcd } else { Part::Apiserver };
         match self.master(host) {
@@ -101,13 +101,13 @@ impl Scene {
         }
     }
 
-    /// The way from one place to another.
+    /// Returns the wire path between two components.
     pub fn route(self, from: &Place, to: &Place) -> Option<Path> {
         let (from, to) = (self.spot(from)?, self.spot(to)?);
         self.layout.with(|layout| route::route(layout, from, to))
     }
 
-    /// Everything that can have the focus, host by host, as it stands now.
+    /// Returns the currently focusable items, one row per host, for the roving tabindex.
     pub fn roving(self, page: Page) -> Roving {
         let board = page.board;
         let mut rows = Vec::new();
@@ -131,7 +131,7 @@ impl Scene {
             let mut row = vec![MapKey::Host(name.clone())];
             let pods = board.pods_of(Some(name.clone())).get();
             if form != WorkerForm::Card {
-                // Cells and squares are one thing each.
+                // A cell or a square is a single focusable item.
             } else if tile == TileSize::Count {
                 for owner in super::worker::owners_on(page, &pods) {
                     row.push(MapKey::Count(name.clone(), owner));
@@ -144,7 +144,7 @@ impl Scene {
         Roving { rows, columns }
     }
 
-    /// What a key on the map stands for, and its name.
+    /// Returns the subject and name of a map item.
     pub fn subject_of(self, page: Page, key: &MapKey) -> Option<(Subject, String)> {
         match key {
             MapKey::Host(name) => Some((Subject::node(name), name.to_string())),
@@ -163,22 +163,22 @@ impl Scene {
     }
 }
 
-/// Whether a place takes part in the current step.
+/// Returns whether a component takes part in the current step.
 pub fn acts(page: Page, place: Place) -> Memo<bool> {
     memo(move || page.board.step.with(|step| step.parts.contains(&place)))
 }
 
-/// Whether the current step changed a subject.
+/// Returns whether the current step changed `subject`.
 pub fn changed(page: Page, subject: Subject) -> Memo<bool> {
     memo(move || page.board.step.with(|step| step.changed.contains(&subject)))
 }
 
-/// Whether a subject is the selected one.
+/// Returns whether `subject` is selected.
 pub fn is_selected(page: Page, subject: Subject) -> Memo<bool> {
     memo(move || page.selected.with(|selected| selected.as_ref() == Some(&subject)))
 }
 
-/// The `tabindex` of something on the map: one of all things can be reached with Tab.
+/// Returns the roving `tabindex` of a map item: only one item is reachable with Tab.
 pub fn tab_stop(page: Page, key: MapKey) -> impl Fn() -> &'static str + Send + Sync + 'static {
     let on = memo(move || page.map_focus.with(|focus| focus.as_ref() == Some(&key)));
     move || if on.get() { "0" } else { "-1" }

@@ -1,4 +1,4 @@
-//! The map as a table: nodes, and below each its pods, with the same data and the same actions.
+//! The Placement view as a table: nodes with their pods, with the same data and actions as the map.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use orrery_view::subject::Subject;
 use orrery_view::treegrid::Row;
 use orrery_view::words::Lang;
 
-/// A row of the table.
+/// The key of a table row.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Key {
     Unscheduled,
@@ -36,7 +36,6 @@ impl Key {
     }
 }
 
-/// The table.
 #[component]
 pub fn PlacementTable() -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! The wires: at rest a hairline, in the accent where a message travels, dotted where they are cut.
+//! The map's wires: a hairline when idle, accented while carrying a message, dotted when cut.
 
 use leptos::prelude::*;
 
@@ -17,10 +17,10 @@ use orrery_view::words::Lang;
 
 use super::scene::{Scene, scene};
 
-/// How round the corners of wires are.
+/// The corner radius of wires, in pixels.
 const RADIUS: f64 = 7.0;
 
-/// The wires between the hosts, behind the cards.
+/// The wires between hosts, drawn behind the cards.
 #[component]
 pub fn Wires() -> impl IntoView {
     let page = page();
@@ -47,7 +47,7 @@ pub fn Wires() -> impl IntoView {
     }
 }
 
-/// The wires inside of the masters, before the cards.
+/// The wires within masters, drawn in front of the cards.
 #[component]
 pub fn InnerWires() -> impl IntoView {
     let page = page();
@@ -66,17 +66,16 @@ pub fn InnerWires() -> impl IntoView {
     }
 }
 
-/// The way of the message that is in a slot; `inner` chooses those that stay inside of a card.
+/// The highlighted wire of the message in a slot.
 #[component]
 fn Active(
-    /// The slot.
     of: Slot,
-    /// Whether this is the layer before the cards.
+    /// Whether this is the front layer, which draws only messages that stay within one card.
     inner: bool,
 ) -> impl IntoView {
     let scene = scene();
     let Slot { flight, taken, .. } = of;
-    // Its place along the way changes with every frame; the way itself does not.
+    // The message's progress changes every frame, but its route does not.
     let way = memo(move || {
         let way =
             |flight: &Flight| (flight.from.clone(), flight.to.clone(), flight.kind, flight.lost);
@@ -102,7 +101,6 @@ fn Active(
 /// The cross on a cut link.
 #[component]
 fn CutMark(
-    /// The cut.
     cut: Cut,
 ) -> impl IntoView {
     let page = page();
@@ -139,7 +137,8 @@ fn at_rest(layout: &StageLayout) -> String {
         }
     }
     let workers = match layout.worker_form {
-        // Wires to later rows run between the cards before them; they show when they are used.
+        // Wires to later rows run between the cards above them, so they are drawn only while in
+        // use.
         WorkerForm::Card => layout.workers.len().min(layout.columns),
         WorkerForm::Cell | WorkerForm::Square => layout.workers.len().min(1),
     };

@@ -1,4 +1,4 @@
-//! A worker: what it is, how full it is, and its pods.
+//! A worker's card: its status, resource requests and pods.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -21,13 +21,11 @@ use super::more::MoreButton;
 use super::pod::Pod;
 use super::scene::{acts, changed, is_selected, scene, tab_stop};
 
-/// A card narrower than this says less.
+/// The width below which a card uses its compact form.
 const NARROW_PX: f64 = 150.0;
 
-/// The card of a worker.
 #[component]
 pub fn Worker(
-    /// Its name.
     name: SmolStr,
 ) -> impl IntoView {
     let page = page();
@@ -81,13 +79,11 @@ pub fn Worker(
 
 #[component]
 fn WorkerHead(
-    /// The name of the worker.
     name: SmolStr,
-    /// What it is like.
     cell: ArcRwSignal<WorkerView>,
-    /// What a click selects.
+    /// The subject that a click selects.
     subject: Subject,
-    /// Where the card stands.
+    /// The card's bounds.
     card: Memo<Rect>,
 ) -> impl IntoView {
     let page = page();
@@ -96,7 +92,7 @@ fn WorkerHead(
     let shown = {
         let name = name.clone();
         move || {
-            // The state and the button beside it need room too.
+            // Leave space for the status and the menu button.
             let width = card.get().w;
             if width < NARROW_PX {
                 host_name(&name, width - 68.0, LETTER_PX)
@@ -125,10 +121,9 @@ fn WorkerHead(
     }
 }
 
-/// What the cluster believes of the node, and beside it what the machine really is.
+/// The Node's condition as the cluster sees it, next to the machine's actual power state.
 #[component]
 fn WorkerState(
-    /// What it is like.
     cell: ArcRwSignal<WorkerView>,
 ) -> impl IntoView {
     let state = memo(move || cell.with(|view| (view.power, view.condition, view.cordoned)));
@@ -150,10 +145,9 @@ fn WorkerState(
     }
 }
 
-/// How full the worker is, by owner.
+/// The worker's CPU and memory requests, by owner.
 #[component]
 fn Bars(
-    /// What it is like.
     cell: ArcRwSignal<WorkerView>,
 ) -> impl IntoView {
     let of = move |pick: fn(&WorkerView) -> &Bar| {
@@ -172,11 +166,11 @@ fn Bars(
 
 #[component]
 fn BarLine(
-    /// What it measures.
+    /// The resource's label.
     name: &'static str,
-    /// The requests and the room.
+    /// The requests and the capacity.
     bar: Memo<Bar>,
-    /// How an amount of another is written.
+    /// Formats the requested amount and the capacity.
     pair: fn(u64, u64) -> String,
 ) -> impl IntoView {
     let page = page();
@@ -204,7 +198,7 @@ fn BarLine(
 /// The pods of a worker, as tiles or as counts.
 #[component]
 fn Pods(
-    /// The name of the worker.
+    /// The worker's name.
     name: SmolStr,
 ) -> impl IntoView {
     let page = page();
@@ -231,7 +225,7 @@ fn Pods(
     }
 }
 
-/// The workloads whose pods are among `pods`, in their order.
+/// Returns the workloads that own `pods`, in order.
 pub fn owners_on(page: Page, pods: &[PodId]) -> Vec<ObjectId> {
     let mut owners: Vec<ObjectId> = Vec::new();
     for id in pods {
@@ -245,12 +239,12 @@ pub fn owners_on(page: Page, pods: &[PodId]) -> Vec<ObjectId> {
     owners
 }
 
-/// A line for each workload: how many of its pods look how.
+/// One line per workload, with its pod counts by state.
 #[component]
 fn Counts(
-    /// The name of the worker.
+    /// The worker's name.
     name: SmolStr,
-    /// Its pods.
+    /// The worker's pods.
     list: ArcRwSignal<Vec<PodId>>,
 ) -> impl IntoView {
     let page = page();

@@ -1,18 +1,17 @@
-//! The number of a step, wherever it stands: in the list, on the map, over time.
+//! The numbered badge of a step, used in the step list, on the map and in the time bar.
 
 use leptos::prelude::*;
 
 use crate::icons::Icon;
 
-/// Solid where one stands, outlined once past, grey to come; a cross where something went wrong.
+/// A step's badge: solid if current, outlined if past, gray if upcoming, and a cross if it failed.
 #[component]
 pub fn Disc(
-    /// The place of the step, counted from 0.
+    /// The step's zero-based index.
     step: usize,
-    /// Whether something went wrong in it.
     #[prop(optional)]
     is_trouble: bool,
-    /// At which step one stands.
+    /// The current step's index.
     now: Memo<Option<usize>>,
 ) -> impl IntoView {
     let number = step + 1;

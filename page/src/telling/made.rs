@@ -1,4 +1,4 @@
-//! What a followed command has become so far: that is what people should remember.
+//! The "Created so far" list of a command trace, which is the trace's main takeaway.
 
 use leptos::prelude::*;
 
@@ -10,7 +10,7 @@ use orrery_view::words::Lang;
 
 use super::{Disc, now};
 
-/// The objects that have come of the command, in the order in which they were made.
+/// The objects created by the command, in creation order.
 #[component]
 pub fn MadeSoFar() -> impl IntoView {
     let page = page();

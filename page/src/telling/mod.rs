@@ -1,4 +1,4 @@
-//! Numbered steps: the story of a command and the causes of something are told the same way.
+//! Walkthroughs: the numbered steps of a lesson, a command trace or a chain of causes.
 
 mod disc;
 mod made;
@@ -22,12 +22,11 @@ use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::telling::{Request, Step, Told, neighbour, present};
 use orrery_view::words::Lang;
 
-/// The steps, with the one at which one stands opened.
+/// The list of steps, with the current one expanded.
 #[component]
 pub fn Telling(
-    /// All of them.
     steps: Vec<Step>,
-    /// Whether they are all there is to read, and not what led to something.
+    /// Whether the steps are a lesson or command trace, as opposed to a chain of causes.
     #[prop(optional)]
     is_story: bool,
 ) -> impl IntoView {
@@ -42,7 +41,7 @@ pub fn Telling(
     let list: NodeRef<html::Ol> = NodeRef::new();
     Effect::new(move |before: Option<Option<usize>>| {
         let now = now.get();
-        // Whoever goes on has the step in view; whoever has just come reads from the top.
+        // Scroll when the step changes, but not initially, so that the user starts at the top.
         if before.flatten().is_some_and(|before| Some(before) != now) {
             request_animation_frame(move || reveal(list));
         }
@@ -54,7 +53,7 @@ pub fn Telling(
     view! { <ol class="telling" class:telling--story=is_story node_ref=list>{steps.into_iter().enumerate().map(step).collect_view()}</ol> }
 }
 
-/// Scrolls to the step at which one stands, as far as needed.
+/// Scrolls the current step into view by the shortest distance.
 fn reveal(list: NodeRef<html::Ol>) {
     let list = list.try_get_untracked().flatten();
     let step = list.and_then(|list| list.query_selector(".telling__step--now").ok().flatten());
@@ -65,16 +64,16 @@ fn reveal(list: NodeRef<html::Ol>) {
     }
 }
 
-/// The view in which a step is to be seen, if it says so.
+/// Returns the center view that a lesson step requests, if any.
 fn view_of(step: &Step) -> Option<Centre> {
     let Told::Words(words) = &step.told else { return None };
     Centre::ALL.into_iter().find(|centre| centre.slug().unwrap_or("placement") == words.view)
 }
 
-/// Which of the steps that are told one stands at.
+/// Returns a memo of the current step's index.
 pub fn now(page: Page) -> Memo<Option<usize>> {
     memo(move || {
-        // Nothing depends on the time while nothing is told.
+        // Avoid subscribing to the clock while there are no steps.
         if page.board.inspector.with(|view| view.as_ref().is_none_or(|it| it.steps().is_empty())) {
             return None;
         }
@@ -85,13 +84,12 @@ pub fn now(page: Page) -> Memo<Option<usize>> {
 
 #[component]
 fn StepItem(
-    /// Its place, counted from 0.
+    /// The step's zero-based index.
     number: usize,
-    /// What it tells.
     step: Step,
-    /// Whether it is one of a story.
+    /// Whether the step belongs to a lesson or command trace.
     is_story: bool,
-    /// At which one stands.
+    /// The current step's index.
     now: Memo<Option<usize>>,
 ) -> impl IntoView {
     let page = page();
@@ -143,12 +141,12 @@ fn StepItem(
     }
 }
 
-/// The requests of which a step is made.
+/// The requests that make up a step.
 #[component]
 fn Requests(
-    /// The first of them.
+    /// The first few requests.
     requests: Vec<Request>,
-    /// How many there are.
+    /// The total number of requests.
     total: usize,
 ) -> impl IntoView {
     let page = page();
@@ -178,13 +176,13 @@ fn Requests(
     }
 }
 
-/// The buttons that go through the steps. They stay while the steps grow.
+/// The Back, Play and Next buttons. They stay mounted as steps are added.
 #[component]
 pub fn TellingFoot() -> impl IntoView {
     let page = page();
     let now = now(page);
     let go = move |back: bool| {
-        // The next step of a story may still have to happen.
+        // The next step may not have been simulated yet, so step instead of seeking.
         if untrack(|| page.board.follows()) {
             return page.send(Intent::Step { grain: Grain::Beat, back });
         }
@@ -230,7 +228,7 @@ pub fn TellingFoot() -> impl IntoView {
     }
 }
 
-/// Plays the steps, where they stand in place of the time bar.
+/// The play/pause button, for layouts in which the steps replace the time bar.
 #[component]
 fn PlayButton() -> impl IntoView {
     let page = page();

@@ -1,5 +1,5 @@
-//! The lanes: Raft terms, writes, scheduler, pods ready, and what people did, over one axis. While
-//! one walks through a story its steps are there in place of the terms, and the axis is theirs.
+//! The timeline's lanes: Raft terms, writes, scheduling decisions, ready pods and user actions on
+//! one axis. During a walkthrough its steps replace the terms and define the axis.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,17 +23,17 @@ use super::scrubber::Scrubber;
 
 /// The height of a lane.
 const LANE_PX: f64 = 18.0;
-/// Markers closer than this are one.
+/// The distance below which markers are merged.
 const MARKER_GAP_PX: f64 = 14.0;
 
-/// What every lane is drawn from.
+/// The context shared by all lanes.
 #[derive(Clone, Copy)]
 pub struct Drawn {
     /// The history.
     pub lanes: RwSignal<Arc<LanesView>>,
-    /// Time to pixels.
+    /// The mapping from time to pixels.
     pub scale: Memo<Scale>,
-    /// Where one stands, in pixels.
+    /// The playhead's position in pixels.
     pub head: Memo<f64>,
 }
 
@@ -66,7 +66,7 @@ pub fn Lanes() -> impl IntoView {
         }
     });
     Effect::new(move || {
-        // What plays stays in view.
+        // Scroll the window to keep the playhead in view.
         let now = page.board.clock.with(|clock| clock.time);
         let extent = lanes.with_untracked(|lanes| lanes.extent());
         let window = page.window.get_untracked();
@@ -110,8 +110,8 @@ pub fn Lanes() -> impl IntoView {
     }
 }
 
-/// When the steps of the story were that one walks through. One that went back to go another way
-/// stands where the one before it was.
+/// Returns the time of each walkthrough step. A step that rewinds to branch off gets the previous
+/// step's time, so times never decrease.
 fn instants(page: Page) -> Vec<Duration> {
     page.board.inspector.with(|view| {
         let story = view.as_ref().and_then(|view| view.story.as_ref());
@@ -124,7 +124,7 @@ fn instants(page: Page) -> Vec<Duration> {
     })
 }
 
-/// What is told of a cluster.
+/// The lanes for a cluster: scheduling decisions and ready pods.
 #[component]
 fn ClusterLanes() -> impl IntoView {
     view! {
@@ -133,7 +133,7 @@ fn ClusterLanes() -> impl IntoView {
     }
 }
 
-/// What is told of members of etcd.
+/// The lanes for the Raft sandbox: elections, and member exits and snapshot installs.
 #[component]
 fn BenchLanes() -> impl IntoView {
     view! {
@@ -146,7 +146,7 @@ fn drawn() -> Drawn {
     expect_context()
 }
 
-/// What is drawn at the same tenth of a pixel is the same and need not be drawn anew.
+/// Rounds to tenths of a pixel, for keys that ignore invisible movement.
 fn tenths(px: f64) -> i64 {
     (px * 10.0).round() as i64
 }
@@ -185,12 +185,12 @@ fn Terms() -> impl IntoView {
     }
 }
 
-/// A lane of instants.
+/// A lane of tick marks.
 #[component]
 fn TicksLane(
-    /// Which instants.
+    /// Selects the times to mark.
     of: fn(&LanesView) -> Vec<Duration>,
-    /// The class of its drawing.
+    /// The CSS class of the path.
     class: &'static str,
 ) -> impl IntoView {
     let Drawn { lanes, scale, .. } = drawn();
@@ -205,7 +205,7 @@ fn TicksLane(
     }
 }
 
-/// Ready and wanted pods.
+/// The lane of ready and desired pod counts.
 #[component]
 fn ReadyLane() -> impl IntoView {
     let Drawn { lanes, scale, .. } = drawn();
@@ -218,7 +218,8 @@ fn ReadyLane() -> impl IntoView {
     }
 }
 
-/// What people did, and other turns. One more moves all others a little: they are written at once.
+/// Markers for user actions and other key events. Adding one shifts all the others, so they are
+/// rendered as a single HTML string.
 #[component]
 fn Markers() -> impl IntoView {
     let Drawn { lanes, scale, .. } = drawn();
@@ -251,7 +252,7 @@ fn Axis() -> impl IntoView {
     let by_steps = page().board.by_steps;
     let tick = move |width: f64, AxisTick { x, label }: AxisTick| {
         let edge = if by_steps.get() {
-            // Beside the line that marks where one stands.
+            // Place the label next to the playhead.
             " lanes__tick--step"
         } else if x < 16.0 {
             " lanes__tick--first"
@@ -269,7 +270,7 @@ fn Axis() -> impl IntoView {
     view! { <div class="lanes__axis" aria-hidden="true" inner_html=move || ticks.get()></div> }
 }
 
-/// The future that was left when this branch began.
+/// The time range of the previous branch after the point where this one forked.
 #[component]
 fn Ghost() -> impl IntoView {
     let Drawn { lanes, scale, .. } = drawn();

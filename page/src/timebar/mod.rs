@@ -1,4 +1,4 @@
-//! The time bar: the transport on the left, the history as lanes on the right.
+//! The time bar: playback controls on the left, history lanes on the right.
 
 mod lanes;
 mod preview;
@@ -13,7 +13,6 @@ pub use steps::Steps;
 use super::text::t;
 use orrery_view::words::Lang;
 
-/// The time bar.
 #[component]
 pub fn TimeBar() -> impl IntoView {
     view! {

@@ -1,4 +1,4 @@
-//! What held at the instant under the pointer.
+//! The timeline's hover preview: the cluster's state at the time under the pointer.
 
 use leptos::prelude::*;
 
@@ -10,13 +10,13 @@ use orrery_view::words::Lang;
 
 use super::lanes::Drawn;
 
-/// Half the width the preview may take.
+/// Half of the preview's maximum width.
 const HALF_PX: f64 = 130.0;
 
 /// A small card above the lanes.
 #[component]
 pub fn Preview(
-    /// Where the pointer is, in pixels from the left end of the lanes.
+    /// The pointer's offset from the left edge of the lanes, in pixels.
     at_px: RwSignal<Option<f64>>,
 ) -> impl IntoView {
     let page = page();

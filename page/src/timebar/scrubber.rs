@@ -1,4 +1,4 @@
-//! The handle that is dragged through time, over all lanes.
+//! The scrubber: the draggable playhead that spans all lanes.
 
 use std::time::Duration;
 
@@ -20,13 +20,13 @@ use orrery_view::words::Lang;
 use super::lanes::Drawn;
 use super::preview::Preview;
 
-/// The slider over the lanes: one Tab stop, the keys of a video player, a preview on hover.
+/// The timeline slider: one tab stop, video player keys and a preview on hover.
 #[component]
 pub fn Scrubber() -> impl IntoView {
     let page = page();
     let Drawn { lanes, scale, .. } = expect_context();
     let node: NodeRef<html::Div> = NodeRef::new();
-    // Where the pointer is over the lanes, in pixels.
+    // The pointer's position over the lanes, in pixels.
     let hover = RwSignal::new(None::<f64>);
     let x_of = move |event: &PointerEvent| {
         let rect = node.get_untracked().map(|element| dom::rect(&element)).unwrap_or_default();
@@ -89,11 +89,11 @@ pub fn Scrubber() -> impl IntoView {
     }
 }
 
-/// Veils what lies after the instant shown.
+/// The overlay that dims the history after the playhead.
 #[component]
 fn Future() -> impl IntoView {
     let Drawn { lanes, scale, head } = expect_context();
-    // While time runs at the end of the history nothing changes.
+    // The style stays constant while playing at the end of the history.
     let style = memo(move || {
         let scale = scale.get();
         let left = head.get().clamp(0.0, scale.width);
@@ -106,10 +106,10 @@ fn Future() -> impl IntoView {
     view! { <span class="scrubber__future" style=move || style.get()></span> }
 }
 
-/// The line of the instant shown, and a faint one under the pointer.
+/// The playhead, and a faint line under the pointer.
 #[component]
 fn Lines(
-    /// Where the pointer is, in pixels.
+    /// The pointer's position in pixels.
     hover: RwSignal<Option<f64>>,
 ) -> impl IntoView {
     let board = page().board;

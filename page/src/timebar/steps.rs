@@ -1,5 +1,4 @@
-//! The steps of a story as a lane, every one equally wide. On a phone they stand in place of the
-//! time bar.
+//! A walkthrough's steps as a lane of equal-width bands. On phones it replaces the time bar.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -18,7 +17,7 @@ use orrery_view::story::plain;
 use orrery_view::telling::Step;
 use orrery_view::words::Lang;
 
-/// The lane. One Tab stop; the arrow keys go from step to step.
+/// The steps lane. It is one tab stop; the arrow keys move between steps.
 #[component]
 pub fn Steps() -> impl IntoView {
     let page = page();
@@ -62,27 +61,26 @@ fn dom_id(step: usize) -> String {
     format!("step-{step}")
 }
 
-/// The step that has the focus. Whoever presses keys quickly may still be on the way to it.
+/// Returns the focused step, which can be ahead of the current one during rapid key presses.
 fn focused(event: &KeyboardEvent) -> Option<usize> {
     let element: Element = event.target()?.dyn_into().ok()?;
     element.id().strip_prefix("step-")?.parse().ok()
 }
 
-/// Goes to a step.
 fn go(page: Page, step: usize) {
     page.send(Intent::Seek(SeekTo::Step(step)));
 }
 
-/// A step: its number, and a word or two where there is room.
+/// A step's band: its number, and a short label if that fits.
 #[component]
 fn StepBand(
-    /// Its place, counted from 0.
+    /// The step's zero-based index.
     number: usize,
-    /// At which one stands.
+    /// The current step's index.
     now: Memo<Option<usize>>,
 ) -> impl IntoView {
     let page = page();
-    // What it tells may grow while it stands there.
+    // A step's content can grow after it first appears.
     let told = memo(move || {
         let told = |story: &StoryView| story.steps.get(number).map(|step| step.told.clone());
         with_story(page, told).flatten()

@@ -1,4 +1,4 @@
-//! Play, step, speed, grain, and where in the history the page stands.
+//! Playback controls: play, step, speed, step size and the current position.
 
 use leptos::prelude::*;
 

@@ -1,38 +1,34 @@
-//! Buttons: with words, or with an icon and a name.
+//! Text buttons and icon buttons.
 
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use crate::icons::Icon;
 
-/// How loud a button is.
+/// A button's visual emphasis.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub enum ButtonKind {
-    /// An ordinary one.
     #[default]
     Plain,
-    /// The one thing to do here.
+    /// The main action.
     Primary,
-    /// One that steps back behind its surroundings.
+    /// Low emphasis.
     Quiet,
 }
 
-/// A button with words.
+/// A button with a text label.
 #[component]
 pub fn Button(
-    /// How loud it is.
     #[prop(optional)]
     kind: ButtonKind,
-    /// An icon before the words.
+    /// An icon before the label.
     #[prop(optional)]
     icon: Option<&'static str>,
-    /// Whether it does nothing now.
     #[prop(optional, into)]
     disabled: Signal<bool>,
-    /// What it does.
     #[prop(into)]
     on_click: Callback<MouseEvent>,
-    /// The words.
+    /// The label.
     children: Children,
 ) -> impl IntoView {
     let class = match kind {
@@ -53,34 +49,31 @@ pub fn Button(
     }
 }
 
-/// A button with an icon alone. Its name is spoken, and shown as a tooltip.
+/// An icon-only button.
 #[component]
 pub fn IconButton(
-    /// The icon.
     #[prop(into)]
     icon: Signal<&'static str>,
-    /// What it does, in words.
+    /// The accessible name, also shown as a tooltip.
     #[prop(into)]
     label: Signal<String>,
-    /// The key that does the same, shown in the tooltip.
+    /// The keyboard shortcut, shown in the tooltip.
     #[prop(optional)]
     key: &'static str,
-    /// Further classes.
+    /// Extra CSS classes.
     #[prop(optional)]
     class: &'static str,
-    /// Whether it is on, for a button that switches something.
+    /// The state of a toggle button.
     #[prop(optional, into)]
     pressed: Option<Signal<bool>>,
-    /// Whether it does nothing now.
     #[prop(optional, into)]
     disabled: Signal<bool>,
-    /// Whether it opens a menu.
+    /// Whether the button opens a menu.
     #[prop(optional)]
     menu: bool,
-    /// The `id` of the element, for giving the focus back.
+    /// The element's `id`, used to restore the focus.
     #[prop(optional, into)]
     id: Option<String>,
-    /// What it does.
     #[prop(into)]
     on_click: Callback<MouseEvent>,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! A dialog: the browser's own, which keeps the focus inside and closes with Escape.
+//! A modal built on the native `<dialog>`, which traps the focus and closes on Escape.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -8,23 +8,20 @@ use orrery_view::words::Lang;
 
 use super::IconButton;
 
-/// A dialog that is open as long as it exists.
+/// A modal dialog that is open while it is mounted.
 #[component]
 pub fn Modal(
-    /// Its title.
     #[prop(into)]
     title: Signal<String>,
-    /// What happens when it is closed.
     #[prop(into)]
     on_close: Callback<()>,
-    /// What is in it.
     children: Children,
 ) -> impl IntoView {
     let node: NodeRef<html::Dialog> = NodeRef::new();
     let opener = document().active_element();
     Effect::new(move || {
         if let Some(dialog) = node.get() {
-            // It is fresh and in the document, so it can be shown.
+            // The dialog is newly mounted and not yet open, so this cannot fail.
             let _ = dialog.show_modal();
         }
     });
@@ -43,7 +40,7 @@ pub fn Modal(
             aria-labelledby="dialog-title"
             on:close=move |_| on_close.run(())
             on:click=move |event| {
-                // A click on the veil, which is the dialog itself outside of its contents.
+                // A click on the backdrop targets the dialog element itself.
                 let outside = event.target() == event.current_target();
                 if outside { on_close.run(()) }
             }

@@ -1,12 +1,12 @@
-//! Dragging with a pointer: capture, so that the drag goes on outside of the element.
+//! Pointer capture, so that a drag continues outside its element.
 
 use leptos::html::ElementType;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, PointerEvent};
 
-/// Begins a drag: moves go to the element of `node` from now on. Without the capture, which a
-/// browser may refuse, the drag ends at the edge, and that is good enough.
+/// Starts a drag: captures the pointer for `node` and focuses it. If the browser refuses the
+/// capture, the drag ends at the element's edge, which is acceptable.
 pub fn begin<E>(node: NodeRef<E>, event: &PointerEvent)
 where
     E: ElementType,

@@ -1,21 +1,19 @@
-//! A place with nothing in it: what it is for, and what to do.
+//! The empty state of a panel or list.
 
 use leptos::prelude::*;
 
 use crate::icons::Icon;
 
-/// Says that there is nothing, and what to do about it.
+/// An empty state: an icon, a title, a hint and an optional action.
 #[component]
 pub fn Empty(
-    /// An icon of what would be here.
     icon: &'static str,
-    /// That there is nothing.
     #[prop(into)]
     title: Signal<String>,
-    /// What to do.
+    /// The suggested next step.
     #[prop(into)]
     hint: Signal<String>,
-    /// A button that does it.
+    /// A button for that step.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {

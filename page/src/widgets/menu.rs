@@ -1,4 +1,4 @@
-//! Menus: one open at a time, for pointer and keyboard.
+//! Popup menus for pointer and keyboard. At most one is open at a time.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -11,45 +11,40 @@ use crate::page::{Page, page};
 use orrery_view::float::{Side, place};
 use orrery_view::stage::Rect;
 
-/// One item.
+/// A menu item.
 #[derive(Clone)]
 pub struct Item {
-    /// What it says.
     pub label: String,
-    /// A second line in the fixed-width family; may be empty.
+    /// A second line in monospace; may be empty.
     pub detail: String,
-    /// Whether it takes something away.
+    /// Whether the action is destructive.
     pub harmful: bool,
-    /// Whether it is the one of its group that holds now.
+    /// Whether this is the selected item of its group.
     pub checked: bool,
-    /// What it does.
     pub on_choose: Callback<()>,
 }
 
-/// Items under one title; the title may be empty.
+/// A group of items under a title, which may be empty.
 #[derive(Clone)]
 pub struct Group {
-    /// The title.
     pub title: String,
-    /// The items.
     pub items: Vec<Item>,
 }
 
-/// A menu that is open.
+/// The state of the open menu.
 #[derive(Clone)]
 pub struct OpenMenu {
-    /// What it belongs to, in the window.
+    /// The viewport rectangle that the menu is attached to.
     pub anchor: Rect,
-    /// Its items.
     pub groups: Vec<Group>,
-    /// Its name.
+    /// The accessible name.
     pub label: String,
-    /// The `id` of the element that gets the focus back.
+    /// The `id` of the element to refocus on close.
     pub opener: String,
 }
 
 impl Page {
-    /// Opens a menu below the element an event happened on.
+    /// Opens a menu below the event's current target.
     pub fn open_menu_below(self, event: &MouseEvent, label: String, groups: Vec<Group>) {
         let target = event.current_target();
         if let Some(element) = target.and_then(|target| target.dyn_into::<Element>().ok()) {
@@ -57,8 +52,8 @@ impl Page {
         }
     }
 
-    /// Opens a menu beside `anchor`; the element `opener` gets the focus back. A menu without
-    /// items does not open.
+    /// Opens a menu next to `anchor`, unless it has no items. The element `opener` is refocused on
+    /// close.
     pub fn open_menu(self, anchor: Rect, opener: String, label: String, groups: Vec<Group>) {
         let groups: Vec<Group> = groups.into_iter().filter(|g| !g.items.is_empty()).collect();
         if !groups.is_empty() {
@@ -67,7 +62,7 @@ impl Page {
     }
 }
 
-/// Where the open menu stands.
+/// Renders the open menu, if any.
 #[component]
 pub fn MenuHost() -> impl IntoView {
     let page = page();
@@ -76,7 +71,6 @@ pub fn MenuHost() -> impl IntoView {
 
 #[component]
 fn Menu(
-    /// What to show.
     menu: OpenMenu,
 ) -> impl IntoView {
     let page = page();
@@ -141,9 +135,8 @@ fn Menu(
 
 #[component]
 fn MenuGroup(
-    /// The items and their title.
     group: Group,
-    /// What happens when one is chosen.
+    /// Called with the chosen item's callback.
     choose: Callback<Callback<()>>,
 ) -> impl IntoView {
     let checks = group.items.iter().any(|item| item.checked);
@@ -187,7 +180,7 @@ fn items(menu: &HtmlElement) -> Vec<HtmlElement> {
     (0..found.length()).filter_map(|index| found.item(index)?.dyn_into().ok()).collect()
 }
 
-/// Focuses the item whose number `next` works out from that of the focused one and the count.
+/// Focuses the item whose index `next` computes from the focused index and the item count.
 fn focus_item(menu: &HtmlElement, next: impl FnOnce(Option<usize>, usize) -> Option<usize>) {
     let items = items(menu);
     let active = document().active_element();
@@ -196,12 +189,12 @@ fn focus_item(menu: &HtmlElement, next: impl FnOnce(Option<usize>, usize) -> Opt
         return;
     }
     if let Some(item) = next(now, items.len()).and_then(|index| items.get(index)) {
-        // It may have gone in this very moment.
+        // The item may have just been removed.
         let _ = item.focus();
     }
 }
 
-/// Focuses the next item that begins with a letter.
+/// Focuses the next item that starts with `letter`.
 fn focus_letter(menu: &HtmlElement, letter: &str) {
     let all = items(menu);
     let letter = letter.to_ascii_lowercase();

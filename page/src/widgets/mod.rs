@@ -1,4 +1,4 @@
-//! The building blocks of the page, one file each. They know nothing of Kubernetes.
+//! Generic UI components, one per file, with no knowledge of Kubernetes.
 
 pub mod button;
 pub mod dialog;

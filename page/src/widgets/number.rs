@@ -1,34 +1,28 @@
-//! A number with a button on either side of it.
+//! A number input with decrement and increment buttons.
 
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use super::IconButton;
 
-/// A number that can be typed, or changed by one.
+/// A number that can be typed or stepped by one.
 #[component]
 pub fn Number(
-    /// The `id` of its input, once in the document.
+    /// The input's unique `id`.
     id: &'static str,
-    /// What it counts.
     #[prop(into)]
     label: Signal<String>,
-    /// The number.
     value: RwSignal<u32>,
-    /// The least it may be.
     #[prop(optional)]
     least: u32,
-    /// The most it may be.
     most: u32,
-    /// Whether it has the focus at once.
     #[prop(optional)]
     autofocus: bool,
-    /// Enter was pressed.
     #[prop(into)]
     on_enter: Callback<()>,
 ) -> impl IntoView {
     let change = move |by: i32| {
-        // What has been typed is told once more when the input goes, and the number may be gone.
+        // Removing the input fires a final `change` event, when the signal may already be disposed.
         if let Some(now) = value.try_get_untracked() {
             value.set(now.saturating_add_signed(by).clamp(least, most));
         }
@@ -63,7 +57,7 @@ pub fn Number(
                 autofocus=autofocus
                 prop:value=move || value.get().to_string()
                 on:input=move |event| {
-                    // While it is being typed it may be less than the least.
+                    // A partly typed number may be below the minimum.
                     let text = event_target_value(&event);
                     value.set(text.trim().parse().unwrap_or(0).min(most));
                 }

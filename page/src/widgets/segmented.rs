@@ -1,35 +1,32 @@
-//! One of a few options, all in view: a radio group.
+//! A segmented control: a radio group with all options visible.
 
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use crate::dom;
 
-/// One option: its value, its words, and a longer explanation.
+/// An option of a segmented control.
 #[derive(Clone)]
 pub struct Choice {
-    /// What is chosen with it.
     pub value: usize,
-    /// Its words.
     pub label: Signal<String>,
-    /// Its explanation, as a tooltip; may be empty.
+    /// An explanation, shown as a tooltip or under a stacked option; may be empty.
     pub hint: Signal<String>,
 }
 
-/// A radio group drawn as one piece.
+/// A radio group drawn as one control.
 #[component]
 pub fn Segmented(
-    /// A name for its elements, once in the document.
+    /// A unique prefix for element IDs.
     name: &'static str,
-    /// What is chosen here.
+    /// The accessible name.
     #[prop(into)]
     label: Signal<String>,
-    /// The options.
     choices: Vec<Choice>,
-    /// The value of the chosen one.
+    /// The selected value.
     #[prop(into)]
     chosen: Signal<usize>,
-    /// What happens when another one is chosen.
+    /// Called with the newly selected value.
     #[prop(into)]
     on_choose: Callback<usize>,
     /// Whether the options form a column, each with its hint under it instead of in a tooltip.

@@ -1,4 +1,4 @@
-//! A value on a line, for pointer and keyboard.
+//! A slider for pointer and keyboard.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -8,21 +8,20 @@ use crate::dom;
 
 use super::drag;
 
-/// A slider over whole numbers from 0 to `last`.
+/// A slider over the integers from 0 to `last`.
 #[component]
 pub fn Slider(
-    /// What it sets.
+    /// The accessible name.
     #[prop(into)]
     label: Signal<String>,
-    /// The greatest value.
+    /// The maximum value.
     last: usize,
-    /// Its value.
     #[prop(into)]
     value: Signal<usize>,
-    /// Its value in words.
+    /// The value as text, for `aria-valuetext`.
     #[prop(into)]
     text: Signal<String>,
-    /// What happens when it is moved.
+    /// Called with the new value.
     #[prop(into)]
     on_input: Callback<usize>,
 ) -> impl IntoView {
@@ -80,7 +79,7 @@ pub fn Slider(
     }
 }
 
-/// The value after a key, none when the key is not for a slider.
+/// Returns the value after pressing `key`, or `None` if sliders do not handle that key.
 fn moved(now: usize, last: usize, key: &str) -> Option<usize> {
     match key {
         "ArrowLeft" | "ArrowDown" => Some(now.saturating_sub(1)),

@@ -1,4 +1,4 @@
-//! The edge between two panels, moved by pointer or keyboard.
+//! The splitter between two panels, movable by pointer or keyboard.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -6,17 +6,17 @@ use web_sys::{KeyboardEvent, PointerEvent};
 
 use super::drag;
 
-/// Which way the edge moves.
+/// The direction in which a splitter moves.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Axis {
-    /// Left and right: it stands between columns.
+    /// Horizontally, between columns.
     Columns,
-    /// Up and down: it stands between rows.
+    /// Vertically, between rows.
     Rows,
 }
 
 impl Axis {
-    /// How far an arrow key moves the edge, in pixels; none for keys of the other axis.
+    /// Returns the pixels that an arrow key moves the splitter by, or `None` for any other key.
     fn step(self, key: &str) -> Option<f64> {
         match (key, self) {
             ("ArrowLeft", Self::Columns) | ("ArrowUp", Self::Rows) => Some(-16.0),
@@ -25,7 +25,7 @@ impl Axis {
         }
     }
 
-    /// Where a pointer is along the axis.
+    /// Returns the pointer's coordinate along the axis.
     fn along(self, event: &PointerEvent) -> f64 {
         f64::from(match self {
             Self::Columns => event.client_x(),
@@ -40,7 +40,7 @@ impl Axis {
         }
     }
 
-    /// The edge lies across its axis.
+    /// Returns the `aria-orientation`, which is perpendicular to the movement.
     const fn orientation(self) -> &'static str {
         match self {
             Self::Columns => "vertical",
@@ -49,29 +49,26 @@ impl Axis {
     }
 }
 
-/// A movable edge. It sets the size of the panel on one side of it, in pixels.
+/// A splitter that sets the size of the panel on one side of it.
 #[component]
 pub fn Split(
-    /// What it sizes.
+    /// The accessible name.
     #[prop(into)]
     label: Signal<String>,
-    /// Which way it moves.
     axis: Axis,
-    /// The size it sets.
+    /// The panel's size in pixels.
     size: RwSignal<f64>,
-    /// The least size.
     least: f64,
-    /// The greatest size.
     most: f64,
-    /// Whether the panel lies after the edge instead of before it.
+    /// Whether the panel comes after the splitter instead of before it.
     #[prop(optional)]
     after: bool,
-    /// What Enter or a double click does: usually to hide the panel.
+    /// Called on Enter or a double click, usually to hide the panel.
     #[prop(into)]
     on_toggle: Callback<()>,
 ) -> impl IntoView {
     let node: NodeRef<html::Div> = NodeRef::new();
-    // Where the pointer went down and how large the panel was then.
+    // The pointer's position and the panel's size at the start of the drag.
     let grip = RwSignal::new(None::<(f64, f64)>);
     let sign = if after { -1.0 } else { 1.0 };
     let resize = move |to: f64| size.set(to.clamp(least, most));

@@ -1,52 +1,49 @@
-//! Tabs: one of several panels, chosen with the pointer or the arrow keys.
+//! A tab list for pointer and arrow keys.
 
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use crate::dom;
 
-/// One tab.
 #[derive(Clone)]
 pub struct Tab {
-    /// Its value, and a part of the ids of its elements.
+    /// The tab's value, also used in its element IDs.
     pub id: &'static str,
-    /// Its words.
     pub label: Signal<String>,
-    /// A number beside them, when there is one to show.
+    /// An optional count next to the label.
     pub count: Signal<Option<usize>>,
 }
 
 impl Tab {
-    /// A tab without a number.
+    /// Creates a tab without a count.
     pub fn new(id: &'static str, label: impl Into<Signal<String>>) -> Self {
         Self { id, label: label.into(), count: Signal::stored(None) }
     }
 }
 
-/// The `id` of the panel of a tab.
+/// Returns the element ID of a tab's panel.
 pub fn panel_id(name: &str, tab: &str) -> String {
     format!("{name}-panel-{tab}")
 }
 
-/// The `id` of a tab.
+/// Returns the element ID of a tab.
 pub fn tab_id(name: &str, tab: &str) -> String {
     format!("{name}-tab-{tab}")
 }
 
-/// A row of tabs. The panels are the caller's, with the ids of [`panel_id`].
+/// A row of tabs. The caller renders the panels, with IDs from [`panel_id`].
 #[component]
 pub fn Tabs(
-    /// A name for its elements, once in the document.
+    /// A unique prefix for element IDs.
     name: &'static str,
-    /// What the tabs choose between.
+    /// The accessible name.
     #[prop(into)]
     label: Signal<String>,
-    /// The tabs.
     tabs: Vec<Tab>,
-    /// The id of the chosen one.
+    /// The `id` of the selected tab.
     #[prop(into)]
     chosen: Signal<&'static str>,
-    /// What happens when another one is chosen.
+    /// Called with the `id` of the newly selected tab.
     #[prop(into)]
     on_choose: Callback<&'static str>,
 ) -> impl IntoView {

@@ -1,4 +1,4 @@
-//! Short messages at the edge, spoken politely.
+//! Toast notifications, announced through a polite live region.
 
 use leptos::prelude::*;
 
@@ -9,7 +9,7 @@ use orrery_view::words::Lang;
 
 use super::{Button, IconButton};
 
-/// The messages in view.
+/// The visible toasts.
 #[component]
 pub fn Toasts() -> impl IntoView {
     let page = page();

@@ -1,4 +1,4 @@
-//! One tooltip for the whole page: it shows the `data-tip` of what the pointer or the focus is on.
+//! The page's single tooltip, which shows the `data-tip` of the hovered or focused element.
 
 use leptos::html;
 use leptos::prelude::*;
@@ -10,7 +10,7 @@ use orrery_view::float::{Side, place};
 use orrery_view::stage::Rect;
 use std::time::Duration;
 
-/// What is shown.
+/// A tooltip's contents and anchor.
 #[derive(Clone, PartialEq)]
 struct Tip {
     text: String,
@@ -18,12 +18,12 @@ struct Tip {
     anchor: Rect,
 }
 
-/// The tooltip. It goes with Escape, with a click, and when the pointer or the focus leaves.
+/// Renders the tooltip. It closes on Escape, on a click, and when the pointer or the focus leaves.
 #[component]
 pub fn TooltipHost() -> impl IntoView {
     const WAIT: Duration = Duration::from_millis(350);
     let tip = RwSignal::new(None::<Tip>);
-    // The number of the latest wish to show something; older ones have lost.
+    // A counter that invalidates the pending timeouts of earlier hovers.
     let wish = StoredValue::new(0u32);
     let show = move |target: Option<web_sys::EventTarget>, wait: Duration| {
         let found = target.and_then(|target| find(&target));
@@ -70,7 +70,6 @@ pub fn TooltipHost() -> impl IntoView {
 
 #[component]
 fn Tooltip(
-    /// What to show.
     tip: Tip,
 ) -> impl IntoView {
     let node: NodeRef<html::Div> = NodeRef::new();
@@ -96,7 +95,7 @@ fn Tooltip(
     }
 }
 
-/// The tip of an element or of what it is in.
+/// Returns the tip of `target` or of its nearest ancestor that has one.
 fn find(target: &web_sys::EventTarget) -> Option<Tip> {
     let element = target.dyn_ref::<Element>()?;
     let owner = element.closest("[data-tip]").ok().flatten()?;

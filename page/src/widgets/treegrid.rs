@@ -1,4 +1,4 @@
-//! Rows that open and close, with columns: the pattern ARIA calls a treegrid.
+//! An ARIA treegrid: a table with expandable rows.
 
 use std::hash::Hash;
 
@@ -12,29 +12,29 @@ use crate::text::t;
 use orrery_view::treegrid::{Motion, Row, on_key};
 use orrery_view::words::Lang;
 
-/// What stands in a row. The first cell holds the name.
+/// The cells of a row.
 pub struct Cells {
-    /// The name of the row, with whatever stands beside it.
+    /// The first cell: the row's name and any decoration.
     pub name: AnyView,
     /// The other cells.
     pub rest: Vec<AnyView>,
 }
 
-/// What the caller knows of its rows, and does with them.
+/// The caller's functions for rendering rows and handling their events.
 pub struct RowKind<K: 'static> {
-    /// A text that no other row has, for the `id` of its element.
+    /// Returns a unique string for the row's element ID.
     pub id: fn(&K) -> String,
-    /// What stands in it.
+    /// Renders the row's cells.
     pub cells: fn(&K) -> Cells,
-    /// Whether it is the selected one.
+    /// Returns whether the row is selected.
     pub selected: fn(&K) -> Signal<bool>,
-    /// Opens or closes it.
+    /// Expands or collapses the row.
     pub on_toggle: Callback<K>,
-    /// Selects it.
+    /// Selects the row.
     pub on_select: Callback<K>,
-    /// Whether it has actions.
+    /// Returns whether the row has an action menu.
     pub has_menu: fn(&K) -> bool,
-    /// Opens its actions.
+    /// Opens the row's action menu.
     pub on_menu: Callback<(K, MouseEvent)>,
 }
 
@@ -52,18 +52,15 @@ impl<K> RowKind<K> {
     }
 }
 
-/// A treegrid.
 #[component]
 pub fn TreeGrid<K>(
-    /// What it lists.
+    /// The accessible name.
     #[prop(into)]
     label: Signal<String>,
-    /// The heads of the columns.
     heads: Vec<Signal<String>>,
-    /// The rows in view.
+    /// The visible rows.
     #[prop(into)]
     rows: Signal<Vec<Row<K>>>,
-    /// What is known of them.
     kind: RowKind<K>,
 ) -> impl IntoView
 where
@@ -74,7 +71,7 @@ where
         let key = focused.get();
         rows.iter().position(|row| Some(&row.key) == key.as_ref()).unwrap_or(0)
     };
-    // The row that Tab reaches: the focused one, or the first while there is none.
+    // The tab stop is the focused row, or the first row if none has been focused.
     let stop = memo(move || rows.with(|rows| rows.get(at(rows)).map(|row| row.key.clone())));
     let keydown = move |event: KeyboardEvent| {
         let rows = rows.get_untracked();
@@ -90,7 +87,7 @@ where
             Motion::Select => kind.on_select.run(key),
             Motion::Toggle => {
                 kind.on_toggle.run(key.clone());
-                // The row is drawn anew, and shall keep the focus.
+                // Toggling recreates the row, so the focus must be restored.
                 request_animation_frame(move || dom::focus(&kind.dom_id(&key)));
             }
         }
@@ -113,7 +110,6 @@ where
 
 #[component]
 fn Heads(
-    /// The heads of the columns.
     heads: Vec<Signal<String>>,
 ) -> impl IntoView {
     let head = |head| view! { <th class="treegrid__head" scope="col">{head}</th> };
@@ -127,12 +123,10 @@ fn Heads(
     }
 }
 
-/// The actions of a row. The keyboard opens them on the row itself.
+/// The button that opens a row's action menu. Keyboard users open the menu on the row itself.
 #[component]
 fn More<K>(
-    /// The row.
     key: StoredValue<K>,
-    /// What is known of it.
     kind: RowKind<K>,
 ) -> impl IntoView
 where
@@ -154,13 +148,11 @@ where
 
 #[component]
 fn GridRow<K>(
-    /// The row.
     row: Row<K>,
-    /// What is known of it.
     kind: RowKind<K>,
-    /// The row with the focus.
+    /// The focused row.
     focused: RwSignal<Option<K>>,
-    /// The row that Tab reaches.
+    /// The row that is the grid's tab stop.
     stop: Memo<Option<K>>,
 ) -> impl IntoView
 where
