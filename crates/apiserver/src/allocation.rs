@@ -1,8 +1,8 @@
-//! Addresses and ports of Services: each given once.
+//! ClusterIP and NodePort allocation for Services.
 //!
-//! Models pkg/registry/core/service/{ipallocator,portallocator}. What is taken is a key in the
-//! store, created in the transaction that writes the Service: two apiservers cannot give one
-//! address twice.
+//! Models pkg/registry/core/service/{ipallocator,portallocator}. Each allocation is an etcd key
+//! created in the transaction that writes the Service, so two apiservers cannot allocate the same
+//! address.
 
 use super::Range;
 use super::plan::{Ctx, Extra, Refusal};
@@ -14,14 +14,14 @@ use orrery_api::{
 use orrery_etcd::mvcc::{self, KeyRange, Op};
 use orrery_sim::{SharedSort, VecSet};
 
-/// The first port that is shown when nothing is really taken.
+/// The first placeholder port returned by a dry run.
 const DRY_RUN_PORT: i64 = 32_769;
 
-/// Where the store notes who has which port.
+/// The etcd key prefix for node port allocations.
 const NODE_PORTS_KEY: &str = "ranges/servicenodeports";
 
-/// Gives a Service the address and the ports it needs, and returns what the same transaction must
-/// do. `old` is the Service that is replaced.
+/// Allocates a Service's ClusterIP and node ports, and returns the operations to add to its
+/// transaction. `old` is the Service being replaced.
 pub fn allocate(
     resource: Resource,
     object: &mut Value,
@@ -56,17 +56,18 @@ pub fn allocate(
     Ok(extra)
 }
 
-/// A field that asks for what cannot be had, and why not.
+/// An allocation failure, as (field path, message).
 type Conflict = (String, String);
 
-/// Says which kinds of addresses the Service is to have, of which this cluster has one. Models
+/// Defaults and validates the IP families of a Service; the cluster is IPv4-only. Models
 /// pkg/registry/core/service/storage/alloc.go initIPFamilyFields.
 fn choose_families(spec: &mut Value) -> Result<(), Conflict> {
     if spec.at("type").text() == "ExternalName" {
         return Ok(());
     }
     let is_ipv6 = |family: &Value| family.text() == "IPv6";
-    // Nobody looks after the endpoints of such a Service, so they may be of any kind.
+    // No controller manages the endpoints of a headless Service without a selector, so any family
+    // is allowed.
     let is_open = spec.at("clusterIP").text() == "None" && spec.at("selector").is_empty();
     let policy = Str::from(spec.at("ipFamilyPolicy").text());
     if !is_open && let Some(at) = spec.at("ipFamilies").items().iter().position(is_ipv6) {
@@ -91,7 +92,7 @@ fn choose_families(spec: &mut Value) -> Result<(), Conflict> {
     Ok(())
 }
 
-/// Gives the Service an address, unless it has or wants none.
+/// Allocates a ClusterIP, unless the Service already has one or needs none.
 fn allocate_address(
     spec: &mut Value,
     before: &Value,
@@ -115,7 +116,7 @@ fn allocate_address(
         *spec.entry("clusterIPs") = vec![address.into()].into();
     }
     let address = Str::from(spec.at("clusterIP").text());
-    // Who has an address keeps it: that it may not change is for validation to say.
+    // An existing ClusterIP is kept; validation enforces its immutability.
     let has_one = !matches!(before.at("clusterIP").text(), "" | "None");
     if address.is_empty() || address == "None" || has_one {
         return Ok(());
@@ -144,7 +145,7 @@ fn allocate_address(
     Ok(())
 }
 
-/// The object that says whose an address is. Models ipallocator createIPAddress.
+/// Builds the IPAddress object that records an address's owner. Models ipallocator createIPAddress.
 fn ip_address(address: &str, owner: &str, ctx: &mut Ctx<'_>) -> Object {
     let (namespace, name) = owner.split_once('/').unwrap_or(("", owner));
     let labels = StrMap::default()
@@ -171,8 +172,8 @@ fn address_key(address: &str) -> mvcc::Key {
     key_of(Resource::IPADDRESSES, &Key::new("", address))
 }
 
-/// The ranges of the ServiceCIDRs, the cluster's own first. The flag counts only until there is
-/// one.
+/// Returns the ServiceCIDR ranges, the default one first. Falls back to
+/// `--service-cluster-ip-range` if there is no ServiceCIDR.
 fn ranges(ctx: &Ctx<'_>) -> Vec<Range> {
     let mut all: Vec<&Object> = ctx
         .cache
@@ -187,9 +188,9 @@ fn ranges(ctx: &Ctx<'_>) -> Vec<Range> {
     texts.filter_map(|text| Range::parse(text.text())).chain(flag).collect()
 }
 
-/// Gives the Service the node ports it wants, and returns all it has then. In a new one, ports of
-/// one number have one on the nodes, whatever their protocols.
-/// Models pkg/registry/core/service/storage/alloc.go initNodePorts and updateNodePorts.
+/// Allocates a Service's node ports and returns all of them. On create, ports with the same number
+/// share a node port, whatever their protocols. Models pkg/registry/core/service/storage/alloc.go
+/// initNodePorts and updateNodePorts.
 fn allocate_ports(
     spec: &mut Value,
     before: &Value,
@@ -225,7 +226,7 @@ fn allocate_ports(
         let on_nodes = match given {
             0 => taken.next_port(&ports, ctx),
             given if given == shared || had.contains(&given) => given,
-            // Ports of a Service that changes may ask for the same number, one a protocol.
+            // On update, several ports may request the same node port, one per protocol.
             given if !is_new && ports.contains(&given) => given,
             given => {
                 taken.check(given, &ports, ctx).map_err(|why| {
@@ -244,8 +245,8 @@ fn allocate_ports(
     Ok(ports)
 }
 
-/// Gives the Service the port at which nodes tell whether they have endpoints of it, if it needs
-/// one, and returns all ports it has then. Models allocHealthCheckNodePort.
+/// Allocates `healthCheckNodePort` if the Service needs one, and returns all of its node ports.
+/// Models allocHealthCheckNodePort.
 fn allocate_health_check(
     spec: &mut Value,
     mut ports: Vec<i64>,
@@ -261,14 +262,15 @@ fn allocate_health_check(
     ports
 }
 
-/// The ports that a Service has on the nodes.
+/// Returns a Service's node ports, including the health check port.
 fn node_ports(spec: &Value) -> Vec<i64> {
     let ports = spec.at("ports").items().iter().map(|port| port.at("nodePort"));
     let all = ports.chain([spec.at("healthCheckNodePort")]).filter_map(Value::as_int);
     all.filter(|port| *port != 0).collect::<VecSet<_>>().into_iter().collect()
 }
 
-/// What must be done in the transaction that deletes `object`.
+/// Returns the operations that release the allocations of `object`, for the transaction that
+/// deletes it.
 pub fn release(object: &Object) -> Extra {
     let mut extra = Extra::default();
     let Some(service) = object.get::<Service>() else { return extra };
@@ -281,7 +283,7 @@ pub fn release(object: &Object) -> Extra {
     extra
 }
 
-/// What the other Services have.
+/// The addresses and node ports allocated to other Services.
 struct Taken {
     addresses: Vec<Str>,
     ports: Vec<i64>,
@@ -304,18 +306,19 @@ impl Taken {
         taken
     }
 
-    /// An address nobody has. The lowest are left to those who ask for one by name for as long as
-    /// there are others. Models ipallocator calculateRangeOffset.
+    /// Picks a free address. The lowest ones are reserved for explicit requests until the rest run
+    /// out. Models ipallocator calculateRangeOffset.
     fn free_address(&self, range: Range, ctx: &mut Ctx<'_>) -> Option<Str> {
         let kept = if range.size() <= 16 { 1 } else { (range.size() / 16).clamp(16, 256) };
-        // The last address is the network's broadcast.
+        // The last address is the broadcast address.
         let dynamic = range.size() - kept - 1;
         let start = ctx.rng.below(dynamic.into()) as u32;
         let offsets = (0..dynamic).map(|n| kept + (start + n) % dynamic).chain(1..kept);
         offsets.map(|offset| range.at(offset)).find(|address| !self.addresses.contains(address))
     }
 
-    /// Why a port cannot be had beside `more`. A dry run does not mind where it lies.
+    /// Checks that `port` is in range, unallocated and not in `pending`. A dry run skips the range
+    /// check.
     fn check(&self, port: i64, more: &[i64], ctx: &Ctx<'_>) -> Result<(), String> {
         let (first, last) = ctx.cache.options.node_ports;
         if !ctx.dry_run && !(first..=last).contains(&port) {
@@ -330,20 +333,21 @@ impl Taken {
         }
     }
 
-    /// The port that is given beside `more` to whoever names none.
+    /// Picks a node port outside `pending` for a port that requests none.
     fn next_port(&self, more: &[i64], ctx: &mut Ctx<'_>) -> i64 {
         match ctx.dry_run {
-            // Models PortAllocationOperation AllocateNext, which makes up a number then.
+            // Models PortAllocationOperation AllocateNext, which returns a placeholder in a dry
+            // run.
             true => more.iter().max().map_or(DRY_RUN_PORT, |port| port + 1),
             false => self.free_port(more, ctx),
         }
     }
 
-    /// A port nobody has; 0 when there is none left.
+    /// Picks a free node port, or returns 0 if none is left.
     fn free_port(&self, more: &[i64], ctx: &mut Ctx<'_>) -> i64 {
         let free = |port: &i64| !self.ports.contains(port) && !more.contains(port);
         let (first, last) = ctx.cache.options.node_ports;
-        // The lowest are left to those who ask for one by number.
+        // The lowest ports are reserved for explicit requests until the rest run out.
         let kept = if last - first < 16 { 0 } else { ((last - first + 1) / 32).clamp(16, 128) };
         let dynamic = last - first + 1 - kept;
         let start = ctx.rng.below(dynamic.unsigned_abs()) as i64;

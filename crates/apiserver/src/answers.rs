@@ -1,7 +1,7 @@
-//! What requests are answered with.
+//! Response writing: completes requests and converts their results for the client.
 //!
-//! Models apiserver/pkg/endpoints/handlers/responsewriters, and the conversion of what is stored
-//! into the version that was asked for.
+//! Models apiserver/pkg/endpoints/handlers/responsewriters, and the conversion from the storage
+//! version to the requested version.
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use orrery_api::{Clock, Key, Object, Reason, Resource, Status, Str, Value, conve
 use orrery_etcd::rpc as etcd;
 
 impl Apiserver {
-    /// Answers a request, and everyone who waits hears of it.
+    /// Completes a request: updates the metrics, audit log and trace, and sends the response.
     pub(super) fn finish(&mut self, job: Job, result: Result<Answer, Status>, out: &mut Out) {
         if job.listed.is_some() && !matches!(&result, Err(status) if !status.is_not_found()) {
             return self.delete_next(job, out);
@@ -58,7 +58,7 @@ impl Apiserver {
     }
 }
 
-/// What a call is answered with once `object` is what it has come to.
+/// Returns the response body of a write whose result is `object`.
 pub fn answer_of(cache: &WatchCache, call: &Call, object: Object) -> Answer {
     match call {
         Call::Bind { .. } => Answer::Done,
@@ -67,8 +67,8 @@ pub fn answer_of(cache: &WatchCache, call: &Call, object: Object) -> Answer {
     }
 }
 
-/// What everyone hears who asks about a resource that is on its way out, unless the answer is that
-/// there is no such method. Models apiserver/pkg/endpoints/deprecation.
+/// Returns the deprecation warning for a resource, if any; a 405 response has none. Models
+/// apiserver/pkg/endpoints/deprecation.
 pub fn deprecated(resource: Resource, code: u16) -> Option<Str> {
     let text = match resource {
         _ if code == 405 => return None,
@@ -81,14 +81,14 @@ pub fn deprecated(resource: Resource, code: u16) -> Option<Str> {
     Some(Str::new_static(text))
 }
 
-/// A response as a document, if it is wanted in a form.
+/// Encodes a response as HTTP if `form` is set.
 pub fn in_form(form: Option<&Form>, response: Response) -> Response {
     let Some(form) = form else { return response };
     let answer = form.answer(response);
     Response { warnings: answer.warnings.clone(), result: Ok(Answer::Http(Arc::new(answer))) }
 }
 
-/// An answer in the form that was asked for.
+/// Converts a response body from the storage version to the requested version.
 pub fn as_asked(asked: Resource, answer: Answer) -> Answer {
     if asked == asked.stored() && !asked.is_custom() {
         return answer;
@@ -109,7 +109,8 @@ pub fn as_asked(asked: Resource, answer: Answer) -> Answer {
     }
 }
 
-/// An answer as a client with this clock sees it. Tables are made so to begin with.
+/// Converts the timestamps in a response body to the client's clock. Tables are already built with
+/// that clock.
 pub fn told(clock: Clock, answer: Answer) -> Answer {
     match answer {
         answer if clock.is_same() => answer,
@@ -122,8 +123,8 @@ pub fn told(clock: Clock, answer: Answer) -> Answer {
     }
 }
 
-/// What a request means whose client reads times by this clock, and has seen of its object what the
-/// cache has.
+/// Converts the timestamps in a request body from the client's clock, assuming that the client last
+/// saw the cached version of the object.
 pub fn heard(clock: Clock, cache: &WatchCache, request: Arc<Request>) -> Arc<Request> {
     let stored = |resource: Resource, key: &Key| match cache.get(resource.stored(), key) {
         Some(object) => convert::from_stored(resource, object.to_value()),
@@ -148,7 +149,7 @@ pub fn heard(clock: Clock, cache: &WatchCache, request: Arc<Request>) -> Arc<Req
     Arc::new(Request { call, ..(*request).clone() })
 }
 
-/// The refusal of a name that is taken, by an object that may be on its way out.
+/// Returns the AlreadyExists error, noting whether the existing object is being deleted.
 pub fn already_exists(resource: Resource, name: &str, there: Option<&Object>) -> Status {
     let status = Status::already_exists(resource, name);
     if there.is_some_and(|object| object.meta().is_deleting()) {
@@ -158,7 +159,7 @@ pub fn already_exists(resource: Resource, name: &str, there: Option<&Object>) ->
     status
 }
 
-/// An error of the store, as clients hear it.
+/// Converts an etcd error to a 500 status.
 pub fn store_error(error: etcd::Error) -> Status {
     Status::new(500, Reason::Unknown, error.to_string())
 }

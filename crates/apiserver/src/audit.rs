@@ -1,7 +1,7 @@
-//! The audit log: a line for each request that the policy asks for.
+//! Audit logging: one line per request that the audit policy selects.
 //!
-//! Models apiserver/pkg/audit with the log backend. Departure: only the stage ResponseComplete is
-//! written, and the log holds the latest [`LINES_MAX`] lines of the process that runs.
+//! Models apiserver/pkg/audit with the log backend. Departure: only the ResponseComplete stage is
+//! logged, and the log holds only the last [`LINES_MAX`] lines of the running process.
 
 use super::{Apiserver, authorization};
 use orrery_api::rpc::{Access, Answer, Call, Patch, Payload, Request, Subject};
@@ -11,12 +11,12 @@ use orrery_sim::{Log, Time};
 const LINES_MAX: u64 = 2000;
 
 impl Apiserver {
-    /// The lines of the audit log.
+    /// Returns the audit log lines.
     pub fn audit_log(&self) -> &Log<Str> {
         &self.audited
     }
 
-    /// Writes down a request that has been answered, as far as the policy wants it.
+    /// Logs a completed request at the level of the first matching policy rule.
     pub(super) fn audit(
         &mut self,
         request: &Request,
@@ -85,7 +85,7 @@ fn body(call: &Call) -> Option<Value> {
     }
 }
 
-/// Models policy/checker.go ruleMatches.
+/// Returns whether a policy rule matches a request. Models policy/checker.go ruleMatches.
 fn matches(rule: &Value, who: &Subject, access: &Access) -> bool {
     let allows = |list: &Value, text: &str| {
         let fits = |it: &Value| {

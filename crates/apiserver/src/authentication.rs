@@ -1,8 +1,7 @@
-//! Who makes a request over HTTP.
+//! Authentication and impersonation of requests.
 //!
-//! Models apiserver/pkg/authentication and the impersonation filter. Whom a connection has proved
-//! to be, by a client certificate, comes with the request; what its headers claim is looked at
-//! here.
+//! Models apiserver/pkg/authentication and the impersonation filter. The client certificate
+//! identity arrives with the request; this module handles the HTTP headers.
 
 use std::sync::Arc;
 
@@ -11,20 +10,20 @@ use super::cache::WatchCache;
 use orrery_api::rpc::{BEARER, Call, Request, Review, Subject};
 use orrery_api::{HttpRequest, List, Reason, Status, Str, quote};
 
-/// `request` with what its headers show in place of what its connection has proved, if they show
-/// anything: a token.
+/// Replaces the connection's identity in `request` with the bearer token from the `Authorization`
+/// header, if the header is set.
 pub fn shown(request: &Arc<Request>, http: &HttpRequest) -> Arc<Request> {
     let credentials = http.header("authorization");
     if credentials.is_empty() {
         return request.clone();
     }
-    // Of what is no token nobody is known.
+    // Any scheme other than Bearer leaves the request unauthenticated.
     let user = if credentials.starts_with(BEARER) { credentials.into() } else { Str::default() };
     Arc::new(Request { user, groups: List::default(), ..(**request).clone() })
 }
 
-/// `request` as one of `who`, as whom the server knows its token. What it asks about itself is of
-/// them, too.
+/// Returns `request` with `subject`, the owner of its token, as the user. Self reviews are
+/// rewritten to that user too.
 pub fn proved(request: &Request, who: &Subject) -> Request {
     let own =
         |asked: &Subject| if asked.user == request.user { who.clone() } else { asked.clone() };
@@ -41,7 +40,8 @@ pub fn proved(request: &Request, who: &Subject) -> Request {
     Request { user, groups, call, ..request.clone() }
 }
 
-/// `request` with who it is from and what program sent it, as the headers of `http` say.
+/// Applies the `User-Agent` and impersonation headers to `request`. Fails with 401 if it is
+/// unauthenticated.
 pub fn identify(
     cache: &WatchCache,
     request: &Request,
@@ -71,7 +71,8 @@ fn unauthorized() -> Status {
     Status::new(401, Reason::Unauthorized, "Unauthorized")
 }
 
-/// `request` as one of whom its user acts as, if the user may. Models WithImpersonation.
+/// Switches `request` to the impersonated user, if the caller is authorized to impersonate. Models
+/// WithImpersonation.
 pub fn impersonated(cache: &WatchCache, request: &Arc<Request>) -> Result<Arc<Request>, Status> {
     let Some(Subject { user, groups }) = &request.acts_as else { return Ok(request.clone()) };
     if request.user.is_empty() {

@@ -1,9 +1,8 @@
-//! Who may do what: roles and bindings, asked about and looked at.
+//! Authorization: the authorizer chain and the access review APIs.
 //!
-//! Models WithAuthorization, the union of authorizers and pkg/registry/authorization.
-//! Invariant: what is allowed follows from the roles and bindings that the cache holds and from the
-//! pods of a node, and from nothing else but the group of those who may do everything. That holds
-//! for components as for people.
+//! Models WithAuthorization, the union authorizer and pkg/registry/authorization. Invariant:
+//! decisions depend only on the cached roles and bindings, the pods bound to a node, and membership
+//! in `system:masters`. This holds for components as well as for users.
 
 use std::sync::Arc;
 
@@ -15,27 +14,31 @@ use orrery_api::rpc::{Access, Call, Request, Review, Subject};
 use orrery_api::{Change, Connect, Key, Reason, Resource, Status, Str, Value, quote};
 use orrery_sim::{Set, Time};
 
-/// Those who may do everything, whatever the roles say.
+/// The superuser group, which bypasses RBAC.
 const MASTERS: &str = "system:masters";
-/// Who need no role: an apiserver that asks itself, and the stand-ins for kubelets together.
+/// Users that need no role: the apiserver's loopback client and the shared identity of the stand-in
+/// kubelets.
 const UNBOUND: [&str; 2] = ["system:apiserver", "system:node"];
-/// So many rights of components are remembered: more than they have, but for custom resources.
+/// Maximum number of cached decisions; more than components need, unless there are custom
+/// resources.
 const KNOWN_MAX: usize = 1024;
-/// The administrator, and the number that the token file has for it.
+/// The administrator's user name and its UID in the token file.
 const ADMIN: (&str, &str) = ("kubernetes-admin", "1");
 
-/// Rights that components have found to have: who, what verb, which resource and which part of it;
-/// whatever the object, but for leases, which they may use by name. They ask much, and much alike.
+/// Cached allow decisions for control plane components, which send many similar requests.
+///
+/// The key is (user, verb, resource, subresource, lease). An entry covers all objects, except for
+/// Leases, where access is granted by name.
 #[derive(Clone, Debug, Default)]
 pub struct Known(Set<(Str, &'static str, Resource, &'static str, Option<Key>)>);
 
 impl Known {
-    /// Why a request is refused, as [`refusal`] has it.
+    /// Returns the same result as [`authorize`], using the cached decisions for components.
     pub fn refusal(&mut self, cache: &WatchCache, request: &Request) -> Option<Status> {
         let (call, user) = (&request.call, &request.user);
         let is_component = user.starts_with("system:kube-")
             || user.starts_with("system:serviceaccount:kube-system:");
-        // Components claim no groups: who does has other rights under the same name.
+        // Components send no groups; the same user name with groups has different permissions.
         let is_itself = request.acts_as.is_none() && request.groups.is_empty();
         if !is_component || !is_itself || matches!(call, Call::Http(_)) {
             return refusal(cache, request);
@@ -57,7 +60,7 @@ impl Known {
         refusal
     }
 
-    /// Forgets everything if a role or a binding is among `changes`.
+    /// Clears the cache if `changes` include a role or a binding.
     pub fn follow(&mut self, changes: &[Arc<Change>]) {
         let mut changed = changes.iter().map(|change| change.object().resource());
         if changed.any(|resource| resource.info().group == "rbac.authorization.k8s.io") {
@@ -66,7 +69,7 @@ impl Known {
     }
 }
 
-/// Why a request is refused for who makes it; `None` if it is not.
+/// Returns the error for an unauthenticated or unauthorized request, or `None` if it is allowed.
 /// Models WithAuthentication and WithAuthorization.
 pub fn refusal(cache: &WatchCache, request: &Request) -> Option<Status> {
     if request.user.is_empty() {
@@ -96,9 +99,8 @@ pub fn refusal(cache: &WatchCache, request: &Request) -> Option<Status> {
     node_restriction::refusal(cache, node, call)
 }
 
-/// The part of a node that a request to its kubelet is about, if it asks what is used there:
-/// whoever may read that need not be let through to everything else. Models
-/// pkg/kubelet/server/auth.go.
+/// Returns the `metrics` or `stats` subresource for a proxied kubelet request. Permission on it
+/// suffices, without `nodes/proxy`. Models pkg/kubelet/server/auth.go.
 fn measures(call: &Call) -> Option<&'static str> {
     let Call::Connect { resource: Resource::NODES, how, .. } = call else { return None };
     let Connect::Proxy(options) = &**how else { return None };
@@ -110,7 +112,7 @@ fn measures(call: &Call) -> Option<&'static str> {
     }
 }
 
-/// Why a request to another server is refused for who makes it; `None` if it is not.
+/// Returns the error for an unauthorized request to an aggregated API, or `None` if it is allowed.
 pub fn refusal_of(cache: &WatchCache, request: &Request, access: &Access) -> Option<Status> {
     if request.acts_as.is_none() && is_trusted(&request.user) {
         return None;
@@ -127,7 +129,7 @@ pub fn refusal_of(cache: &WatchCache, request: &Request, access: &Access) -> Opt
     Some(Status::new(403, Reason::Forbidden, text))
 }
 
-/// Why someone may not even ask; `None` if they may. Reviews are asked for by creating them.
+/// Returns the error if `subject` may not create this kind of review, or `None` if allowed.
 fn review_refusal(cache: &WatchCache, who: &Subject, review: &Review) -> Option<Status> {
     const AUTHENTICATION: &str = "authentication.k8s.io";
     const AUTHORIZATION: &str = "authorization.k8s.io";
@@ -146,31 +148,32 @@ fn review_refusal(cache: &WatchCache, who: &Subject, review: &Review) -> Option<
     Some(Status::new(403, Reason::Forbidden, text))
 }
 
-/// Who makes a request, with all groups.
+/// Returns the user of a request, including the implied groups.
 pub fn who(request: &Request) -> Subject {
     let (user, mut groups) = (request.user.clone(), request.groups.clone());
-    // The certificate of a kubelet names the group as well; who only acts as one has to.
+    // A kubelet's certificate includes the group; an impersonator must pass it explicitly.
     if groups.is_empty() && request.acts_as.is_none() && user.starts_with(node_authorizer::USERS) {
         groups = [Str::new_static(node_authorizer::GROUP)].into();
     }
     full(&Subject { user, groups })
 }
 
-/// What a call does. Models apiserver/pkg/endpoints/request/requestinfo.go.
+/// Returns the authorization attributes of a call. Models
+/// apiserver/pkg/endpoints/request/requestinfo.go.
 pub fn access(call: &Call) -> Access {
     if let Call::Http(http) = call {
         let (verb, path) = (Str::new_static(call.verb()), http.path.clone());
         return Access { verb, path, ..Access::default() };
     }
     let resource = call.resource();
-    // A namespace counts as something within itself.
+    // A Namespace object counts as being in its own namespace.
     let namespace = match resource {
         Resource::NAMESPACES if !matches!(call, Call::Create { .. }) => call.name(),
         _ => call.namespace(),
     };
     let name = match (call, fields(call)) {
         (Call::Create { .. }, _) => "",
-        // Who selects one object by its name means that object.
+        // A `metadata.name` field selector scopes the request to that object.
         (_, Some(fields)) => fields.required("metadata.name").map_or("", Str::as_str),
         _ => call.name(),
     };
@@ -186,7 +189,7 @@ pub fn access(call: &Call) -> Access {
     }
 }
 
-/// The part of a resource that a call is about.
+/// Returns the subresource of a call, or an empty string.
 fn part(call: &Call) -> &'static str {
     match call {
         Call::Bind { .. } => "binding",
@@ -199,7 +202,7 @@ fn part(call: &Call) -> &'static str {
     }
 }
 
-/// The fields by which a call selects.
+/// Returns the field selector of a collection call.
 fn fields(call: &Call) -> Option<&FieldSelector> {
     match call {
         Call::List(selection)
@@ -209,7 +212,7 @@ fn fields(call: &Call) -> Option<&FieldSelector> {
     }
 }
 
-/// The refusal of what `user` may not do. Models responsewriters.Forbidden.
+/// Builds the 403 status for a denied request. Models responsewriters.Forbidden.
 fn refused(user: &str, resource: Resource, access: &Access, why: &str) -> Status {
     if !access.path.is_empty() {
         let (user, verb) = (quote(user), &access.verb);
@@ -219,7 +222,7 @@ fn refused(user: &str, resource: Resource, access: &Access, why: &str) -> Status
     Status::forbidden(resource, &access.name, &cannot(user, access, why))
 }
 
-/// What `user` cannot do, in words.
+/// Formats the `User … cannot …` message.
 fn cannot(user: &str, access: &Access, why: &str) -> String {
     let (user, verb) = (quote(user), &access.verb);
     let part = match access.subresource.as_str() {
@@ -238,8 +241,7 @@ fn cannot(user: &str, access: &Access, why: &str) -> String {
     )
 }
 
-/// Whether who makes `request` may act as another: a user, a group, or a service account of a
-/// namespace.
+/// Returns whether the caller may impersonate a user, a group or a service account.
 pub fn may_act_as(
     cache: &WatchCache,
     request: &Request,
@@ -256,23 +258,24 @@ pub fn may_act_as(
     is_trusted(&request.user) || decide(cache, &who, &access, None).is_ok()
 }
 
-/// Whether someone may do everything, whatever the roles say.
+/// Returns whether a user bypasses authorization.
 fn is_trusted(user: &str) -> bool {
     user == ADMIN.0 || UNBOUND.contains(&user)
 }
 
-/// Whether nothing is kept from who makes `request`, with all groups. Models EscalationAllowed.
+/// Returns whether the caller is a superuser; `subject` must include the implied groups. Models
+/// EscalationAllowed.
 pub fn is_almighty(who: &Subject, request: &Request) -> bool {
     request.acts_as.is_none() && is_trusted(&request.user)
         || who.groups.iter().any(|group| group == MASTERS)
 }
 
-/// Whether someone, with all groups, may do something.
+/// Returns whether `subject`, including its implied groups, is allowed `access`.
 pub fn is_allowed(cache: &WatchCache, who: &Subject, access: &Access) -> bool {
     decide(cache, who, access, None).is_ok()
 }
 
-/// Answers a review.
+/// Evaluates an access, rules, token or self-subject review.
 pub fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
     match review {
         Review::Access(who, access) => {
@@ -301,7 +304,7 @@ pub fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
     }
 }
 
-/// Who it is with all groups. Models the authenticators and the impersonation filter.
+/// Adds the implied groups to a subject. Models the authenticators and the impersonation filter.
 pub fn full(who: &Subject) -> Subject {
     let mut groups: Vec<Str> = who.groups.to_vec();
     if groups.is_empty() {
@@ -324,8 +327,8 @@ pub fn full(who: &Subject) -> Subject {
     Subject { user: who.user.clone(), groups: groups.into() }
 }
 
-/// Whether someone, with all groups, may do something, selecting by `fields`, and perhaps why.
-/// Models the union of authorizers.
+/// Runs the authorizers in order; `subject` must include the implied groups. Both results carry a
+/// reason, which may be empty. Models the union authorizer.
 fn decide(
     cache: &WatchCache,
     who: &Subject,

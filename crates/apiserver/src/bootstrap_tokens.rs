@@ -1,6 +1,6 @@
-//! Bootstrap tokens: who shows one may ask for a place in the cluster.
+//! The bootstrap token authenticator, used by nodes that join the cluster.
 //!
-//! Models plugin/pkg/auth/authenticator/token/bootstrap. A token is a Secret of kube-system.
+//! Models plugin/pkg/auth/authenticator/token/bootstrap. A token is a Secret in kube-system.
 
 use super::cache::WatchCache;
 use orrery_api::bootstrap::{self, Terms, Token};
@@ -8,7 +8,8 @@ use orrery_api::rpc::Subject;
 use orrery_api::{Key, Resource, Str};
 use orrery_sim::Time;
 
-/// Who shows a token such as `abcdef.0123456789abcdef`; `None` if there is none, or no longer.
+/// Authenticates a token such as `abcdef.0123456789abcdef`. Returns `None` if it is unknown,
+/// expired or not usable for authentication.
 pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
     let token = Token::parse(token)?;
     let key = Key::new("kube-system", &bootstrap::name_of(&token.id));
@@ -46,7 +47,7 @@ mod tests {
         let mut cache = WatchCache::default();
         cache.hold(Object::load(Resource::SECRETS, &secret));
         let who = |token: &str, secs| subject(&cache, token, Time::from_secs(secs));
-        let found = who("abcdef.0123456789abcdef", 3_599).expect("it is good");
+        let found = who("abcdef.0123456789abcdef", 3_599).expect("the token is valid");
         assert_eq!((found.user.as_str(), found.groups.len()), ("system:bootstrap:abcdef", 3));
         assert_eq!(who("abcdef.0123456789abcdef", 3_600), None);
         for wrong in ["abcdef.0123456789abcdeg", "abcdeg.0123456789abcdef", "abcdef", ""] {

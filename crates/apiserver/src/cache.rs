@@ -1,7 +1,7 @@
-//! The watch cache: all objects as of one revision, and the latest changes.
+//! The watch cache: all objects at one revision, and a history of recent changes.
 //!
-//! Models staging/src/k8s.io/apiserver/pkg/storage/cacher. Fed by one watch of the store; lists and
-//! watches are answered from here.
+//! Models staging/src/k8s.io/apiserver/pkg/storage/cacher. A single etcd watch feeds it; lists and
+//! watches are served from it.
 
 use std::sync::{Arc, OnceLock};
 
@@ -12,42 +12,44 @@ use orrery_api::{Change, Collection, Key, Object, Resource, Str};
 use orrery_etcd::mvcc::{Event, KeyValue};
 use orrery_sim::{Log, Set, VecMap};
 
-/// Changes remembered for watches that begin in the past, all resources together.
-/// Upstream keeps up to 100 Ki of each resource, and at least 75 s' worth.
+/// Maximum number of changes kept for watches that start in the past, across all resources.
+/// Upstream keeps up to 100 Ki per resource, and at least 75 s' worth.
 const HISTORY_MAX: usize = 16 * 1024;
 
-/// So many changes later, every cache that follows is expected to have followed.
+/// The number of changes after which every downstream cache is expected to have applied a change.
 const FOLLOWERS_LAG_MAX: u64 = 512;
 
-/// All objects, by resource, and the latest changes.
+/// All objects by resource, and the recent changes.
 #[derive(Clone, Debug, Default)]
 pub struct WatchCache {
-    /// The server's flags: whoever judges a request by the objects here needs them too.
+    /// The server's flags, kept here because authorization and admission need them with the
+    /// objects.
     pub options: Arc<super::Options>,
     collections: VecMap<Resource, Collection>,
     changes: Log<Arc<Change>>,
     revision: u64,
-    /// Changes up to and including this revision are not in the history.
+    /// The newest revision that is no longer in the history.
     forgotten: u64,
-    /// Which pods are on which node: worked out when it is first asked for, and kept up from then
-    /// on. Most clusters are never asked.
+    /// An index of pods by node, built on first use and maintained from then on. Most clusters
+    /// never need it.
     bound: OnceLock<Set<(Str, Key)>>,
-    /// Which bindings name whom, likewise: administrators and most components need no role.
+    /// An index of role bindings by subject, also lazy: administrators and most components need no
+    /// role.
     bindings: OnceLock<Bindings>,
 }
 
-/// The place of a pod in the list of those on nodes, if it is on one.
+/// Returns a pod's entry in the by-node index, or `None` if it is not bound.
 fn place(object: &Object) -> Option<(Str, Key)> {
     let node = &object.get::<Pod>()?.spec.node_name;
     (!node.is_empty()).then(|| (node.clone(), object.key()))
 }
 
 impl WatchCache {
-    /// The resources of which there are objects, or have been.
+    /// Returns the resources that have, or have had, objects.
     pub fn resources(&self) -> impl Iterator<Item = Resource> {
         self.collections.keys().copied()
     }
-    /// The cache of everything that was in the store at `revision`.
+    /// Builds the cache from the contents of etcd at `revision`.
     pub fn load(kvs: &[Arc<KeyValue<Stored>>], revision: u64) -> Self {
         let mut cache = Self { revision, forgotten: revision, ..Self::default() };
         for object in kvs.iter().filter_map(|kv| object_at(kv)) {
@@ -56,28 +58,26 @@ impl WatchCache {
         cache
     }
 
-    /// Holds an object besides.
     #[cfg(test)]
     pub fn hold(&mut self, object: Object) {
         self.collections.entry(object.resource()).or_default().insert(object);
     }
 
-    /// The revision up to which it knows everything.
+    /// Returns the revision that the cache is synced to.
     pub fn revision(&self) -> u64 {
         self.revision
     }
 
-    /// All objects of a resource.
+    /// Returns all objects of a resource.
     pub fn collection(&self, resource: Resource) -> Option<&Collection> {
         self.collections.get(&resource)
     }
 
-    /// One object.
     pub fn get(&self, resource: Resource, key: &Key) -> Option<&Object> {
         self.collections.get(&resource)?.get(key)
     }
 
-    /// The pods on a node.
+    /// Returns the pods bound to a node.
     pub fn pods_on(&self, node: &str) -> impl Iterator<Item = &Object> {
         let pods = self.collection(Resource::PODS);
         let bound = self.bound.get_or_init(|| {
@@ -90,12 +90,12 @@ impl WatchCache {
         on_node.filter_map(move |((_, key), ())| pods?.get(key))
     }
 
-    /// The bindings of roles by whom they name.
+    /// Returns the index of role bindings by subject.
     pub fn bindings(&self) -> &Bindings {
         self.bindings.get_or_init(|| Bindings::of(self))
     }
 
-    /// Takes in what the store did, up to `revision`, and returns it as changes of objects.
+    /// Applies etcd events up to `revision` and returns them as object changes.
     pub fn follow(&mut self, events: &[Arc<Event<Stored>>], revision: u64) -> Vec<Arc<Change>> {
         let mut changes = Vec::with_capacity(events.len());
         for change in events.iter().filter_map(|event| change_of(event)) {
@@ -130,7 +130,8 @@ impl WatchCache {
         changes
     }
 
-    /// The changes after `revision`, oldest first; `None` when they have been forgotten.
+    /// Returns the changes after `revision`, oldest first, or `None` if the history no longer
+    /// reaches back that far.
     pub fn since(&self, revision: u64) -> Option<impl Iterator<Item = &Arc<Change>>> {
         if revision < self.forgotten {
             return None;
@@ -139,7 +140,7 @@ impl WatchCache {
         Some(self.changes.range(from..self.changes.end()))
     }
 
-    /// The oldest revision from which watches can begin.
+    /// Returns the oldest revision from which a watch can start.
     pub fn oldest(&self) -> u64 {
         self.forgotten
     }

@@ -1,7 +1,7 @@
-//! Forgetting history: every few minutes, what is older than that.
+//! Periodic etcd compaction: each round compacts up to the revision seen in the previous round.
 //!
-//! Models staging/src/k8s.io/apiserver/pkg/storage/etcd3/compact.go: of several apiservers, the one
-//! that wins a key does it.
+//! Models staging/src/k8s.io/apiserver/pkg/storage/etcd3/compact.go: the apiserver that wins a
+//! compare-and-swap on a key compacts.
 
 use super::storage::Stored;
 use super::{Apiserver, COMPACT, Out, Timer};
@@ -9,20 +9,20 @@ use orrery_etcd::mvcc::{Compare, CompareOp, CompareTarget, KeyRange, Op, OpResul
 use orrery_etcd::rpc as etcd;
 use orrery_sim::Duration;
 
-/// The key that says how often, and up to where, history has been compacted.
+/// The key whose version counts the compactions and whose value is the compacted revision.
 const KEY: &str = "compact_rev_key";
 
-/// What an apiserver knows of compaction.
+/// An apiserver's compaction state.
 #[derive(Clone, Debug, Default)]
 pub struct Compactor {
-    /// The version of the key, when it was last seen.
+    /// The last observed version of the key.
     version: u64,
-    /// The revision of the store then: what is compacted next time.
+    /// The etcd revision at that time, which the next round compacts to.
     revision: u64,
 }
 
 impl Apiserver {
-    /// Tries to be the one who compacts.
+    /// Competes for this compaction round.
     pub(super) fn compact(&mut self, out: &mut Out) {
         let target = CompareTarget::Version(self.compactor.version);
         let text = self.compactor.revision.to_string();
@@ -40,7 +40,7 @@ impl Apiserver {
         let known = self.compactor.revision;
         self.compactor.revision = response.revision;
         if !result.succeeded {
-            // Somebody else was faster; the next interval is counted from what they wrote.
+            // Another apiserver won; the next round compares against the version it wrote.
             if let Some(OpResult::Ranged(found)) = result.results.first() {
                 self.compactor.version = found.kvs.first().map_or(0, |kv| kv.version);
             }

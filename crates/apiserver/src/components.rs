@@ -1,7 +1,7 @@
-//! `componentstatuses`: how the scheduler, the controller manager and the store are.
+//! `componentstatuses`: the health of the scheduler, the controller manager and etcd.
 //!
 //! Models pkg/registry/core/componentstatus and serversToValidate of pkg/registry/core/rest.
-//! Invariant: nothing of it is stored; the components of this host are asked anew each time.
+//! Invariant: nothing is stored; each request probes the components on this host.
 
 use super::http::not_allowed;
 use super::jobs::{Job, read_one};
@@ -11,20 +11,20 @@ use orrery_api::{Collection, Object, Reason, Resource, Status, Str, Value, quote
 use orrery_etcd::mvcc::KeyRange;
 use orrery_sim::{Address, Duration};
 
-/// What the store is called here.
+/// The component name of etcd.
 const STORE: &str = "etcd-0";
 
-/// A request that waits for what components say of themselves.
+/// A request that waits for component health checks.
 #[derive(Clone, Debug)]
 pub struct Checkup {
     job: Job,
-    /// Whom it still waits for.
+    /// The components that have not responded yet.
     awaited: Vec<(Str, Address)>,
     found: Collection,
 }
 
 impl Apiserver {
-    /// Asks every component that `job` is about how it is.
+    /// Probes every component that `job` requests.
     pub(super) fn check_up(&mut self, job: Job, out: &mut Out) {
         let mut awaited = self.settings.neighbours.to_vec();
         awaited.push((Str::new_static(STORE), self.settings.etcd));
@@ -50,7 +50,8 @@ impl Apiserver {
         self.checkups.push(Checkup { job, awaited, found: Collection::default() });
     }
 
-    /// The component at `address` has answered, or cannot: then `error` says why.
+    /// Records the health check result of the component at `address`, and completes the requests
+    /// that have all their results.
     pub(super) fn heard_of(&mut self, address: Address, error: Option<&str>, out: &mut Out) {
         for checkup in &mut self.checkups {
             let mut awaited = checkup.awaited.iter();
@@ -79,8 +80,8 @@ impl Apiserver {
     }
 }
 
-/// What is told of a component. Who cannot be asked over HTTP says so in its message, the store in
-/// its error.
+/// Builds a ComponentStatus. A failure goes into `error` for etcd, and into `message` for
+/// components probed over HTTP.
 fn status_of(name: &str, address: Address, error: Option<&str>) -> Object {
     let mut condition = Value::map([("type", Value::from("Healthy"))]);
     let (status, field, text) = match error {

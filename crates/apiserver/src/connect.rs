@@ -1,14 +1,15 @@
-//! Requests that reach through to a node: logs, programs in containers, ports.
+//! Requests proxied to a node: `log`, `exec`, `attach`, `portforward` and `proxy`.
 //!
 //! Models pkg/registry/core/pod/strategy.go (LogLocation, ExecLocation, ResourceLocation),
 //! pkg/registry/core/{service,node} ResourceLocation, and the streams of
 //! apiserver/pkg/registry/generic/rest and apimachinery/pkg/util/proxy.
 //!
-//! Departure: of kube-proxy nothing is modelled. `services/NAME/proxy` picks a ready endpoint as
-//! the apiserver does upstream; at a NodePort (`nodes/NAME:PORT/proxy`), where kube-proxy would
-//! pick one, the apiserver does so too, and the packet goes to that endpoint's node at once.
+//! Departure: kube-proxy is not modeled here. `services/NAME/proxy` picks a ready endpoint, as
+//! upstream's apiserver does. For a NodePort (`nodes/NAME:PORT/proxy`) the apiserver also picks the
+//! endpoint, in place of kube-proxy, and sends directly to that endpoint's node.
 //!
-//! Invariant: what streams is handed on and not kept; a request ends when either end is gone.
+//! Invariant: streamed data is forwarded, never stored; a request ends when either side
+//! disconnects.
 
 use std::sync::Arc;
 
@@ -23,37 +24,37 @@ use orrery_api::{
 };
 use orrery_sim::{Address, Duration, Time};
 
-/// A refusal comes at once; nothing at all for this long is silence.
+/// A connection that fails after this long counts as timed out; a refusal is immediate.
 pub(super) const SILENCE: Duration = Duration::from_secs(10);
-/// The port of a kubelet, as its node tells it.
+/// The kubelet port that nodes report.
 const KUBELET_PORT: u16 = 10250;
-/// Where etcd, kube-proxy, the controllers and the scheduler tell their figures.
+/// The metrics ports of etcd, kube-proxy, the controller manager and the scheduler.
 const METRICS_PORTS: [i64; 4] = [2381, 10249, 10257, 10259];
 
-/// A request that has been handed to a node.
+/// A request that has been proxied to a node.
 #[derive(Clone, Debug)]
 pub struct Reach {
     job: Job,
     node: Address,
     since: Time,
-    /// What was asked, as its URL, and of whom, as an address with a port.
+    /// The request URL, for error messages; `host` is the dialed `ip:port`.
     url: String,
     host: String,
     is_answered: bool,
 }
 
-/// Where a request is to go.
+/// The destination of a proxied request.
 pub(super) struct Target {
-    /// The node, by its name.
+    /// The node name.
     pub node: Str,
-    /// What it is asked.
+    /// The request for its kubelet.
     pub request: NodeRequest,
-    /// The address and port of the pod, where it is a pod that is reached.
+    /// The pod's `ip:port`, if the destination is a pod.
     pod: Option<String>,
 }
 
 impl Apiserver {
-    /// Finds the node that a request is for, and hands it on.
+    /// Resolves the target node of a request and proxies the request to it.
     pub(super) fn connect(&mut self, job: Job, out: &mut Out) {
         let Call::Connect { resource, key, how } = job.call.clone() else { return };
         let target = match (&*how, resource) {
@@ -68,14 +69,14 @@ impl Apiserver {
             (Err(status), _) | (_, Some(status)) => self.finish(job, Err(status), out),
             (Ok(Some(target)), _) => self.reach(job, target, out),
             (Ok(None), _) => {
-                // There is no node yet: nothing has been printed.
+                // The pod is not scheduled yet, so it has no logs.
                 let empty = HttpResponse::new(204, "text/plain", "");
                 self.finish(job, Ok(Answer::Http(empty.into())), out);
             }
         }
     }
 
-    /// Nobody wants more of what is streaming to this client, or under this number.
+    /// Cancels the proxied requests whose (client, request ID) satisfies `is_match`.
     pub(super) fn let_go(&mut self, is_it: impl Fn((Address, u32)) -> bool, out: &mut Out) {
         let gone = |reach: &Reach| reach.job.client.is_some_and(&is_it);
         let ids: Vec<u32> =
@@ -87,7 +88,7 @@ impl Apiserver {
         }
     }
 
-    /// A client has more for a program that runs.
+    /// Forwards a client's stdin to the running process.
     pub(super) fn pass_input(&mut self, client: (Address, u32), text: Str, out: &mut Out) {
         let mut reaches = self.reaches.iter();
         if let Some((id, reach)) = reaches.find(|(_, reach)| reach.job.client == Some(client)) {
@@ -95,7 +96,7 @@ impl Apiserver {
         }
     }
 
-    /// A node answers.
+    /// Handles a kubelet's response or stream data.
     pub(super) fn on_node(&mut self, message: FromNode, out: &mut Out) {
         match message {
             FromNode::Answer(id, answer) => {
@@ -138,7 +139,7 @@ impl Apiserver {
         }
     }
 
-    /// The connection to a node broke, or never came about.
+    /// Ends the requests proxied to a node whose connection broke or was never established.
     pub(super) fn on_node_lost(&mut self, node: Address, out: &mut Out) {
         let lost = |reach: &Reach| reach.node == node;
         let ids: Vec<u32> =
@@ -157,8 +158,8 @@ impl Apiserver {
         }
     }
 
-    /// Refuses a request that was to be handed on. Whoever wants a program run has been told
-    /// already that it is: it hears of it over the channel for errors.
+    /// Fails a proxied request. For exec and attach, the connection is upgraded first and the error
+    /// is sent on the error channel.
     fn refuse(&mut self, job: Job, status: Status, out: &mut Out) {
         let Call::Connect { how, .. } = &job.call else { return };
         match **how {
@@ -181,8 +182,8 @@ impl Apiserver {
         }
     }
 
-    /// Refuses a request whose node, or pod, cannot be reached at a URL of an address, as whoever
-    /// asks hears of it.
+    /// Fails a request whose node or pod cannot be dialed, with the message for its kind of
+    /// connection.
     fn refuse_to_reach(&mut self, job: Job, (url, host): (&str, &str), why: &str, out: &mut Out) {
         let Call::Connect { how, .. } = &job.call else { return };
         let failed = || format!("{}: dial tcp {host}: {why}", quote(url));
@@ -227,7 +228,7 @@ impl Apiserver {
         out.send_after(self.settings.costs.read, node, ask);
     }
 
-    /// Where the kubelet of a node is.
+    /// Returns the address of a node's kubelet.
     pub(super) fn kubelet_of(&self, node: &str) -> Option<Address> {
         let ip = address_of(self.cache.get(Resource::NODES, &Key::new("", node))?);
         self.settings.nodes.iter().find(|(known, _)| *known == ip).map(|(_, address)| *address)
@@ -238,7 +239,8 @@ impl Apiserver {
         found.ok_or_else(|| Status::not_found(Resource::PODS, key.name()))
     }
 
-    /// Models LogLocation and streamLocation.
+    /// Resolves the target of a log, exec, attach or port-forward request. Models LogLocation and
+    /// streamLocation.
     fn container_target(&self, key: &Key, how: &Arc<Connect>) -> Result<Option<Target>, Status> {
         let pod = self.pod(key)?.get::<Pod>().ok_or_else(|| Status::internal_error("no pod"))?;
         let container = match **how {
@@ -258,7 +260,7 @@ impl Apiserver {
         Ok(Some(Target { node, request, pod: None }))
     }
 
-    /// Models the pods' ResourceLocation.
+    /// Resolves the target of `pods/proxy`. Models the pods' ResourceLocation.
     fn pod_target(&self, key: &Key, options: &ProxyOptions) -> Result<Option<Target>, Status> {
         let pod = self.pod(key)?.get::<Pod>().ok_or_else(|| Status::internal_error("no pod"))?;
         if pod.status.pod_ip.is_empty() {
@@ -278,7 +280,7 @@ impl Apiserver {
         Ok(Some(to_pod(node, key.clone(), &pod.status.pod_ip, port, options)))
     }
 
-    /// Models the services' ResourceLocation.
+    /// Resolves the target of `services/proxy`. Models the services' ResourceLocation.
     fn service_target(
         &mut self,
         key: &Key,
@@ -303,7 +305,7 @@ impl Apiserver {
         self.endpoint(key, &port, options).map(Some)
     }
 
-    /// A ready endpoint of a service, by chance.
+    /// Picks a random ready endpoint of a Service.
     pub(super) fn endpoint(
         &mut self,
         service: &Key,
@@ -342,7 +344,7 @@ impl Apiserver {
         Ok(to_pod(node, pod, ip, number.to_string().into(), options))
     }
 
-    /// A node's own port, or a NodePort of a service.
+    /// Resolves the target of `nodes/proxy`: a port of the node itself, or a Service's NodePort.
     fn node_target(&mut self, key: &Key, options: &ProxyOptions) -> Result<Option<Target>, Status> {
         let name = key.name();
         let Some(node) = self.cache.get(Resource::NODES, &Key::new("", name)) else {
@@ -364,7 +366,7 @@ impl Apiserver {
             Some((service.key(), port.at("name").text().to_owned()))
         });
         let Some((service, port)) = found else {
-            // Nobody listens there.
+            // Nothing listens on this port.
             let host = format!("{}:{}", address_of(node), options.port);
             return Err(unreached(&host, "connect: connection refused"));
         };
@@ -372,7 +374,7 @@ impl Apiserver {
     }
 }
 
-/// The request to a port of a pod, which its node hands on.
+/// Builds the target for a pod's port, which is reached through the pod's node.
 pub(super) fn to_pod(node: Str, pod: Key, ip: &str, port: Str, options: &ProxyOptions) -> Target {
     let host = format!("{ip}:{port}");
     let how = Arc::new(Connect::Proxy(ProxyOptions { port, ..options.clone() }));
@@ -380,7 +382,8 @@ pub(super) fn to_pod(node: Str, pod: Key, ip: &str, port: Str, options: &ProxyOp
     Target { node, request, pod: Some(host) }
 }
 
-/// The container that is meant. Models validateContainer.
+/// Resolves the requested container name, defaulting to the only container. Models
+/// validateContainer.
 fn container_of(pod: &Pod, name: &str, asked: &str) -> Result<Str, Status> {
     let spec = &pod.spec;
     let added = || spec.ephemeral_containers.iter();
@@ -401,7 +404,7 @@ fn container_of(pod: &Pod, name: &str, asked: &str) -> Result<Str, Status> {
     )))
 }
 
-/// The path of a request at its kubelet.
+/// Returns the kubelet URL path of a request, including the query.
 fn path(request: &NodeRequest) -> String {
     let part = match &*request.how {
         Connect::Log(_) => "containerLogs",
@@ -414,7 +417,7 @@ fn path(request: &NodeRequest) -> String {
     format!("/{part}/{namespace}/{pod}/{}{}", request.container, query(&request.how))
 }
 
-/// What follows the path: parameters in the order of their names.
+/// Returns the query string, with the parameters sorted by name.
 fn query(how: &Connect) -> String {
     let mut pairs: Vec<String> = Vec::new();
     match how {
@@ -447,7 +450,7 @@ fn query(how: &Connect) -> String {
     if pairs.is_empty() { String::new() } else { format!("?{}", pairs.join("&")) }
 }
 
-/// The address of a node within its cluster; empty if it has told none.
+/// Returns a node's InternalIP, or an empty string if it has reported none.
 fn address_of(node: &Object) -> Str {
     let node = node.get::<Node>();
     let mut addresses = node.into_iter().flat_map(|node| node.status.addresses.iter());
@@ -455,17 +458,17 @@ fn address_of(node: &Object) -> Str {
     found.map(|address| address.address.clone()).unwrap_or_default()
 }
 
-/// What a client hears when a node does not turn its request into a connection.
+/// Returns the error for a failed connection upgrade.
 fn not_upgraded(why: &str) -> Status {
     Status::new(500, Reason::Unknown, format!("unable to upgrade connection: {why}"))
 }
 
-/// What a client hears when nobody answers at an address.
+/// Returns the error for a proxy backend that cannot be dialed.
 fn unreached(host: &str, why: &str) -> Status {
     Status::unavailable(format!("error trying to reach service: dial tcp {host}: {why}"))
 }
 
-/// What a client hears of what a kubelet refuses. Models NewGenericHttpResponseChecker.
+/// Converts a kubelet's error response to a status. Models NewGenericHttpResponseChecker.
 fn refusal(answer: &HttpResponse) -> Status {
     match answer.code {
         400 => Status::bad_request(answer.body.clone()),

@@ -1,4 +1,5 @@
-//! Nobody gives away more than they have: who writes a role or binds one needs its rights.
+//! RBAC privilege escalation prevention: writing or binding a role requires holding its
+//! permissions.
 //!
 //! Models pkg/registry/rbac/*/policybased and escalation_check.go.
 
@@ -10,8 +11,8 @@ use orrery_api::rpc::{Access, Request, Subject};
 use orrery_api::{Key, Resource, Status, Str, Value, quote};
 use orrery_sim::{SharedSort, VecMap};
 
-/// Refuses a role or binding that gives more than who makes the request may give; `old` is what it
-/// replaces.
+/// Rejects a role or binding that grants more than the caller may grant. `old` is the object being
+/// replaced.
 pub fn check(
     resource: Resource,
     value: &Value,
@@ -34,7 +35,7 @@ pub fn check(
         true => (resource, Key::new(namespace, name)),
         false => rbac::role_named(value.at("roleRef"), namespace),
     };
-    // A request to create something names no object yet.
+    // A create request has no object name in its attributes.
     let is_new_role = is_role && old.is_none();
     let access = Access {
         verb: Str::new_static(if is_role { "escalate" } else { "bind" }),
@@ -68,8 +69,8 @@ pub fn check(
     Ok(())
 }
 
-/// Whether nothing changes but who holds and who owns the object, as when it is being deleted.
-/// Models IsOnlyMutatingGCFields.
+/// Returns whether only finalizers, owner references and bookkeeping fields change, as during
+/// deletion. Models IsOnlyMutatingGCFields.
 fn only_lets_go(new: &Value, old: &Value) -> bool {
     let rest = |value: &Value| {
         let mut value = value.clone();
@@ -82,14 +83,14 @@ fn only_lets_go(new: &Value, old: &Value) -> bool {
     rest(new) == rest(old)
 }
 
-/// Every right there is.
+/// Returns rules that grant every permission.
 fn everything() -> [Value; 2] {
     let all = || Value::from(vec!["*".into()]);
     let of_resources = Value::map([("apiGroups", all()), ("resources", all()), ("verbs", all())]);
     [of_resources, Value::map([("nonResourceURLs", all()), ("verbs", all())])]
 }
 
-/// Models PrivilegeEscalationError.
+/// Formats the message that lists the missing permissions. Models PrivilegeEscalationError.
 fn reason(who: &Subject, missing: &[Value]) -> String {
     let groups: Vec<String> = who.groups.iter().map(|group| quote(group)).collect();
     let mut lines: Vec<String> = compacted(missing).iter().map(describe).collect();
@@ -103,7 +104,7 @@ fn reason(who: &Subject, missing: &[Value]) -> String {
     )
 }
 
-/// Single rights, with all verbs of one resource together. Models CompactRules.
+/// Merges single-verb rules for the same resource. Models CompactRules.
 fn compacted(rights: &[Value]) -> Vec<Value> {
     let mut all: Vec<Value> = Vec::new();
     let mut places: VecMap<String, usize> = VecMap::new();
@@ -126,7 +127,7 @@ fn compacted(rights: &[Value]) -> Vec<Value> {
     all
 }
 
-/// Models CompactString.
+/// Formats a rule. Models CompactString.
 fn describe(rule: &Value) -> String {
     const FIELDS: [(&str, &str); 5] = [
         ("APIGroups", "apiGroups"),

@@ -1,4 +1,4 @@
-//! The lease that events hang on, so that they go by themselves.
+//! The shared etcd lease that expires Events after their TTL.
 //!
 //! Models apiserver/pkg/storage/etcd3/lease_manager.go.
 
@@ -11,11 +11,12 @@ use orrery_api::rpc::Call;
 use orrery_etcd::rpc as etcd;
 use orrery_sim::Duration;
 
-/// Events hang on one lease for this long before the next is made.
+/// How long a lease is reused for new Events before another is granted.
 const EVENT_LEASE_REUSE: Duration = Duration::from_secs(60);
 
 impl Apiserver {
-    /// The lease a new object is to hang on (0 for none); `None` while it is being made.
+    /// Returns the lease for the object being written (0 for none), or `None` while the grant is
+    /// pending.
     pub(super) fn lease_for(&mut self, call: &Call, out: &mut Out) -> Option<i64> {
         if !matches!(call, Call::Create { resource: Resource::EVENTS, .. }) {
             return Some(0);
@@ -33,7 +34,7 @@ impl Apiserver {
         None
     }
 
-    /// The lease that events hang on has been made, or not: those who wait for it go on.
+    /// Handles the lease grant response, and resumes or fails the waiting requests.
     pub(super) fn on_leased(&mut self, response: etcd::Response<Stored>, out: &mut Out) {
         match response.result {
             Ok(etcd::Reply::Granted { id, .. }) => {

@@ -1,8 +1,8 @@
-//! Requests under way: what each waits for, and what comes next.
+//! In-flight requests: the state machine that drives each request through etcd.
 //!
 //! Models the flow of apiserver/pkg/registry/generic/registry/store.go and GuaranteedUpdate of
-//! storage/etcd3/store.go: a write is planned on what the cache knows, guarded by the revision it
-//! was planned on, and planned again on what the store really has when it had moved on.
+//! storage/etcd3/store.go: a write is planned against the cached object, guarded by that object's
+//! revision, and replanned against etcd's copy on a conflict.
 
 use std::sync::Arc;
 
@@ -20,83 +20,82 @@ use orrery_etcd::mvcc::{KeyRange, Op, OpResult};
 use orrery_etcd::rpc as etcd;
 use orrery_sim::{Address, Duration, Time};
 
-/// A request under way.
+/// An in-flight request.
 #[derive(Clone, Debug)]
 pub struct Job {
-    /// Who asked, and under what number; `None` when nobody waits for the answer.
+    /// The client's address and request ID; `None` if no client waits for the response.
     pub client: Option<(Address, u32)>,
-    /// What was asked.
+    /// The original request.
     pub request: Arc<Request>,
-    /// What is being done: the request itself, or one of the deletions it comes to.
+    /// The current operation: the request itself, or one delete of a DeleteCollection.
     pub call: Call,
     pub(super) stage: Stage,
-    /// What was looked up in the store because the cache did not know it.
+    /// Objects read from etcd because the cache missed or was stale.
     found: Vec<Found>,
-    /// What webhooks have said of it.
+    /// The results of the webhooks called so far.
     pub(super) answered: Vec<WebhookAnswered>,
     pub(super) warnings: Vec<Str>,
-    /// What the stages have done to it.
+    /// The trace of the request through the handler chain.
     pub(super) stages: Stages,
     attempts: u32,
-    /// Whether something that a plan rested on had changed.
+    /// Whether an earlier write attempt failed on a conflict.
     overtaken: bool,
-    /// When the request came.
     pub(super) came: Time,
-    /// When the store was last asked for it.
+    /// When the last etcd request was sent.
     since: Time,
-    /// Objects that are still to be deleted one by one.
+    /// The keys that a DeleteCollection has yet to delete.
     pub(super) remaining: Vec<Key>,
-    /// What these objects were, all together.
+    /// The list that a DeleteCollection returns.
     pub(super) listed: Option<(Collection, ListMeta)>,
-    /// The form in which the answer is wanted, if it was asked for over HTTP.
+    /// The response format, for an HTTP request.
     form: Option<Arc<Form>>,
-    /// Whether it makes an object that was not there.
+    /// Whether the request creates an object.
     pub(super) creates: bool,
-    /// The level of priority it is on, once that has mattered.
+    /// The priority level, set once the request has been classified.
     pub(super) level: Option<Str>,
 }
 
-/// What a request waits for.
+/// The step that a request is waiting on.
 #[derive(Clone, Debug)]
 pub(super) enum Stage {
-    /// Nothing has been asked of the store yet.
+    /// Nothing has been sent to etcd yet.
     New,
-    /// The object is read.
+    /// Reading the object.
     Get,
-    /// The newest revision is asked for.
+    /// Reading etcd's current revision.
     Revision,
-    /// The cache has to reach a revision.
+    /// Waiting for the watch cache to reach a revision.
     Fresh,
-    /// What there was at a revision is read.
+    /// Listing from etcd at a past revision.
     Past(u64),
-    /// Something that admission needs to know is looked up.
+    /// Reading an object that admission needs.
     Lookup(Resource, Key, Option<Object>),
-    /// The object to be changed is read, because what the cache holds may be outdated.
+    /// Rereading the object to be changed, because the cached copy may be stale.
     Reread,
-    /// Webhooks are asked.
+    /// Waiting for webhooks.
     Asked(Option<Object>),
-    /// Waits for the lease that events hang on.
+    /// Waiting for the Event lease.
     Lease,
-    /// The outcome is being written.
+    /// Writing the object, or deleting it if the flag is set.
     Write(Object, bool),
-    /// Nothing is to be written: it is only asked whether a new object's key is taken.
+    /// Checking whether the key exists, for a dry-run create.
     Taken(Object),
-    /// The server of an APIService is asked what it serves.
+    /// Fetching the discovery document of an APIService's server.
     Discovering(Key),
-    /// Another server is asked in the place of the client.
+    /// Proxying to an aggregated API server.
     HandedOn,
 }
 
-/// Tries to find another name when a generated one is taken. Models apiserver/pkg/registry/generic
+/// Maximum number of attempts when a generated name is taken. Models apiserver/pkg/registry/generic
 /// maxNameGenerationCreateAttempts.
 const NAME_ATTEMPTS: u32 = 8;
-/// Tries to find a service account that is only just being made, and the pause between them.
-/// Models plugin/pkg/admission/serviceaccount getServiceAccount.
+/// Maximum number of retries to find a default service account that is still being created, and the
+/// delay between them. Models plugin/pkg/admission/serviceaccount getServiceAccount.
 const ACCOUNT_ATTEMPTS: u32 = 10;
 const ACCOUNT_PAUSE: Duration = Duration::from_millis(100);
 
 impl Job {
-    /// A request that came at `now`.
+    /// Creates the job for a request received at `now`.
     pub fn new(client: Option<(Address, u32)>, request: Arc<Request>, now: Time) -> Self {
         Self {
             client,
@@ -119,39 +118,38 @@ impl Job {
         }
     }
 
-    /// A request that came over HTTP at `now`, to be answered in `form`.
+    /// Creates the job for an HTTP request whose response is encoded as `form`.
     pub fn over_http(client: (Address, u32), request: Arc<Request>, form: Form, now: Time) -> Self {
         Self { form: Some(Arc::new(form)), ..Self::new(Some(client), request, now) }
     }
 
-    /// The form in which the answer is wanted, if it was asked for over HTTP.
+    /// Returns the response format, for an HTTP request.
     pub fn form(&self) -> Option<&Arc<Form>> {
         self.form.as_ref()
     }
 
-    /// By which clock whoever asked reads times.
+    /// Returns the clock in which the client reads timestamps.
     pub fn clock(&self) -> Clock {
         self.form.as_ref().map(|form| form.clock).unwrap_or_default()
     }
 
-    /// Since when it has been waiting for the store, if it is.
+    /// Returns since when the request has been waiting for etcd, if it is.
     pub fn asked_since(&self) -> Option<Time> {
         (!matches!(self.stage, Stage::New | Stage::Fresh | Stage::Asked(_))).then_some(self.since)
     }
 
-    /// Whether it is a watch that waits for what it is to begin with.
+    /// Returns whether this is a watch that is waiting for its initial state.
     pub fn waits_to_watch(&self) -> bool {
         matches!(self.call, Call::Watch { .. }) && !matches!(self.stage, Stage::New)
     }
 
-    /// Whether `client` asked.
     pub fn is_of(&self, client: Address) -> bool {
         self.client.is_some_and(|(address, _)| address == client)
     }
 }
 
 impl Apiserver {
-    /// Takes a request up.
+    /// Starts executing a request.
     pub(super) fn begin(&mut self, mut job: Job, out: &mut Out) {
         match &job.call {
             Call::Get { resource, key, .. } => {
@@ -198,14 +196,14 @@ impl Apiserver {
         }
     }
 
-    /// Makes a request of its own.
+    /// Issues a request as the apiserver itself, like upstream's loopback client.
     pub(super) fn ask_oneself(&mut self, call: Call, out: &mut Out) {
         let (user, agent) = ("system:apiserver", "kube-apiserver");
         let request = Request::new(Str::new_static(user), Str::new_static(agent), call);
         self.begin(Job::new(None, Arc::new(request), out.now()), out);
     }
 
-    /// Goes on with a request now that the store has answered.
+    /// Resumes a request with etcd's response.
     pub(super) fn resume(&mut self, mut job: Job, response: etcd::Response<Stored>, out: &mut Out) {
         if let Stage::Past(revision) = job.stage {
             return self.listed_past(job, revision, response.result, out);
@@ -251,7 +249,7 @@ impl Apiserver {
         }
     }
 
-    /// Tries a request again after a pause.
+    /// Retries a request's lookup after a delay.
     pub(super) fn retry(&mut self, id: u32, out: &mut Out) {
         let Some(job) = self.jobs.remove(&id) else { return };
         if let Stage::Lookup(resource, key, _) = &job.stage {
@@ -260,7 +258,7 @@ impl Apiserver {
         }
     }
 
-    /// Everything under way fails: the store is gone.
+    /// Fails all in-flight requests after the etcd connection is lost.
     pub(super) fn fail_jobs(&mut self, out: &mut Out) {
         self.waiting.clear();
         let text = "rpc error: code = Unavailable desc = error reading from server: EOF";
@@ -275,8 +273,8 @@ impl Apiserver {
         self.write(job, current, false, out);
     }
 
-    /// Plans a write on `current` and asks the store for it. `fresh` says that `current` is what
-    /// the store has, and not what the cache had.
+    /// Plans a write against `current` and sends it to etcd. `fresh` means that `current` came from
+    /// etcd, not from the cache.
     // long: one arm for each outcome of a plan.
     pub(super) fn write(
         &mut self,
@@ -312,7 +310,7 @@ impl Apiserver {
                 self.ask(job, read_one(range), Duration::ZERO, out);
             }
             Err(Refusal::Ask(questions)) => self.ask_webhooks(job, current, questions, out),
-            // What the cache holds may be outdated: a refusal needs the truth.
+            // The cached object may be stale, so a rejection or no-op is confirmed against etcd.
             Err(Refusal::Status(_)) | Ok(Plan::Keep(_)) if !fresh => {
                 let key = Key::new(job.call.namespace(), job.call.name());
                 let range = KeyRange::one(key_of(resource, &key));
@@ -350,8 +348,8 @@ impl Apiserver {
         }
     }
 
-    /// Asks the store to do `op` and everything else a plan wants, provided the object is still
-    /// what the plan was made on.
+    /// Sends `op` and the plan's extra operations in a transaction guarded by the revision of
+    /// `current`.
     fn ask_to_write(
         &mut self,
         mut job: Job,
@@ -371,7 +369,7 @@ impl Apiserver {
         self.ask(job, txn, self.settings.costs.write, out);
     }
 
-    /// The store has answered a write.
+    /// Handles the result of a write transaction, retrying on a conflict.
     fn written(
         &mut self,
         mut job: Job,
@@ -400,7 +398,7 @@ impl Apiserver {
             return self.write(job, there, true, out);
         }
         job.attempts += 1;
-        // A generated name was taken, or something the object claims was.
+        // A generated name or an allocation was taken, so another attempt may succeed.
         let another = job.call.name().is_empty() || there.is_none();
         if another && job.attempts < NAME_ATTEMPTS {
             return self.write(job, None, true, out);
@@ -409,7 +407,7 @@ impl Apiserver {
         self.finish(job, Err(status), out);
     }
 
-    /// Deletes the next object of a collection.
+    /// Deletes the next object of a DeleteCollection, or responds if none is left.
     pub(super) fn delete_next(&mut self, mut job: Job, out: &mut Out) {
         let request = job.request.clone();
         let Call::DeleteCollection { selection, options } = &request.call else { return };
@@ -423,7 +421,7 @@ impl Apiserver {
         self.write_cached(job, resource, &key, out);
     }
 
-    /// Asks the store for what `job` needs next.
+    /// Parks `job` and sends `request` to etcd on its behalf.
     pub(super) fn ask(
         &mut self,
         mut job: Job,
@@ -436,14 +434,14 @@ impl Apiserver {
         self.ask_store(id, request, after, out);
     }
 
-    /// Lets `job` wait, under a number.
+    /// Stores `job` among the in-flight requests and returns its ID.
     pub(super) fn keep(&mut self, job: Job) -> u32 {
         let id = self.number();
         self.jobs.insert(id, job);
         id
     }
 
-    /// A number that nothing under way has.
+    /// Allocates a request ID.
     pub(super) fn number(&mut self) -> u32 {
         let number = self.next;
         self.next = self.next.wrapping_add(1).max(super::FIRST_JOB);
@@ -459,7 +457,7 @@ impl Apiserver {
     }
 }
 
-/// Reads one key.
+/// Builds a linearizable read of one key.
 pub(super) fn read_one(range: KeyRange) -> etcd::Request<Stored> {
     etcd::Request::Range { range, revision: 0, limit: 1, serializable: false }
 }

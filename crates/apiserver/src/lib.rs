@@ -1,11 +1,11 @@
-//! kube-apiserver: the one door to the store, and the only one who talks to etcd.
+//! kube-apiserver: serves the Kubernetes API and is the only client of etcd.
 //!
 //! A request passes, in order, through decoding and defaulting, mutating admission, preparation,
-//! validation, and storage with optimistic concurrency. Lists and watches are answered from a watch
-//! cache that follows the store. Models staging/src/k8s.io/apiserver and pkg/registry.
+//! validation, and storage with optimistic concurrency. Lists and watches are served from a watch
+//! cache that follows etcd. Models staging/src/k8s.io/apiserver and pkg/registry.
 //!
-//! Invariant: a write is answered only when the store has it; what is read lags, and is never made
-//! up.
+//! Invariant: a write is acknowledged only after etcd has committed it; reads may be stale, but
+//! only return state that etcd held.
 
 mod admission;
 mod aggregation;
@@ -70,15 +70,15 @@ pub use record::{Answered, Record, What};
 pub use stages::{Stage, Stages};
 pub use storage::{PREFIX, Stored, key_of, range_of};
 
-/// How long an apiserver's work takes.
+/// Simulated processing latencies of an apiserver.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Costs {
-    /// Admission, validation and encoding of a write, beside what the store takes. Upstream's own
-    /// share of a small write is around a millisecond.
+    /// Admission, validation and encoding of a write, excluding etcd's latency. Upstream spends
+    /// around a millisecond on a small write.
     pub write: Duration,
-    /// Looking up and encoding what is read.
+    /// Lookup and encoding for a read.
     pub read: Duration,
-    /// Telling a watcher of a change.
+    /// Delivery of an event to a watcher.
     pub notify: Duration,
 }
 
@@ -92,41 +92,41 @@ impl Default for Costs {
     }
 }
 
-/// How an apiserver is set up.
+/// The configuration of an apiserver.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Settings {
-    /// The member of etcd it uses, which is on its own host.
+    /// The etcd member on the same host.
     pub etcd: Address,
-    /// The other components of that host, and where they tell how they are.
+    /// The names and health endpoints of the other components on this host.
     pub neighbours: Arc<[(Str, Address)]>,
-    /// The name of that host and its IP address.
+    /// The name and IP address of this host.
     pub host: (Str, Str),
-    /// Where the kubelets of nodes are, by their IP addresses.
+    /// Kubelet addresses by node IP.
     pub nodes: Arc<[(Str, Address)]>,
-    /// The addresses under which the cluster's apiservers can be reached from pods.
+    /// The IPs at which pods reach the cluster's apiservers.
     pub advertised: Arc<[Str]>,
-    /// Requests that may be under way at once: readers, writers. The levels of priority share
-    /// what they are together. Models --max-requests-inflight and --max-mutating-requests-inflight.
+    /// Maximum number of in-flight requests: (read-only, mutating). The priority levels share the
+    /// sum. Models --max-requests-inflight and --max-mutating-requests-inflight.
     pub inflight_max: (usize, usize),
-    /// How often history is compacted. Models --etcd-compaction-interval.
+    /// The interval between etcd compactions. Models --etcd-compaction-interval.
     pub compaction_interval: Duration,
-    /// How long events are kept. Models --event-ttl.
+    /// How long Events are retained. Models --event-ttl.
     pub event_ttl: Duration,
-    /// What the cluster begins with beside what every cluster has, as manifests.
+    /// Addon manifests to create at bootstrap, in addition to the built-in objects.
     pub addons: List<Value>,
-    /// The version of the program, such as `1.36.2`.
+    /// The kube-apiserver version, such as `1.36.2`.
     pub version: Str,
-    /// Whether its store was restored from a copy: who knows of more than it does remembers another
-    /// history, and has to begin anew.
+    /// Whether etcd was restored from a snapshot. If so, a watch from a future revision refers to
+    /// the history before the restore, and the client must relist.
     pub is_restored: bool,
-    /// The flags that change what it answers.
+    /// The command-line flags that affect responses.
     pub options: Arc<Options>,
-    /// How long the work takes.
+    /// Processing latencies.
     pub costs: Costs,
 }
 
 impl Settings {
-    /// The defaults of v1.36, for an apiserver beside the member at `etcd`.
+    /// Returns the v1.36 defaults for an apiserver colocated with the member at `etcd`.
     pub fn new(etcd: Address, advertised: Arc<[Str]>) -> Self {
         Self {
             etcd,
@@ -146,73 +146,73 @@ impl Settings {
     }
 }
 
-/// What comes to an apiserver.
+/// An input to the apiserver state machine.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// The process starts.
+    /// Process start.
     Start,
-    /// A client asks.
+    /// A message from a client.
     Client(Address, ToServer),
-    /// The load balancer asks whether it is ready.
+    /// A readiness probe from the load balancer.
     Probe(Address),
-    /// Another component of its host is well.
+    /// A successful health check response from a component on this host.
     Well(Address),
-    /// A kubelet answers.
+    /// A message from a kubelet.
     Node(FromNode),
-    /// The store answers.
+    /// An etcd response, with its request ID.
     Response(u32, Box<etcd::Response<Stored>>),
-    /// The store tells of changes.
+    /// Events from the etcd watch, or its cancellation.
     Events(Result<etcd::Events<Stored>, etcd::Cancelled>),
-    /// The connection to someone broke.
+    /// A broken connection to a peer.
     Disconnected(Address),
-    /// A timer went off.
+    /// An expired timer.
     Timer(Timer),
 }
 
-/// What an apiserver waits for.
+/// The timers of an apiserver.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Timer {
-    /// To try the store again.
+    /// The next attempt to reconnect to etcd.
     Reconnect,
-    /// To try a request again.
+    /// The retry of a request.
     Retry(u32),
-    /// To give up waiting for a revision.
+    /// The timeout of a request that waits for a future revision.
     TooLarge(u32),
-    /// To turn a request away that has waited for its turn long enough.
+    /// The timeout of a request in an API Priority and Fairness queue.
     GiveUpTurn(u32),
-    /// To tell watchers how far the store has come.
+    /// The periodic watch bookmarks.
     Bookmarks,
-    /// To tell a watcher how far the store has come before its watch ends.
+    /// The final bookmark before a watch times out.
     LastBookmark(WatchId),
-    /// To end a watch that has been open for long.
+    /// The timeout of a watch.
     EndWatch(WatchId),
-    /// To compact the store's history.
+    /// The periodic etcd compaction.
     Compact,
-    /// To wait no longer for a webhook.
+    /// The timeout of a webhook call.
     Webhook(u32),
-    /// To see whether what every cluster has is still there.
+    /// The periodic reconciliation of the bootstrap objects.
     Bootstrap,
 }
 
-/// What an apiserver sends.
+/// A message sent by an apiserver.
 #[derive(Clone, Debug)]
 pub enum Message {
-    /// To its store.
+    /// A request to etcd, with its ID.
     Store(u32, Arc<etcd::Request<Stored>>),
-    /// To a client.
+    /// A message to a client.
     Client(ToClient),
-    /// To a kubelet.
+    /// A message to a kubelet.
     Node(ToNode),
-    /// To another component of its host: how it is.
+    /// A health check of another component on this host.
     Probe,
-    /// To a load balancer: whether it is ready.
+    /// The response to the load balancer's readiness probe.
     Probed(bool),
 }
 
-/// Where an apiserver's effects go.
+/// The outbox for an apiserver's effects.
 pub type Out = Outbox<Message, Timer, Record>;
 
-/// One apiserver.
+/// One kube-apiserver process.
 #[derive(Clone, Debug)]
 pub struct Apiserver {
     settings: Arc<Settings>,
@@ -220,48 +220,48 @@ pub struct Apiserver {
     phase: Phase,
     cache: WatchCache,
     watchers: Watchers,
-    /// Who waits for a turn.
+    /// API Priority and Fairness state, including the queued requests.
     fairness: Fairness,
-    /// Requests that wait for the store, by the number under which it was asked.
+    /// Requests that wait for etcd, the watch cache or webhooks, by request ID.
     jobs: VecMap<u32, Job>,
     next: u32,
-    /// Requests that have been handed to nodes, by number.
+    /// Requests proxied to nodes, by request ID.
     reaches: VecMap<u32, Reach>,
-    /// Webhooks that have been called, by number.
+    /// Outstanding webhook calls, by request ID.
     asked: VecMap<u32, Pending>,
-    /// Requests that wait for what other components say of themselves.
+    /// ComponentStatus requests that wait for health checks.
     checkups: Vec<Checkup>,
-    /// Requests that wait for the cache to reach a revision.
+    /// Requests that wait for the watch cache, as (revision, request ID).
     waiting: Vec<(u64, u32)>,
-    /// The lease that new events hang on, and until when it serves.
+    /// The etcd lease for new Events, and the time until which it is reused.
     event_lease: Option<(i64, Time)>,
     compactor: Compactor,
-    /// What was written last of each resource, by the verb and whether it was new: the next is
-    /// often much like it, and shares what is.
+    /// The last object written per (resource, verb, is a create). The next one is often similar and
+    /// shares the equal parts to save memory.
     last_written: VecMap<(Resource, &'static str, bool), Object>,
-    /// What has been answered how often.
+    /// Request metrics.
     counts: Counts,
-    /// The latest lines of the audit log.
+    /// The most recent audit log lines.
     audited: orrery_sim::Log<Str>,
-    /// Whether it has seen to what is made once a start.
+    /// Whether the once-per-start bootstrap has completed.
     has_begun: bool,
     identity: Identity,
     rights: Known,
     aggregated: aggregation::Aggregated,
 }
 
-/// How far an apiserver is with its cache.
+/// The state of the watch cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Phase {
-    /// It asks for everything there is.
+    /// The initial list from etcd is in progress.
     Loading,
-    /// It follows the store.
+    /// The cache is watching etcd.
     Following,
-    /// It has lost the store, and what it knows grows old.
+    /// The etcd connection is lost and the cache is going stale.
     Lost,
 }
 
-/// Numbers of requests to the store that are nobody's.
+/// The first of the etcd request IDs reserved for internal use.
 const LOAD: u32 = 1;
 const FOLLOW: u32 = 2;
 const LEASE: u32 = 3;
@@ -269,11 +269,11 @@ const COMPACT: u32 = 4;
 const HEALTH: u32 = 5;
 const FIRST_JOB: u32 = 16;
 
-/// How long to wait before trying a lost store again.
+/// The delay before reconnecting to etcd.
 const RECONNECT: Duration = Duration::from_secs(1);
 
 impl Apiserver {
-    /// An apiserver that knows nothing yet.
+    /// Creates an apiserver with an empty watch cache.
     pub fn new(settings: Settings, rng: Rng) -> Self {
         Self {
             identity: Identity::new(&settings.host.0, &rng),
@@ -300,42 +300,42 @@ impl Apiserver {
         }
     }
 
-    /// Whether it serves: its store answers, and it has made what components need. Models /readyz.
+    /// Returns whether etcd is responsive and bootstrap has completed. Models /readyz.
     pub fn is_ready(&self, now: Time) -> bool {
         self.has_begun && self.is_connected(now)
     }
 
-    /// Whether its cache is filled and its store answers.
+    /// Returns whether the watch cache is synced and etcd is responsive.
     fn is_connected(&self, now: Time) -> bool {
-        // Upstream asks the store and waits up to two seconds.
+        // Upstream's etcd health check times out after two seconds.
         let patience = Duration::from_secs(2);
         let stuck = |job: &Job| job.asked_since().is_some_and(|since| now.since(since) > patience);
         self.phase == Phase::Following && !self.jobs.values().next().is_some_and(stuck)
     }
 
-    /// All objects of a resource, as its cache has them.
+    /// Returns all cached objects of a resource.
     pub fn collection(&self, resource: Resource) -> Option<&Collection> {
         self.cache.collection(resource)
     }
 
-    /// The revision up to which it knows everything.
+    /// Returns the revision of the watch cache.
     pub fn revision(&self) -> u64 {
         self.cache.revision()
     }
 
-    /// How many watches are open, and how many requests under way.
+    /// Returns the number of open watches and of in-flight requests.
     pub fn load(&self) -> (usize, usize) {
         (self.watchers.len(), self.jobs.len())
     }
 
-    /// Who shows a bearer token; `None` if it is none of a service account or of who is to join, or
-    /// no longer good.
+    /// Authenticates a bearer token. Returns `None` unless it is a valid service account token or
+    /// bootstrap token.
     pub fn subject_of(&self, token: &str, now: Time) -> Option<Subject> {
         let own = tokens::subject(&self.cache, token, now);
         own.or_else(|| bootstrap_tokens::subject(&self.cache, token, now))
     }
 
-    /// Takes an input in.
+    /// Handles one input.
     pub fn handle(&mut self, input: Input, out: &mut Out) {
         match input {
             Input::Start => {
@@ -403,7 +403,7 @@ impl Apiserver {
             Some(read) => read,
             None => return,
         };
-        // What the server says of itself it says at any time.
+        // Non-resource URLs are served even while the watch cache is loading.
         if self.phase == Phase::Loading && !is_page {
             let status = Status::new(429, Reason::TooManyRequests, "storage is (re)initializing");
             return self.finish(job, Err(Status { retry_after_secs: 1, ..status }), out);
@@ -411,7 +411,7 @@ impl Apiserver {
         self.admit(job, out);
     }
 
-    /// Goes on with a request whose turn it is.
+    /// Authorizes and dispatches a request that API Priority and Fairness has let through.
     fn proceed(&mut self, mut job: Job, out: &mut Out) {
         if let Some(status) = self.rights.refusal(&self.cache, &job.request) {
             if status.code != 401 {
@@ -435,8 +435,8 @@ impl Apiserver {
         self.begin(job, out);
     }
 
-    /// The job that a request makes, and whether it asks for what is no resource; `None` if it is
-    /// answered already, because what HTTP carries cannot be read.
+    /// Decodes and authenticates a request. Returns its job and whether it is for a non-resource
+    /// URL, or `None` if an error response has already been sent.
     fn read(
         &mut self,
         client: (Address, u32),
@@ -483,8 +483,8 @@ impl Apiserver {
         }
     }
 
-    /// The request of whoever shows a token: of nobody, if it is not good.
-    /// Models WithAuthentication.
+    /// Resolves a request's bearer token to its user; an invalid token yields an empty user. Models
+    /// WithAuthentication.
     fn authenticated(&self, request: Arc<Request>, now: Time) -> Arc<Request> {
         let Some(token) = request.user.strip_prefix(BEARER) else { return request };
         let who = self.subject_of(token, now).unwrap_or_default();
@@ -512,8 +512,8 @@ impl Apiserver {
     fn forget_client(&mut self, client: Address) {
         self.watchers.disconnected(client);
         self.fairness.forget(|job| job.is_of(client));
-        // What is under way goes on, as it does upstream once the store has been asked; only the
-        // answer finds nobody.
+        // In-flight requests continue, as they do upstream once sent to etcd; only the response is
+        // dropped.
         for job in self.jobs.values_mut().filter(|job| job.is_of(client)) {
             job.client = None;
         }

@@ -1,8 +1,8 @@
-//! Lists: as of when, how many at once, and how they go on.
+//! List requests: resourceVersion semantics, pagination and continue tokens.
 //!
 //! Models storage/cacher/cacher.go GetList and storage/etcd3/store.go GetList, and the continue
-//! tokens of apiserver/pkg/storage/continue.go. Invariant: the pages of one list are all of one
-//! revision, or the client is told that they are not.
+//! tokens of apiserver/pkg/storage/continue.go. Invariant: all pages of a list are at one revision,
+//! or the client gets an error stating that they cannot be.
 
 use super::jobs::{Job, Stage, read_one};
 use super::storage::{Stored, key_of, object_at, range_of};
@@ -14,11 +14,10 @@ use orrery_etcd::rpc as etcd;
 use orrery_manifest as manifest;
 use orrery_sim::{Duration, Time};
 
-/// How long a list waits for a revision that is still to come. Models cacher/watch_cache.go
-/// blockTimeout.
+/// How long a list waits for a future revision. Models cacher/watch_cache.go blockTimeout.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// What is said of a list whose revision has been compacted away. Models etcd3/errors.go.
+/// The message for a list whose revision has been compacted. Models etcd3/errors.go.
 const EXPIRED: &str = "The resourceVersion for the provided list is too old.";
 const CONTINUE_EXPIRED: &str = "The provided continue parameter is too old to display a consistent \
     list result. You can start a new list without the continue parameter, or use the continue \
@@ -26,18 +25,17 @@ const CONTINUE_EXPIRED: &str = "The provided continue parameter is too old to di
     token results in an inconsistent list - objects that were created, modified, or deleted \
     between the time the first chunk was returned and now may show up in the list.";
 
-/// Where a list goes on.
+/// A decoded continue token.
 #[derive(Clone, PartialEq, Debug)]
 struct Token {
-    /// The revision of the pages before; `None` to go on at whatever is newest.
+    /// The revision of the previous pages; `None` to continue at the latest revision.
     revision: Option<u64>,
-    /// The first name that may follow, within the namespace if the list is of one.
+    /// The first key of the next page, relative to the namespace for a namespaced list.
     start: Str,
 }
 
 impl Apiserver {
-    /// Takes a list up, or what begins with one: a deletion of everything that is selected, or a
-    /// watch.
+    /// Starts a list, or a request that begins with one: a DeleteCollection or a watch.
     pub(super) fn begin_list(&mut self, mut job: Job, out: &mut Out) {
         let (Call::List(selection)
         | Call::DeleteCollection { selection, .. }
@@ -53,7 +51,8 @@ impl Apiserver {
         match version {
             Version::Any => self.go_on_fresh(job, out),
             Version::Exact(revision) if revision == cached => self.listed_cached(job, out),
-            // What is newest is for the store to say; the cache then has to get there.
+            // A consistent list reads the current revision from etcd, then waits for the cache to
+            // reach it.
             Version::Newest => {
                 let range = KeyRange::one(key_of(selection.resource, &Key::default()));
                 job.stage = Stage::Revision;
@@ -73,7 +72,7 @@ impl Apiserver {
         }
     }
 
-    /// What there was at `revision` has been read.
+    /// Handles etcd's response to a list at a past revision.
     pub(super) fn listed_past(
         &mut self,
         job: Job,
@@ -98,7 +97,7 @@ impl Apiserver {
         self.listed(job, listed, out);
     }
 
-    /// Lets `job` wait until the cache has reached `revision`; its number, if it has to.
+    /// Resumes `job` once the cache has reached `revision`. Returns its ID if it has to wait.
     pub(super) fn wait_for(&mut self, revision: u64, mut job: Job, out: &mut Out) -> Option<u32> {
         job.stage = Stage::Fresh;
         if self.cache.revision() >= revision {
@@ -110,7 +109,7 @@ impl Apiserver {
         Some(id)
     }
 
-    /// The cache has come further: those who waited for it go on.
+    /// Resumes the requests whose revision the cache has reached.
     pub(super) fn release_waiting(&mut self, out: &mut Out) {
         let revision = self.cache.revision();
         let ready: Vec<u32> =
@@ -124,7 +123,7 @@ impl Apiserver {
         }
     }
 
-    /// A request has waited long enough for a revision that does not come.
+    /// Fails a request that timed out waiting for a future revision.
     pub(super) fn give_up_waiting(&mut self, id: u32, out: &mut Out) {
         let Some(at) = self.waiting.iter().position(|(_, waiter)| *waiter == id) else { return };
         let (revision, _) = self.waiting.remove(at);
@@ -134,7 +133,7 @@ impl Apiserver {
         }
     }
 
-    /// The cache is as new as the request needs it.
+    /// Continues a request for which the cache is now fresh enough.
     fn go_on_fresh(&mut self, job: Job, out: &mut Out) {
         match &job.call {
             Call::List(selection) | Call::DeleteCollection { selection, .. } => {
@@ -164,7 +163,7 @@ impl Apiserver {
         self.listed(job, listed, out);
     }
 
-    /// A list in the form that was asked for.
+    /// Builds the response body: a list, or a table if one was requested.
     fn shown(
         &self,
         job: &Job,
@@ -179,7 +178,7 @@ impl Apiserver {
         Answer::Table(Table { meta, ..table }.into())
     }
 
-    /// A request has its list: to answer with, or to delete.
+    /// Responds with the list, or starts deleting its items for a DeleteCollection.
     pub(super) fn listed(&mut self, mut job: Job, listed: (Collection, ListMeta), out: &mut Out) {
         match &job.call {
             Call::List(selection) => {
@@ -195,13 +194,13 @@ impl Apiserver {
     }
 }
 
-/// Whether only a part of what is selected may be wanted. A cache that is asked for anything it
-/// has gives everything. Models shouldDelegateList.
+/// Returns whether the list is paginated. A list at any version (`resourceVersion=0`) ignores the
+/// limit. Models shouldDelegateList.
 fn is_paged(selection: &Selection) -> bool {
     !selection.continuation.is_empty() || selection.limit > 0 && selection.version != Version::Any
 }
 
-/// As of when a list is wanted, where it goes on included.
+/// Returns the version to list at, taking the continue token into account.
 fn version_of(selection: &Selection) -> Result<Version, Status> {
     if selection.continuation.is_empty() {
         return Ok(selection.version);
@@ -211,7 +210,7 @@ fn version_of(selection: &Selection) -> Result<Version, Status> {
     Ok(token.revision.map_or(Version::Newest, Version::Exact))
 }
 
-/// The part of `objects` that is wanted, which are in order and all as of `revision`.
+/// Returns the requested page of `objects`, which must be sorted and at `revision`.
 fn page<'a>(
     objects: impl Iterator<Item = &'a Object>,
     selection: &Selection,
@@ -238,14 +237,14 @@ fn page<'a>(
     if left > 0 {
         let start = format!("{last}\0").into();
         meta.continuation = Token { revision: Some(revision), start }.to_string().into();
-        // Of what selectors hide, nobody counts how much there is.
+        // `remainingItemCount` is not set when selectors are used.
         let plain = selection.labels.is_everything() && selection.fields.is_everything();
         meta.remaining = plain.then_some(left);
     }
     (taken, meta)
 }
 
-/// The name of an object as a token has it.
+/// Returns an object's key as it appears in a continue token.
 fn name_in(selection: &Selection, object: &Object) -> Str {
     match selection.namespace.as_str() {
         "" => object.key().as_str().into(),
@@ -253,7 +252,7 @@ fn name_in(selection: &Selection, object: &Object) -> Str {
     }
 }
 
-/// Models interpretListError.
+/// Builds the 410 status for a compacted revision. Models interpretListError.
 fn expired(selection: &Selection) -> Status {
     match Token::parse(&selection.continuation) {
         Ok(token) => {
@@ -264,7 +263,7 @@ fn expired(selection: &Selection) -> Status {
     }
 }
 
-/// The refusal of a revision that is still to come. Models NewTooLargeResourceVersionError.
+/// Builds the error for a future revision. Models NewTooLargeResourceVersionError.
 fn too_large(wanted: u64, current: u64) -> Status {
     let text = format!("Timeout: Too large resource version: {wanted}, current: {current}");
     let cause = Cause {
@@ -276,7 +275,7 @@ fn too_large(wanted: u64, current: u64) -> Status {
 }
 
 impl Token {
-    /// Reads what [`Token::to_string`] writes. Models DecodeContinue.
+    /// Parses the output of [`ContinueToken::to_string`]. Models DecodeContinue.
     fn parse(text: &str) -> Result<Self, String> {
         const INVALID: &str = "continue key is not valid";
         const VERSION: &str = "(version meta.k8s.io/v1)";
@@ -384,12 +383,12 @@ mod tests {
         assert_eq!((expired.code, expired.message.as_str()), (410, CONTINUE_EXPIRED));
         selection.continuation = expired.continuation;
         assert_eq!(version_of(&selection), Ok(Version::Newest));
-        // What selectors hide is not counted.
+        // With a selector, the remaining items are not counted.
         let labels = Selector::parse("!x").unwrap();
         let hidden = Selection { labels, continuation: Str::default(), ..selection };
         let (_, meta) = page(objects.iter(), &hidden, 9);
         assert!(!meta.continuation.is_empty() && meta.remaining.is_none());
-        // A cache that may be as old as it likes gives everything.
+        // A list at any version ignores the limit.
         let any = Selection { version: Version::Any, ..hidden };
         assert_eq!(page(objects.iter(), &any, 9).0.len(), 3);
     }

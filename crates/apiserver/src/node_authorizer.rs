@@ -1,9 +1,9 @@
-//! What a kubelet may do: read what the pods of its node need, and write what is its node's.
+//! The Node authorizer: a kubelet may read what its pods reference and write its node's objects.
 //!
 //! Models plugin/pkg/auth/authorizer/node and pkg/auth/nodeidentifier. Upstream's graph leads from
-//! an object to nodes; here it is walked from the node down, over the pods that the cache knows to
-//! be bound to it: node <- pod <- claim <- volume <- secret. Invariant: no answer takes longer
-//! because the cluster is larger.
+//! an object to nodes; here it is walked from the node, through the cached pods bound to it: node
+//! <- pod <- claim <- volume <- secret. Invariant: the cost of a decision does not grow with the
+//! size of the cluster.
 
 use super::bootstrap::of_nodes;
 use super::cache::WatchCache;
@@ -13,23 +13,23 @@ use orrery_api::rpc::{Access, Subject};
 use orrery_api::volumes::claim_of;
 use orrery_api::{Key, Object, Resource, Str, Value};
 
-/// What the names of kubelets begin with.
+/// The prefix of kubelet user names.
 pub const USERS: &str = "system:node:";
-/// The group that kubelets are in.
+/// The group of all kubelets.
 pub const GROUP: &str = "system:nodes";
 
-/// The mark of pods that stand for static ones: a kubelet makes them itself, so what they name
-/// gives it no right to anything.
+/// The mirror pod annotation. A kubelet creates mirror pods itself, so their references grant it no
+/// access.
 const MIRROR: &str = "kubernetes.io/config.mirror";
 const LEASES: &str = "kube-node-lease";
 
-/// The node whose kubelet someone is, all groups given.
+/// Returns the node name if `subject`, including its implied groups, is a kubelet.
 pub fn identity(who: &Subject) -> Option<&str> {
     let node = who.user.strip_prefix(USERS).filter(|node| !node.is_empty())?;
     who.groups.iter().any(|group| group == GROUP).then_some(node)
 }
 
-/// Whether the kubelet of `node` may do something, selecting by `fields`; if not, perhaps why.
+/// Authorizes a request from the kubelet of `node`. The error is a reason, which may be empty.
 pub fn decide(
     cache: &WatchCache,
     node: &str,
@@ -60,7 +60,7 @@ fn allow(is_allowed: bool) -> Result<(), String> {
     if is_allowed { Ok(()) } else { Err(String::new()) }
 }
 
-/// A kubelet that wants something.
+/// A kubelet request being authorized.
 struct Asks<'a> {
     cache: &'a WatchCache,
     node: &'a str,
@@ -153,7 +153,7 @@ impl Asks<'_> {
         }
     }
 
-    /// Models authorizeNode. Which node is written admission looks at.
+    /// Models authorizeNode. NodeRestriction admission checks which node is written.
     fn for_node(&self) -> Result<(), String> {
         let (node, name) = (self.node, self.access.name.as_str());
         match (self.access.subresource.as_str(), self.access.verb.as_str()) {
@@ -169,7 +169,7 @@ impl Asks<'_> {
         }
     }
 
-    /// Models authorizePod. Which pod is written admission looks at.
+    /// Models authorizePod. NodeRestriction admission checks which pod is written.
     fn for_pod(&self, fields: Option<&FieldSelector>) -> Result<(), String> {
         match (self.access.subresource.as_str(), self.access.verb.as_str()) {
             ("", "create" | "delete") | ("status", "update" | "patch") | ("eviction", "create") => {
@@ -189,7 +189,8 @@ impl Asks<'_> {
         wanted.is_some_and(|wanted| wanted == self.node)
     }
 
-    /// When something is made its name is not known here yet.
+    /// Requires the object to be named after the node. A create passes because its name is not
+    /// known yet.
     fn to_be_own(&self, otherwise: &str) -> Result<(), String> {
         let is_own = self.access.verb == "create" || self.access.name == self.node;
         if is_own { Ok(()) } else { Err(otherwise.to_owned()) }
@@ -206,7 +207,7 @@ impl Asks<'_> {
         Err(format!("no relationship found between node '{node}' and this object"))
     }
 
-    /// Whether the object has to do with the node.
+    /// Returns whether the object is bound to the node or referenced by one of its pods.
     fn is_related(&self) -> bool {
         let (cache, name) = (self.cache, self.access.name.as_str());
         let key = Key::new(&self.access.namespace, name);
@@ -226,7 +227,7 @@ impl Asks<'_> {
     }
 }
 
-/// Whether a pod needs an object of a resource.
+/// Returns whether a pod references an object, directly or through its volumes.
 fn needs(cache: &WatchCache, pod: &Object, resource: &str, key: &Key) -> bool {
     let (value, namespace) = (pod.to_value(), pod.namespace());
     let is_beside = key.namespace() == namespace;
@@ -244,7 +245,7 @@ fn needs(cache: &WatchCache, pod: &Object, resource: &str, key: &Key) -> bool {
         "configmaps" => is_beside && mentions(spec, &CONFIG_MAPS, name),
         _ if is_beside && mentions(spec, &SECRETS, name) => true,
         _ => volumes(cache, pod, spec).any(|volume| {
-            // A volume says in which namespace its secret is, or means that of the claim.
+            // A volume's secret reference defaults to the namespace of the claim.
             let volume = volume.to_value();
             let sources = volume.at("spec").as_map().into_iter().flat_map(|spec| spec.iter());
             let fields = sources.filter_map(|(_, source)| source.as_map()).flat_map(|s| s.iter());
@@ -259,12 +260,12 @@ fn needs(cache: &WatchCache, pod: &Object, resource: &str, key: &Key) -> bool {
     }
 }
 
-/// The claims of a pod: those it names, and those that are made for it.
+/// Returns the names of a pod's PersistentVolumeClaims, including those of ephemeral volumes.
 fn claims<'a>(pod: &'a Object, spec: &'a Value) -> impl Iterator<Item = Str> + 'a {
     spec.at("volumes").items().iter().filter_map(|volume| claim_of(pod.name(), volume))
 }
 
-/// The volumes behind the claims of a pod.
+/// Returns the PersistentVolumes bound to a pod's claims.
 fn volumes<'a>(
     cache: &'a WatchCache,
     pod: &'a Object,
@@ -278,7 +279,7 @@ fn volumes<'a>(
     })
 }
 
-/// The fields by which pods name objects of one resource, with the field in them that is the name.
+/// The pod spec fields that reference one resource, as (field, subfield holding the name).
 type Mentions = [(&'static str, &'static str)];
 
 /// Models podutil.VisitPodConfigmapNames.
@@ -295,8 +296,8 @@ const SECRETS: [(&str, &str); 7] = [
     ("secretRef", "name"),
 ];
 
-/// Whether one of these fields, anywhere in a pod's spec, names `name`. What has passed validation
-/// has them only where they mean this, and is no deeper than a pod.
+/// Returns whether one of `fields`, at any depth of a pod spec, references `name`. In a validated
+/// pod these fields occur only as references, and the depth is bounded.
 fn mentions(value: &Value, fields: &Mentions, name: &str) -> bool {
     match value {
         Value::List(items) => items.iter().any(|item| mentions(item, fields, name)),
@@ -316,7 +317,7 @@ mod tests {
     use super::*;
     use orrery_testkit::document;
 
-    /// A cache with a pod on node `a` and one on node `b`, a claim and a volume.
+    /// Returns a cache with pods on nodes `a` and `b`, a claim and a volume.
     fn cache() -> WatchCache {
         let mut cache = WatchCache::default();
         let mut hold = |resource, text: &str| cache.hold(Object::load(resource, &document(text)));

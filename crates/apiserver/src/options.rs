@@ -1,4 +1,4 @@
-//! The flags of kube-apiserver that change what it answers.
+//! The kube-apiserver flags that affect its responses.
 //!
 //! Models cmd/kube-apiserver/app/options. The defaults are those of kubeadm's manifest.
 
@@ -7,11 +7,11 @@ use std::net::Ipv4Addr;
 use orrery_api::gates::Gates;
 use orrery_api::{Str, Value};
 
-/// The plugins of admission that run only where they are enabled.
+/// The admission plugins that are off unless explicitly enabled.
 const OPTIONAL: [&str; 4] =
     ["AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "NodeRestriction"];
 
-/// What the flags say.
+/// The parsed flags.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Options {
     /// `--authorization-mode`.
@@ -22,17 +22,17 @@ pub struct Options {
     pub disabled: Vec<Str>,
     /// `--service-cluster-ip-range`.
     pub services: Range,
-    /// `--service-node-port-range`: the first port and the last.
+    /// `--service-node-port-range`, inclusive.
     pub node_ports: (i64, i64),
     /// `--default-not-ready-toleration-seconds` and `--default-unreachable-toleration-seconds`.
     pub tolerations: [i64; 2],
-    /// What is in the file of `--audit-policy-file`.
+    /// The contents of `--audit-policy-file`.
     pub audit: Value,
     /// `--feature-gates`.
     pub gates: Gates,
 }
 
-/// A range of addresses for Services.
+/// An IPv4 CIDR range for Service IPs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Range {
     first: u32,
@@ -55,20 +55,20 @@ impl Default for Options {
 }
 
 impl Options {
-    /// Whether a plugin of admission runs.
+    /// Returns whether an admission plugin is enabled.
     pub fn admits_by(&self, plugin: &str) -> bool {
         self.enabled.iter().any(|name| name == plugin)
             || !OPTIONAL.contains(&plugin) && self.disabled.iter().all(|name| name != plugin)
     }
 
-    /// Whether an authorizer is asked.
+    /// Returns whether an authorization mode is enabled.
     pub fn authorizes_by(&self, mode: &str) -> bool {
         self.authorizers.iter().any(|name| name == mode)
     }
 }
 
 impl Range {
-    /// Reads `10.96.0.0/12`. A range has at least four addresses.
+    /// Parses a CIDR such as `10.96.0.0/12`. A range has at least four addresses.
     pub fn parse(text: &str) -> Option<Self> {
         let (ip, prefix) = text.split_once('/')?;
         let prefix: u32 = prefix.parse().ok().filter(|prefix| (1..=30).contains(prefix))?;
@@ -78,17 +78,17 @@ impl Range {
         })
     }
 
-    /// How many addresses it has.
+    /// Returns the number of addresses.
     pub fn size(self) -> u32 {
         1 << (32 - self.prefix)
     }
 
-    /// The address at an offset below [`Self::size`].
+    /// Returns the address at `offset`, which must be less than [`Self::size`].
     pub fn at(self, offset: u32) -> Str {
         Ipv4Addr::from(self.first + offset).to_string().into()
     }
 
-    /// Whether an address is in it.
+    /// Returns whether the range contains `ip`.
     pub fn has(self, ip: Ipv4Addr) -> bool {
         u32::from(ip).wrapping_sub(self.first) < self.size()
     }

@@ -1,5 +1,5 @@
-//! What planning a write needs and yields: known to `write`, which plans, and to `admission`,
-//! `allocation` and `escalation`, which have a say in it.
+//! The inputs and results of planning a write, shared by `write`, `admission`, `allocation` and
+//! `escalation`.
 
 use super::cache::WatchCache;
 use super::stages::Stages;
@@ -8,34 +8,34 @@ use orrery_api::{Key, Object, Resource, Status, Str};
 use orrery_etcd::mvcc::{self, Op};
 use orrery_sim::{Duration, Rng, Time};
 
-/// What is to be done to an object, with what else the same transaction does.
+/// The planned storage operation for an object.
 #[derive(Clone, Debug)]
 pub enum Plan {
-    /// Write it like this.
+    /// Write this object.
     Store(Object, Extra),
-    /// Delete it; this is what it was last.
+    /// Delete the object; holds its final state.
     Remove(Object, Extra),
-    /// Nothing: it is as it should be.
+    /// No-op: the object is unchanged.
     Keep(Object),
 }
 
-/// What else the transaction that writes an object does.
+/// Additional guards and operations for the transaction that writes an object.
 #[derive(Clone, Debug, Default)]
 pub struct Extra {
-    /// Keys with the revisions that last wrote them, 0 for those that must not be there.
+    /// Keys and their expected mod revisions; 0 means that the key must not exist.
     pub unchanged: Vec<(mvcc::Key, u64)>,
-    /// What is done beside writing the object.
+    /// Operations in addition to the object's write.
     pub ops: Vec<Op<Stored>>,
 }
 
-/// Why there is no plan.
+/// The reason that planning stopped.
 #[derive(Clone, Debug)]
 pub enum Refusal {
-    /// The request is refused.
+    /// The request is rejected.
     Status(Status),
-    /// Something has to be looked up in the store first.
+    /// An object must be read from etcd first.
     Lookup(Resource, Key),
-    /// Webhooks have to be asked first.
+    /// Webhooks must be called first.
     Ask(Vec<Question>),
 }
 
@@ -45,42 +45,38 @@ impl From<Status> for Refusal {
     }
 }
 
-/// Something that was looked up in the store.
+/// The result of reading an object from etcd.
 #[derive(Clone, Debug)]
 pub struct Found {
-    /// Of which resource.
     pub resource: Resource,
-    /// Which.
     pub key: Key,
-    /// What was there.
+    /// `None` if the object does not exist.
     pub object: Option<Object>,
 }
 
-/// What a plan may draw on.
+/// The context for planning a write.
 pub struct Ctx<'a> {
-    /// When.
     pub now: Time,
-    /// For names and identities.
+    /// The source of generated names and UIDs.
     pub rng: &'a mut Rng,
-    /// What the apiserver knows.
     pub cache: &'a WatchCache,
-    /// What it has looked up because the cache did not know it.
+    /// Objects read from etcd because the cache missed or was stale.
     pub found: &'a [Found],
-    /// What webhooks have said of the request.
+    /// The results of the webhooks called so far.
     pub answered: &'a [Answered],
-    /// Whether an earlier plan was overtaken, so that the cache is known to be outdated.
+    /// Whether an earlier attempt failed on a conflict, so the cache is known to be stale.
     pub overtaken: bool,
-    /// Whether nothing will be stored, so that nothing is taken either.
+    /// Whether this is a dry run, which stores and allocates nothing.
     pub dry_run: bool,
-    /// Warnings for the person.
+    /// Warnings to return to the client.
     pub warnings: Vec<Str>,
-    /// What the stages have done so far.
+    /// The trace of the request through the handler chain so far.
     pub stages: Stages,
 }
 
 impl Ctx<'_> {
-    /// An object that the plan needs to know. What the cache lacks may have been created a moment
-    /// ago, so it is looked up.
+    /// Returns an object that the plan depends on. A cache miss requests an etcd lookup, because
+    /// the object may have just been created.
     pub fn find(&self, resource: Resource, key: &Key) -> Result<Option<Object>, Refusal> {
         if let Some(found) = self.found.iter().find(|f| f.resource == resource && f.key == *key) {
             return Ok(found.object.clone());
@@ -91,8 +87,8 @@ impl Ctx<'_> {
         }
     }
 
-    /// An object that the plan will change along with its own: as the cache has it at first, and
-    /// as the store has it once that has proved outdated.
+    /// Returns an object that the same transaction will update: from the cache at first, and from
+    /// etcd after a conflict.
     pub fn find_again(&self, resource: Resource, key: &Key) -> Result<Option<Object>, Refusal> {
         let is_known = self.found.iter().any(|f| f.resource == resource && f.key == *key);
         match self.overtaken && !is_known {
@@ -102,29 +98,27 @@ impl Ctx<'_> {
     }
 }
 
-/// A webhook that has to be asked before a request can go on.
+/// A webhook call that must complete before a request can continue.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Question {
-    /// The webhook: the resource and name of its configuration, and its own name.
+    /// The webhook's ID: `resource/configuration/name`.
     pub webhook: Str,
-    /// Who is to answer.
     pub callee: Callee,
-    /// The address that is called, as errors name it.
+    /// The dialed address, as shown in errors.
     pub host: String,
-    /// The path that is asked for.
+    /// The URL path.
     pub path: String,
-    /// How long it has.
     pub timeout: Duration,
 }
 
-/// Who answers at an address.
+/// The backend of a webhook.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Callee {
-    /// One of the endpoints of a service, at the port of this name.
+    /// Any endpoint of a Service, at the named port.
     Service(Key, Str),
-    /// A pod, at this port.
+    /// A pod, at the given port.
     Pod(Key, Str),
 }
 
-/// What came of a question: that the request may pass, or why nobody answered.
+/// A webhook's ID and outcome: allowed, or the reason that the call failed.
 pub type Answered = (Str, Result<(), String>);

@@ -1,19 +1,19 @@
-//! What roles allow: the bindings of whoever asks, and the roles they name as these are now.
+//! The RBAC authorizer: resolves a user's bindings to the current rules of their roles.
 //!
-//! Models plugin/pkg/auth/authorizer/rbac and pkg/registry/rbac/validation/rule.go. Invariant: what
-//! it takes to answer grows with the bindings of who asks, not with those of the cluster.
+//! Models plugin/pkg/auth/authorizer/rbac and pkg/registry/rbac/validation/rule.go. Invariant: the
+//! cost of a decision grows with the user's bindings, not with the cluster's.
 
 use super::cache::WatchCache;
 use orrery_api::rpc::{Access, Subject};
 use orrery_api::{Change, Key, Object, Resource, Str, Value, quote};
 use orrery_sim::{Set, SharedSort};
 
-/// Bindings by whom they name: a subject, and the namespace and name of a binding.
+/// An index of bindings by subject: (subject, binding namespace, binding name).
 #[derive(Clone, Debug, Default)]
 pub struct Bindings(Set<(Str, Str, Str)>);
 
 impl Bindings {
-    /// Those of a cache that holds everything.
+    /// Builds the index from all bindings in the cache.
     pub fn of(cache: &WatchCache) -> Self {
         let mut bindings = Self::default();
         for resource in [Resource::CLUSTERROLEBINDINGS, Resource::ROLEBINDINGS] {
@@ -23,7 +23,7 @@ impl Bindings {
         bindings
     }
 
-    /// Takes in a change of an object, whatever it is.
+    /// Applies a change to the index, ignoring other resources.
     pub fn follow(&mut self, change: &Change) {
         let resource = change.object().resource();
         if matches!(resource, Resource::CLUSTERROLEBINDINGS | Resource::ROLEBINDINGS) {
@@ -38,8 +38,8 @@ impl Bindings {
         entries(binding).for_each(|entry| _ = self.0.add(entry));
     }
 
-    /// The names of the bindings in a namespace, or of those outside all, that name one of
-    /// `subjects`.
+    /// Returns the names of the bindings in `namespace` (empty for ClusterRoleBindings) that
+    /// include one of `subjects`.
     fn naming(&self, subjects: &[Str], namespace: &str) -> Vec<Str> {
         let mut names: Vec<Str> = Vec::new();
         for subject in subjects {
@@ -54,7 +54,7 @@ impl Bindings {
     }
 }
 
-/// The places of a binding among those by whom they name.
+/// Returns the index entries of a binding, one per subject.
 fn entries(binding: &Object) -> impl Iterator<Item = (Str, Str, Str)> {
     let meta = binding.meta();
     binding.part("subjects").items().iter().filter_map(|subject| {
@@ -63,8 +63,9 @@ fn entries(binding: &Object) -> impl Iterator<Item = (Str, Str, Str)> {
     })
 }
 
-/// How a binding in `namespace` names someone, so that it can be compared: users and service
-/// accounts as users, groups after a mark that no user has. Models appliesToUser.
+/// Returns the index key of a subject in a binding in `namespace`: the user name for users and
+/// service accounts, and for groups the name behind a prefix that no user has. Models
+/// appliesToUser.
 fn subject_of(subject: &Value, namespace: &str) -> Option<Str> {
     let name = subject.at("name").text();
     match subject.at("kind").text() {
@@ -84,14 +85,13 @@ fn group(name: &str) -> Str {
     ["\n", name].concat().into()
 }
 
-/// A role that someone has, by which binding.
+/// A binding and its role, or the error if the role is missing.
 struct Grant<'a> {
     binding: &'a Object,
     role: Result<&'a Object, String>,
 }
 
-/// The roles that someone has in a namespace, those of the whole cluster first.
-/// Models VisitRulesFor.
+/// Returns a user's grants in a namespace, ClusterRoleBindings first. Models VisitRulesFor.
 fn grants<'a>(cache: &'a WatchCache, who: &Subject, namespace: &str) -> Vec<Grant<'a>> {
     let mut subjects = vec![who.user.clone()];
     subjects.extend(who.groups.iter().map(|name| group(name)));
@@ -110,7 +110,7 @@ fn grants<'a>(cache: &'a WatchCache, who: &Subject, namespace: &str) -> Vec<Gran
     grants
 }
 
-/// The role a binding names. Models GetRoleReferenceRules.
+/// Returns the role that a binding references. Models GetRoleReferenceRules.
 fn role<'a>(cache: &'a WatchCache, binding: &Object) -> Result<&'a Object, String> {
     let (resource, key) = role_named(binding.part("roleRef"), binding.namespace());
     let info = resource.info();
@@ -118,7 +118,7 @@ fn role<'a>(cache: &'a WatchCache, binding: &Object) -> Result<&'a Object, Strin
     cache.get(resource, &key).ok_or_else(missing)
 }
 
-/// What the reference of a binding in `namespace` means.
+/// Resolves the `roleRef` of a binding in `namespace` to a resource and key.
 pub fn role_named(reference: &Value, namespace: &str) -> (Resource, Key) {
     let name = reference.at("name").text();
     match reference.at("kind").text() {
@@ -127,13 +127,13 @@ pub fn role_named(reference: &Value, namespace: &str) -> (Resource, Key) {
     }
 }
 
-/// The rules that hold for someone in a namespace.
+/// Returns the rules that apply to a user in a namespace.
 pub fn rules(cache: &WatchCache, who: &Subject, namespace: &str) -> Vec<Value> {
     let roles = grants(cache, who, namespace).into_iter().filter_map(|grant| grant.role.ok());
     roles.flat_map(|role| role.part("rules").items()).cloned().collect()
 }
 
-/// Whether someone's roles allow something, and by which of them; if not, perhaps why.
+/// Authorizes a request. `Ok` names the allowing binding; `Err` lists the missing roles, if any.
 /// Models RBACAuthorizer Authorize.
 pub fn decide(cache: &WatchCache, who: &Subject, access: &Access) -> Result<String, String> {
     let mut missing = Vec::new();
@@ -154,7 +154,8 @@ pub fn decide(cache: &WatchCache, who: &Subject, access: &Access) -> Result<Stri
     })
 }
 
-/// A binding as the reason for what it allows. Models clusterRoleBindingDescriber and its like.
+/// Describes the binding that allowed a request. Models clusterRoleBindingDescriber and
+/// roleBindingDescriber.
 fn describe(binding: &Object, who: &Subject) -> String {
     let (name, namespace) = (binding.name(), binding.namespace());
     let place = if namespace.is_empty() { String::new() } else { format!("/{namespace}") };
@@ -187,7 +188,7 @@ fn describe(binding: &Object, who: &Subject) -> String {
     )
 }
 
-/// Whether a rule allows something. Models RuleAllows.
+/// Returns whether a rule allows `access`. Models RuleAllows.
 pub fn allows(rule: &Value, access: &Access) -> bool {
     let holds = |field: &str, wanted: &str| {
         rule.at(field).items().iter().any(|item| item.text() == "*" || item.text() == wanted)
@@ -252,7 +253,7 @@ mod tests {
         check(rule, &path, false);
     }
 
-    /// A binding of the cluster role `look` in the namespace `dev`.
+    /// Returns a RoleBinding in namespace `dev` for the ClusterRole `look`.
     fn binding(subject: &str) -> Object {
         let text = format!(
             r#"{{"metadata":{{"name":"users","namespace":"dev"}},

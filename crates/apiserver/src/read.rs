@@ -1,4 +1,4 @@
-//! Reading: one object, or all that are selected, as objects or as a table for people.
+//! Read helpers: selecting objects, rendering tables and building the `scale` subresource.
 
 use super::cache::WatchCache;
 use super::custom::{Definition, ScalePaths};
@@ -11,18 +11,18 @@ use orrery_api::{Clock, Codec, Object, Reason, Resource, Status, Str, StrMap, Ti
 use orrery_sim::Time;
 
 impl Apiserver {
-    /// The resources of which it has objects, or has had.
+    /// Returns the resources that have, or have had, objects.
     pub fn resources(&self) -> impl Iterator<Item = Resource> {
         self.cache.resources()
     }
-    /// The objects that are selected, in order.
+    /// Returns the cached objects that match `selection`, in key order.
     pub(super) fn selected(&self, selection: &Selection) -> Vec<Object> {
         let collection = self.cache.collection(selection.resource);
         let candidates = collection.into_iter().flat_map(|c| c.in_namespace(&selection.namespace));
         candidates.filter(|object| selection.matches(object)).cloned().collect()
     }
 
-    /// One object, or a part of it, as it was asked for.
+    /// Builds the response body for an object or its subresource, as a table if one was requested.
     pub(super) fn show(
         &self,
         job: &Job,
@@ -44,7 +44,7 @@ impl Apiserver {
         Ok(part_of(&self.cache, object, part))
     }
 
-    /// The table that shows `objects`, all of `resource`, at `now`, to someone with this clock.
+    /// Renders `objects` of `resource` as a table at `now`, with times in the client's `clock`.
     pub fn table<'a>(
         &self,
         resource: Resource,
@@ -63,7 +63,7 @@ impl Apiserver {
     }
 }
 
-/// An object, or what stands for a part of it.
+/// Returns the object, or its `Scale` for the `scale` subresource.
 pub fn part_of(cache: &WatchCache, object: &Object, part: Part) -> Answer {
     match part {
         Part::Scale => scale_of(cache, object).map_or(Answer::Done, Answer::Value),
@@ -71,12 +71,12 @@ pub fn part_of(cache: &WatchCache, object: &Object, part: Part) -> Answer {
     }
 }
 
-/// The refusal where a resource has no such part.
+/// Returns the 404 status for an unknown resource or subresource.
 pub fn no_such_part() -> Status {
     Status::new(404, Reason::NotFound, "the server could not find the requested resource")
 }
 
-/// Where a resource keeps what its `scale` shows; `None` where it has none.
+/// Returns the field paths behind a resource's `scale` subresource, or `None` if it has none.
 pub fn scale_paths(cache: &WatchCache, resource: Resource) -> Option<ScalePaths> {
     if resource.is_custom() {
         return Definition::of(cache, resource)?.scale();
@@ -94,13 +94,13 @@ fn at_path<'a>(value: &'a Value, path: &[Str]) -> &'a Value {
     path.iter().fold(value, |value, key| value.at(key))
 }
 
-/// A selector as a scale tells it; empty when it selects everything.
+/// Formats a selector for `Scale.status.selector`; empty if it selects everything.
 fn told(selector: &Selector) -> Str {
     if selector.is_everything() { Str::default() } else { selector.to_string().into() }
 }
 
-/// The `Scale` of a workload; `None` for what has none. Models pkg/registry/apps/*/storage
-/// scaleFromDeployment and its siblings.
+/// Returns the `Scale` of a workload, or `None` if it is not scalable. Models
+/// pkg/registry/apps/*/storage scaleFromDeployment and its siblings.
 pub fn scale_of(cache: &WatchCache, object: &Object) -> Option<Value> {
     let paths = scale_paths(cache, object.resource())?;
     let value = object.to_value();

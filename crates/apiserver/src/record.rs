@@ -1,4 +1,4 @@
-//! What an apiserver has to tell: one line a request, as its audit log has it.
+//! The apiserver's trace records: one per request, like an audit log.
 
 use std::fmt;
 use std::sync::Arc;
@@ -8,53 +8,50 @@ use orrery_api::rpc::{Call, Part};
 use orrery_api::{Key, Resource, Str};
 use orrery_sim::Fingerprint;
 
-/// One entry of what happened in an apiserver.
+/// One entry in an apiserver's trace.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Record {
-    /// A request was answered.
+    /// A request completed.
     Answered(Arc<Answered>),
-    /// The watch cache holds everything, up to this revision.
+    /// The watch cache finished loading.
     CacheReady {
-        /// The revision.
+        /// The revision that it was loaded at.
         revision: u64,
     },
-    /// The store cannot be reached.
+    /// The etcd connection was lost.
     StoreLost,
 }
 
-/// A request that was answered.
+/// A completed request.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Answered {
-    /// Who asked.
+    /// The requesting user.
     pub user: Str,
-    /// What was asked.
+    /// The verb and target of the request.
     pub what: What,
-    /// The HTTP status code of the answer.
+    /// The HTTP status code of the response.
     pub code: u16,
-    /// Why it was refused, if it was.
+    /// The error message, if the request failed.
     pub refusal: Option<Str>,
-    /// What the stages did to a write, if any did something.
+    /// The handler chain trace of a write that was rejected or mutated.
     pub stages: Option<Arc<Stages>>,
 }
 
-/// What a request asked for, in short.
+/// The verb and target of a request.
 #[derive(Clone, PartialEq, Debug)]
 pub struct What {
-    /// The verb.
     pub verb: &'static str,
-    /// Of which resource.
     pub resource: Resource,
-    /// Which part.
+    /// The subresource.
     pub part: Part,
-    /// Which object; the name is empty for all of a namespace.
+    /// The object's key; the name is empty for a collection.
     pub key: Key,
-    /// The path, where no resource is asked for. That is rare, and takes little room where it is
-    /// not so.
+    /// The URL path of a non-resource request. These are rare, so the type is small when `None`.
     pub path: Option<Arc<str>>,
 }
 
 impl What {
-    /// What `call` asks for.
+    /// Extracts the verb and target of `call`.
     pub fn of(call: &Call) -> Self {
         let part = match call {
             Call::Get { part, .. } | Call::Update { part, .. } | Call::Patch { part, .. } => *part,
@@ -71,7 +68,7 @@ impl What {
 }
 
 impl Record {
-    /// Adds the record to a hash.
+    /// Feeds the record into a fingerprint.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         match self {
             Self::Answered(answered) => {
@@ -87,12 +84,12 @@ impl Record {
         }
     }
 
-    /// Whether it belongs in a log: all but requests that went as requests go.
+    /// Returns whether the record belongs in a log: all except successes, 404s and 409s.
     pub fn is_remarkable(&self) -> bool {
         !matches!(self, Self::Answered(it) if matches!(it.code, ..400 | 404 | 409))
     }
 
-    /// What it is about.
+    /// Returns the object that the record is about, if any.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         match self {
             Self::Answered(answered) if !answered.what.key.name().is_empty() => {

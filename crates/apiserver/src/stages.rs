@@ -1,45 +1,45 @@
-//! The stages a request passes, and what they did to it.
+//! The stages of the handler chain, and the trace of a request through them.
 //!
 //! Models the filters and the admission chain of apiserver/pkg/server/config.go, outermost first.
-//! What every write passes without leaving a trace takes no room.
+//! No trace is stored for a write that passes unchanged.
 
 use std::sync::Arc;
 
 use orrery_api::List;
 
-/// A stage.
+/// A stage of the handler chain.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum Stage {
-    /// Who asks.
+    /// Identifies the user.
     #[default]
     Authentication,
-    /// The line in the audit log.
+    /// Writes the audit log line.
     Audit,
-    /// Whether there are not too many requests.
+    /// API Priority and Fairness: limits concurrent requests.
     Fairness,
-    /// Whether who asks may.
+    /// Checks the user's permissions.
     Authorization,
-    /// What the cluster adds to an object.
+    /// Mutates the object.
     MutatingAdmission,
-    /// Whether the object is what its kind must be.
+    /// Validates the object against the rules of its kind.
     Validation,
-    /// Whether the cluster lets it in.
+    /// Accepts or rejects the valid object.
     ValidatingAdmission,
-    /// Writing it, if nobody else has written it in the meantime.
+    /// Writes to etcd with optimistic concurrency.
     Storage,
 }
 
-/// What the stages did to a request.
+/// The trace of a request through the handler chain.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Stages {
-    /// How far it came.
+    /// The last stage reached.
     pub reached: Stage,
-    /// The plugins of mutating admission that changed the object, in their order.
+    /// The mutating admission plugins that changed the object, in order.
     pub changed_by: List<&'static str>,
 }
 
 impl Stage {
-    /// Every stage, in their order.
+    /// All stages, in order.
     pub const ALL: [Self; 8] = [
         Self::Authentication,
         Self::Audit,
@@ -53,7 +53,7 @@ impl Stage {
 }
 
 impl Stages {
-    /// What is worth keeping: nothing of what passed everything unchanged.
+    /// Returns the trace to record, or `None` if the request passed unchanged.
     pub fn trace(&self, refused: bool) -> Option<Arc<Self>> {
         (refused || !self.changed_by.is_empty()).then(|| Arc::new(self.clone()))
     }

@@ -1,7 +1,7 @@
-//! How objects lie in the store: keys, values, and the transactions that guard them.
+//! The etcd storage layout: keys, values and guarded transactions.
 //!
 //! Models staging/src/k8s.io/apiserver/pkg/storage/etcd3/store.go. An object is stored without its
-//! resourceVersion; reading gives it the revision at which its key was written.
+//! resourceVersion; a read sets it to the key's mod revision.
 
 use std::sync::Arc;
 
@@ -10,25 +10,25 @@ use orrery_api::{Change, Key, Object, Resource};
 use orrery_etcd::mvcc::Event;
 use orrery_etcd::mvcc::{self, Compare, CompareOp, CompareTarget, KeyRange, KeyValue, Op, Txn};
 
-/// The prefix of everything Kubernetes stores.
+/// The etcd key prefix of all Kubernetes objects.
 pub const PREFIX: &str = "/registry/";
 
-/// How many apiservers are expected to follow the store. A wrong guess costs memory or time, never
+/// The expected number of apiservers watching etcd. A wrong guess costs memory or time, never
 /// correctness.
 const APISERVERS: u32 = 3;
 
-/// The key of an object in the store, such as `/registry/pods/default/web`.
+/// Returns the etcd key of an object, such as `/registry/pods/default/web`.
 pub fn key_of(resource: Resource, key: &Key) -> mvcc::Key {
     [PREFIX, resource.info().storage, "/", key.as_str()].concat().into()
 }
 
-/// All keys of a resource, or of one namespace of it.
+/// Returns the key range of a resource, optionally limited to a namespace.
 pub fn range_of(resource: Resource, namespace: &str) -> KeyRange {
     let slash = if namespace.is_empty() { "" } else { "/" };
     KeyRange::prefix(&[PREFIX, resource.info().storage, "/", namespace, slash].concat())
 }
 
-/// The object at a key of the store; `None` when it holds something else.
+/// Returns the object in a key-value pair, or `None` if the value is not an object.
 pub fn object_at(kv: &KeyValue<Stored>) -> Option<Object> {
     match &kv.value {
         Stored::Object(object) => Some(object.at_revision(kv.mod_revision)),
@@ -36,7 +36,7 @@ pub fn object_at(kv: &KeyValue<Stored>) -> Option<Object> {
     }
 }
 
-/// What an event of the store means to a cache; `None` when it is not about an object.
+/// Converts an etcd event to an object change, or returns `None` if it is not about an object.
 pub fn change_of(event: &Event<Stored>) -> Option<Arc<Change>> {
     event.derived.follow(0, APISERVERS, || {
         let before = event.before.as_deref().and_then(object_at);
@@ -46,8 +46,8 @@ pub fn change_of(event: &Event<Stored>) -> Option<Arc<Change>> {
     })
 }
 
-/// Does `ops` if the key was last written at `revision` (0: if it is not there) and each key of
-/// `unchanged` at its own, and else reads it.
+/// Builds a transaction that runs `ops` if `key` has mod revision `revision` (0: does not exist)
+/// and all `guards` hold, and otherwise reads `key`.
 pub fn guarded(
     key: mvcc::Key,
     revision: u64,
@@ -67,7 +67,7 @@ pub fn guarded(
     }
 }
 
-/// Writes `object` at `key`, hanging on `lease` (0 for none).
+/// Builds a put of `object` at `key`, attached to `lease` (0 for none).
 pub fn put(key: mvcc::Key, object: &Object, lease: i64) -> Op<Stored> {
     Op::Put { key, value: Stored::Object(object.at_revision(0)), lease }
 }

@@ -1,4 +1,4 @@
-//! An apiserver with a store of its own, for the tests of this crate: asked, it answers.
+//! A test harness: an apiserver with its own store and a synchronous request API.
 
 use std::sync::Arc;
 
@@ -12,9 +12,8 @@ use orrery_sim::{Address, Duration, Effect, HostId, RecordId, Rng, Time, VecMap}
 const ETCD: Address = Address::new(HostId(0), 2379);
 const CLIENT: Address = Address::new(HostId(1), 4000);
 
-/// An apiserver and its store, which answers at once.
+/// An apiserver and a store that responds immediately.
 pub struct Server {
-    /// The apiserver.
     pub apiserver: Apiserver,
     store: Store<Stored>,
     now: Time,
@@ -26,7 +25,7 @@ pub struct Server {
 }
 
 impl Server {
-    /// One that has everything a cluster has from the start, and service accounts in `default`.
+    /// Creates a bootstrapped server with a `default` service account in namespace `default`.
     pub fn new() -> Self {
         let settings = Settings::new(ETCD, Arc::from([Str::new_static("192.168.1.1")]));
         let mut server = Self {
@@ -42,11 +41,11 @@ impl Server {
         server.run();
         server.pass(2);
         let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: default}}";
-        server.create(account).expect("there is a namespace for it");
+        server.create(account).expect("the default namespace exists");
         server
     }
 
-    /// Starts the apiserver anew.
+    /// Restarts the apiserver, keeping the store.
     pub fn restart(&mut self) {
         let settings = Settings::new(ETCD, Arc::from([Str::new_static("192.168.1.1")]));
         self.apiserver = Apiserver::new(settings, Rng::new(8));
@@ -55,26 +54,26 @@ impl Server {
         self.run();
     }
 
-    /// Lets seconds pass.
+    /// Advances time by `secs` seconds, firing timers.
     pub fn pass(&mut self, secs: u64) {
         let end = self.now + Duration::from_secs(secs);
         while let Some((&(at, number), _)) = self.timers.iter().next()
             && at <= end
         {
             self.now = self.now.max(at);
-            let timer = self.timers.remove(&(at, number)).expect("it is the first");
+            let timer = self.timers.remove(&(at, number)).expect("the timer was just found");
             self.inputs.push(Input::Timer(timer));
             self.run();
         }
         self.now = end;
     }
 
-    /// Asks as the administrator.
+    /// Sends a call as the administrator.
     pub fn ask(&mut self, call: Call) -> Result<Answer, Status> {
         self.request(request(call)).result
     }
 
-    /// Makes a request, and waits for its answer up to ten seconds.
+    /// Sends a request and waits up to ten seconds for the response.
     pub fn request(&mut self, request: Request) -> Response {
         self.asked += 1;
         let asked = ToServer::Request(self.asked, Arc::new(request));
@@ -91,10 +90,10 @@ impl Server {
             self.now += Duration::from_millis(100);
             self.pass(0);
         }
-        panic!("there was no answer");
+        panic!("no response within ten seconds");
     }
 
-    /// Makes requests all at once, and gives the codes of the answers there are after ten seconds.
+    /// Sends all requests at once and returns the status codes received within ten seconds.
     pub fn flood(&mut self, requests: Vec<Request>) -> Vec<u16> {
         let first = self.asked + 1;
         for request in requests {
@@ -115,8 +114,8 @@ impl Server {
         self.told.iter().filter_map(code).collect()
     }
 
-    /// What is at a path, over HTTP by someone who takes `accept`: the answer, and what has
-    /// followed it within `secs` seconds.
+    /// Sends an HTTP GET with the given `Accept` header. Returns the status code and the body,
+    /// including the frames streamed within `secs` seconds.
     pub fn stream(&mut self, target: &str, accept: &str, secs: u64) -> (u16, String) {
         let headers = vec![("accept".into(), accept.into())];
         let http = HttpRequest { headers, ..HttpRequest::get(target) };
@@ -130,12 +129,12 @@ impl Server {
         (answer.code, answer.body.to_string() + &frames.collect::<String>())
     }
 
-    /// Creates what a YAML text describes, in namespace `default` unless it says another.
+    /// Creates the object in a YAML manifest; the namespace defaults to `default`.
     pub fn create(&mut self, text: &str) -> Result<Object, Status> {
         self.request(self.creation(text)).result.map(object)
     }
 
-    /// The request that creates what a YAML text describes.
+    /// Builds the create request for a YAML manifest.
     pub fn creation(&self, text: &str) -> Request {
         let value = orrery_testkit::document(text);
         let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
@@ -150,22 +149,22 @@ impl Server {
         request(Call::Create { resource, namespace, body: Payload::Text(value) })
     }
 
-    /// The custom resource of a kind.
+    /// Returns the served custom resource of a kind.
     pub fn served(&self, api_version: &str, kind: &str) -> Option<Resource> {
         let served = super::custom::served(&self.apiserver.cache);
         let mut resources = served.iter().map(|served| served.resource);
         resources.find(|r| r.api_version() == api_version && r.info().kind == kind)
     }
 
-    /// An object.
+    /// Gets an object, or returns `None` on any error.
     pub fn get(&mut self, resource: Resource, namespace: &str, name: &str) -> Option<Object> {
         let key = Key::new(namespace, name);
         self.ask(Call::Get { resource, key, part: Part::Main }).ok().map(object)
     }
 
-    /// Forgets the store's history.
+    /// Compacts the store to its current revision.
     pub fn compact(&mut self) {
-        self.store.compact(self.store.revision()).expect("there is something to forget");
+        self.store.compact(self.store.revision()).expect("there is history to compact");
     }
 
     fn run(&mut self) {
@@ -190,7 +189,7 @@ impl Server {
         }
     }
 
-    /// What the store does when it is asked.
+    /// Executes an etcd request against the store.
     fn serve(&mut self, id: u32, request: &etcd::Request<Stored>) {
         let mut events = EventList::default();
         let result = match request {
@@ -200,7 +199,7 @@ impl Server {
                 .map(etcd::Reply::Ranged)
                 .map_err(etcd::Error::Range),
             etcd::Request::Txn(txn) => {
-                let (result, done) = self.store.apply(txn).expect("it is a good transaction");
+                let (result, done) = self.store.apply(txn).expect("the transaction is valid");
                 events = done;
                 Ok(etcd::Reply::Txn(result))
             }
@@ -216,16 +215,16 @@ impl Server {
     }
 }
 
-/// A request of the administrator.
+/// Builds a request from the administrator.
 pub fn request(call: Call) -> Request {
     let field_validation = FieldValidation::Warn;
     Request { field_validation, ..Request::new("kubernetes-admin".into(), "kubectl".into(), call) }
 }
 
-/// The object of an answer.
+/// Unwraps the object in a response body.
 pub fn object(answer: Answer) -> Object {
     match answer {
         Answer::Object(object) => object,
-        other => panic!("{other:?} is no object"),
+        other => panic!("{other:?} is not an object"),
     }
 }

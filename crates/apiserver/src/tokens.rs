@@ -1,4 +1,4 @@
-//! Tokens of service accounts: what they say, who is who by them, and how they are asked for.
+//! Service account tokens: TokenRequest, TokenReview and authentication.
 //!
 //! Models pkg/serviceaccount and pkg/registry/core/serviceaccount/storage/token.go.
 
@@ -16,7 +16,7 @@ const LIVES_SECS: i64 = 3600;
 const LIVES_SECS_MIN: i64 = 600;
 const LIVES_SECS_MAX: i64 = 1 << 32;
 
-/// Answers a TokenRequest for the service account called `key`.
+/// Handles a TokenRequest for the service account `key`.
 pub fn answer(
     cache: &WatchCache,
     key: &Key,
@@ -31,7 +31,7 @@ pub fn answer(
     issue(account, asked, now, rng)
 }
 
-/// Refuses to bind a token to what is not there. Models TokenREST Create.
+/// Rejects a `boundObjectRef` whose object is missing or has another UID. Models TokenREST Create.
 fn check_bound(cache: &WatchCache, account: &Object, asked: &Value) -> Result<(), Status> {
     let bound = asked.at_path(&["spec", "boundObjectRef"]);
     let (resource, namespace) = match bound.at("kind").text() {
@@ -55,7 +55,7 @@ fn check_bound(cache: &WatchCache, account: &Object, asked: &Value) -> Result<()
     Err(Status::new(409, Reason::Conflict, text))
 }
 
-/// Issues a token for a service account, as `asked` wants it: the TokenRequest, answered.
+/// Issues a token for a service account and returns the TokenRequest with its status.
 fn issue(account: &Object, asked: &Value, now: Time, rng: &mut Rng) -> Result<Value, Status> {
     let spec = asked.at("spec");
     let secs = spec.at("expirationSeconds").as_int().unwrap_or(LIVES_SECS);
@@ -137,8 +137,8 @@ fn claims(
     ])
 }
 
-/// Who shows a token; `None` if it is not good, or its account is gone. Models the authenticator of
-/// service accounts.
+/// Authenticates a token. Returns `None` if it is invalid or expired, or its account is gone.
+/// Models the service account authenticator.
 pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
     let claims = manifest::parse_json(&token::read(token)?).ok()?;
     if claims.at("exp").as_int()? <= Timestamp::at(now).0 {
@@ -148,7 +148,7 @@ pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
     let (namespace, who) = (own.at("namespace").text(), own.at("serviceaccount"));
     let key = Key::new(namespace, who.at("name").text());
     let account = cache.get(Resource::SERVICEACCOUNTS, &key)?;
-    // The token of a pod is good for as long as the pod is there.
+    // A pod-bound token is valid only while that pod exists.
     let bound = match own.at("pod") {
         Value::Null => (account, who),
         pod => (cache.get(Resource::PODS, &Key::new(namespace, pod.at("name").text()))?, pod),
@@ -161,7 +161,7 @@ pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
     Some(Subject { user: claims.at("sub").text().into(), groups: List::from(groups) })
 }
 
-/// Answers a TokenReview. Models pkg/registry/authentication/tokenreview.
+/// Handles a TokenReview. Models pkg/registry/authentication/tokenreview.
 pub fn review(cache: &WatchCache, token: &str, now: Time) -> Value {
     let Some(who) = subject(cache, token, now) else {
         let error = "[invalid bearer token, Token has been invalidated]";

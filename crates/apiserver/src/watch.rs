@@ -1,4 +1,4 @@
-//! Watches: following the store, and telling those who follow us.
+//! Watches: keeps the watch cache in sync with etcd and sends events to watching clients.
 
 use std::sync::Arc;
 
@@ -15,16 +15,18 @@ use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc as etcd;
 use orrery_sim::{Causes, Duration};
 
-/// How often watchers that want them get bookmarks. Models cacher.go bookmarkFrequency.
+/// The interval between bookmarks, for watchers that request them. Models cacher.go
+/// bookmarkFrequency.
 pub const BOOKMARK_INTERVAL: Duration = Duration::from_secs(60);
-/// So long before a watch ends there is one more. Models cache_watcher.go nextBookmarkTime.
+/// How long before a watch times out the final bookmark is sent. Models cache_watcher.go
+/// nextBookmarkTime.
 const LAST_BOOKMARK: Duration = Duration::from_secs(2);
-/// The least time a watch stays open; it is ended after once to twice that.
-/// Models --min-request-timeout.
+/// The minimum default watch timeout; the actual one is random, up to twice this. Models
+/// --min-request-timeout.
 const WATCH_TIME: Duration = Duration::from_secs(30 * 60);
 
 impl Apiserver {
-    /// Asks the store for everything.
+    /// Lists all objects from etcd to fill the cache.
     pub(super) fn load_cache(&mut self, out: &mut Out) {
         self.phase = Phase::Loading;
         let range = KeyRange::prefix(PREFIX);
@@ -56,7 +58,7 @@ impl Apiserver {
         out.resume(before);
     }
 
-    /// Tries the store again: goes on where it stopped, or begins anew.
+    /// Reconnects to etcd: resumes the watch, or restarts the initial list.
     pub(super) fn reconnect(&mut self, out: &mut Out) {
         match self.phase {
             Phase::Loading => self.load_cache(out),
@@ -70,7 +72,7 @@ impl Apiserver {
         out: &mut Out,
     ) {
         let Ok(events) = events else {
-            // What happened in between has been compacted away: everyone begins anew.
+            // The missed revisions were compacted, so the cache and all watchers must relist.
             self.close_watches(out);
             return self.load_cache(out);
         };
@@ -84,7 +86,7 @@ impl Apiserver {
         self.release_waiting(out);
     }
 
-    /// Opens a watch, now that the cache is as new as it has to be for what it begins with.
+    /// Opens a watch, once the cache is fresh enough for its initial state.
     pub(super) fn open_watch(&mut self, job: &Job, out: &mut Out) {
         let Call::Watch { selection, from, bookmarks } = &job.call else { return };
         let Some(id) = job.client else { return };
@@ -124,8 +126,8 @@ impl Apiserver {
         }
     }
 
-    /// Ends a watch that cannot begin. Over HTTP it has been answered by then that it is open, and
-    /// why it is not is its only event. Models newErrWatcher.
+    /// Fails a watch that cannot start. Over HTTP the response succeeds and the error is the only
+    /// event. Models newErrWatcher.
     pub(super) fn refuse_watch(&mut self, job: &Job, why: Status, out: &mut Out) {
         let (Some(client), Some(form)) = (job.client, job.form()) else {
             let mut job = job.clone();
@@ -152,7 +154,7 @@ impl Apiserver {
         out.timer(BOOKMARK_INTERVAL, Timer::Bookmarks);
     }
 
-    /// A watch is about to end: whoever goes on with another knows from where.
+    /// Sends a bookmark just before a watch times out, so that the client can resume from it.
     pub(super) fn tell_last_bookmark(&mut self, id: WatchId, out: &mut Out) {
         if let (Phase::Following, Some(watch)) = (self.phase, self.watchers.get(id)) {
             self.tell_bookmark(id, watch, out);
@@ -168,8 +170,8 @@ impl Apiserver {
 
     fn follow_store(&mut self, out: &mut Out) {
         self.phase = Phase::Following;
-        // All keys, not only Kubernetes' own: then every revision is heard of, and the cache knows
-        // how far the store has come.
+        // Watching all keys, not only `/registry/`, lets the cache see every revision and track
+        // etcd's progress.
         let (from, options) = (self.cache.revision() + 1, etcd::WatchOptions::default());
         let request = etcd::Request::Watch { range: KeyRange::prefix(""), from, options };
         self.ask_store(FOLLOW, request, Duration::ZERO, out);
@@ -213,7 +215,7 @@ impl Apiserver {
         out.send_after(self.settings.costs.notify, id.0, message);
     }
 
-    /// An event of a watch as a client wants it.
+    /// Encodes a watch event in the client's format.
     fn frame(&self, form: &Form, name: &str, object: &Object, out: &Out) -> String {
         let (now, clock) = (out.now(), form.clock);
         let table = form.is_table().then(|| self.table(object.resource(), [object], now, clock));
@@ -247,13 +249,13 @@ impl Apiserver {
     }
 }
 
-/// The answer that a watch is open.
+/// Returns the response that confirms an open watch.
 fn watching() -> Response {
     Response { result: Ok(Answer::Watching), warnings: List::default() }
 }
 
-/// What says how far the store has come: an object that is nothing else; or that everything that
-/// was there has been told.
+/// Builds a bookmark: an object with only a resourceVersion. `ends_initial` marks the end of the
+/// initial events.
 fn bookmark(resource: Resource, revision: u64, ends_initial: bool) -> Object {
     let mut metadata = Value::map::<&str, 0>([]);
     if ends_initial {

@@ -1,4 +1,4 @@
-//! Who watches what, found without asking everyone.
+//! The registry of open watches, indexed so that a change need not be matched against all of them.
 
 use std::sync::Arc;
 
@@ -8,11 +8,11 @@ use orrery_api::types::Pod;
 use orrery_api::{Change, Object, Resource, Str};
 use orrery_sim::{Address, Map, Set};
 
-/// A watch: the client and the number it gave its request.
+/// A watch's identity: the client's address and request ID.
 pub type WatchId = (Address, u32);
 
-/// All watches, indexed by the field that narrows most of them: a kubelet watches the pods of its
-/// node and nothing else, and must not be asked about every other pod.
+/// All open watches, indexed by their most selective field. A kubelet watches only its node's pods,
+/// and must not be checked for every other pod.
 #[derive(Clone, Debug, Default)]
 pub struct Watchers {
     watches: Map<WatchId, Arc<Watch>>,
@@ -22,17 +22,17 @@ pub struct Watchers {
 /// An open watch.
 #[derive(Clone, Debug)]
 pub struct Watch {
-    /// What is watched.
+    /// The watched resource, namespace and selectors.
     pub selection: Selection,
-    /// Whether bookmarks are wanted.
+    /// Whether the client requested bookmarks.
     pub bookmarks: bool,
-    /// The revision after which changes are wanted, which may be still to come.
+    /// Only changes after this revision are sent; it may be in the future.
     pub after: u64,
-    /// The form in which events are wanted, if they go over HTTP.
+    /// The event format, for a watch over HTTP.
     pub form: Option<Arc<Form>>,
 }
 
-/// What all objects that a watch can see have in common.
+/// An index key: a property shared by all objects that a watch can match.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Narrow {
     Resource(Resource),
@@ -41,14 +41,14 @@ enum Narrow {
 }
 
 impl Watchers {
-    /// Opens a watch.
+    /// Registers a watch.
     pub fn add(&mut self, id: WatchId, watch: Watch) {
         let narrow = Narrow::of(&watch.selection);
         self.index.entry_or(narrow, Set::new).add(id);
         self.watches.insert(id, Arc::new(watch));
     }
 
-    /// Closes a watch.
+    /// Unregisters a watch.
     pub fn remove(&mut self, id: WatchId) {
         let Some(watch) = self.watches.remove(&id) else { return };
         let narrow = Narrow::of(&watch.selection);
@@ -60,35 +60,33 @@ impl Watchers {
         }
     }
 
-    /// Closes all watches of a client.
+    /// Unregisters all watches of a client.
     pub fn disconnected(&mut self, client: Address) {
         for (id, _) in self.of(client) {
             self.remove(id);
         }
     }
 
-    /// A watch.
     pub fn get(&self, id: WatchId) -> Option<&Arc<Watch>> {
         self.watches.get(&id)
     }
 
-    /// The watches of a client.
+    /// Returns the watches of a client.
     pub fn of(&self, client: Address) -> Vec<(WatchId, Arc<Watch>)> {
         let range = (client, 0)..=(client, u32::MAX);
         self.watches.range(range).map(|(id, watch)| (*id, watch.clone())).collect()
     }
 
-    /// All watches.
     pub fn iter(&self) -> impl Iterator<Item = (&WatchId, &Arc<Watch>)> {
         self.watches.iter()
     }
 
-    /// How many watches are open.
+    /// Returns the number of open watches.
     pub fn len(&self) -> usize {
         self.watches.len()
     }
 
-    /// Calls `tell` for everyone who sees `change`, with the event as they see it.
+    /// Calls `send` for each watch that matches `change`, with the event for that watch.
     pub fn tell(&self, change: &Arc<Change>, mut tell: impl FnMut(WatchId, WatchEvent)) {
         for narrow in Narrow::all_of(change).into_iter().flatten() {
             let ids = self.index.get(&narrow).into_iter().flat_map(|ids| ids.keys());
@@ -118,7 +116,7 @@ impl Narrow {
         }
     }
 
-    /// Every group of watches that may see the change.
+    /// Returns every index key whose watches may match the change.
     fn all_of(change: &Change) -> [Option<Self>; 4] {
         let object = change.object();
         let resource = object.resource();

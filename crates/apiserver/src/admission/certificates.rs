@@ -1,4 +1,5 @@
-//! Who approves a signing request, or signs one, needs the right to do so for its signer.
+//! The CertificateSigningRequest admission plugins: approving or signing requires permission on the
+//! signer.
 //!
 //! Models plugin/pkg/admission/certificates/{approval,signing,subjectrestriction}.
 
@@ -7,7 +8,7 @@ use crate::plan::{Ctx, Refusal};
 use orrery_api::rpc::{Access, Part, Request, Subject};
 use orrery_api::{Object, Resource, SigningRequest, Status, Str, quote};
 
-/// Refuses to let anybody ask for a certificate that makes its owner almighty.
+/// Rejects a request for a `system:masters` client certificate.
 pub fn restrict(request: &Object) -> Result<(), Refusal> {
     const SIGNER: &str = "kubernetes.io/kube-apiserver-client";
     let spec = request.part("spec");
@@ -25,7 +26,7 @@ pub fn restrict(request: &Object) -> Result<(), Refusal> {
     Err(Status::forbidden(request.resource(), request.name(), &why).into())
 }
 
-/// Refuses an approval or a certificate from someone who may not give it.
+/// Rejects an approval or an issued certificate if the caller lacks permission on the signer.
 pub fn validate(
     new: &Object,
     old: &Object,
@@ -42,7 +43,7 @@ pub fn validate(
     };
     let who = full(&Subject { user: request.user.clone(), groups: request.groups.clone() });
     let signer = new.part("spec").at("signerName").text();
-    // The right to one signer, or to all of its domain. Models IsAuthorizedForSignerName.
+    // The permission may cover one signer or its whole domain. Models IsAuthorizedForSignerName.
     let domain = signer.split_once('/').map_or("", |(domain, _)| domain);
     let may = |name: &str| {
         let access = Access {

@@ -1,10 +1,10 @@
-//! A claim grows only if its class allows that.
-//! Models plugin/pkg/admission/storage/persistentvolume/resize.
+//! The PersistentVolumeClaimResize admission plugin. Models
+//! plugin/pkg/admission/storage/persistentvolume/resize.
 
 use crate::plan::{Ctx, Refusal};
 use orrery_api::{Key, Object, Quantity, Resource, Status, Value, volumes};
 
-/// Refuses more storage for a claim whose volume cannot grow.
+/// Rejects a larger storage request unless the claim is bound and its class allows expansion.
 pub fn validate(claim: &Object, value: &Value, old: &Value, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     let wanted = |claim: &Value| {
         let amount = claim.at_path(&["spec", "resources", "requests", "storage"]);

@@ -1,11 +1,11 @@
-//! A claim or an ingress that names no class gets the default one, if there is one.
-//! Models plugin/pkg/admission/storage/storageclass/setdefault and
+//! The DefaultStorageClass and DefaultIngressClass admission plugins. Models
+//! plugin/pkg/admission/storage/storageclass/setdefault and
 //! plugin/pkg/admission/network/defaultingressclass.
 
 use crate::plan::Ctx;
 use orrery_api::{Resource, Str, Value, volumes};
 
-/// Gives a claim the default StorageClass.
+/// Sets the default StorageClass, if any, on a claim that specifies no class.
 pub fn of_claim(claim: &mut Value, ctx: &Ctx<'_>) {
     if volumes::has_class(claim) {
         return;
@@ -15,7 +15,7 @@ pub fn of_claim(claim: &mut Value, ctx: &Ctx<'_>) {
     }
 }
 
-/// Gives an ingress the default IngressClass.
+/// Sets the default IngressClass, if any, on an Ingress that specifies no class.
 pub fn of_ingress(ingress: &mut Value, ctx: &Ctx<'_>) {
     const OLD: [&str; 3] = ["metadata", "annotations", "kubernetes.io/ingress.class"];
     if !ingress.at_path(&["spec", "ingressClassName"]).is_null() || !ingress.at_path(&OLD).is_null()

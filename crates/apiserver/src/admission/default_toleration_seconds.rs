@@ -1,9 +1,10 @@
-//! Pods put up with a silent node for five minutes.
-//! Models plugin/pkg/admission/defaulttolerationseconds/admission.go.
+//! The DefaultTolerationSeconds admission plugin: by default, pods tolerate a not-ready or
+//! unreachable node for five minutes. Models
+//! plugin/pkg/admission/defaulttolerationseconds/admission.go.
 
 use orrery_api::Value;
 
-/// `seconds` says how long a node may be not ready, and how long unreachable.
+/// Adds the missing tolerations. `seconds` is `[not-ready, unreachable]`.
 pub fn admit(pod: &mut Value, seconds: [i64; 2]) {
     let tolerations = pod.entry_path(&["spec", "tolerations"]).make_list();
     for (key, seconds) in

@@ -1,6 +1,5 @@
-//! Pods get the amounts that their namespace sets for those who name none, and neither pods nor
-//! claims get more or less than it allows.
-//! Models plugin/pkg/admission/limitranger/admission.go.
+//! The LimitRanger admission plugin: defaults container resources and enforces LimitRanges on pods
+//! and claims. Models plugin/pkg/admission/limitranger/admission.go.
 
 use crate::plan::{Ctx, Refusal};
 use orrery_api::resources::{pod_limits, pod_requests};
@@ -8,10 +7,10 @@ use orrery_api::types::{Pod, ResourceList};
 use orrery_api::{Codec, Fields, Object, Quantity, Resource, Status, Value};
 use orrery_sim::VecSet;
 
-/// Where it is noted what was set.
+/// The annotation that records which defaults were applied.
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";
 
-/// Gives containers the amounts they do not name.
+/// Applies the default requests and limits to containers that omit them.
 pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) {
     let namespace = pod.at_path(&["metadata", "namespace"]).text().to_owned();
     for limits in limits_of(&namespace, ctx) {
@@ -44,7 +43,7 @@ pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) {
     }
 }
 
-/// Refuses what goes beyond the limits.
+/// Rejects a pod or claim that violates a LimitRange.
 pub fn validate(object: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     for limits in limits_of(object.namespace(), ctx) {
         let mut complaints = Vec::new();
@@ -54,7 +53,7 @@ pub fn validate(object: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
                 None => of_claim(object, item, &mut complaints),
             }
         }
-        // Go tells the same thing of several containers once.
+        // Upstream's aggregate error drops duplicate messages from several containers.
         let mut told = VecSet::new();
         complaints.retain(|complaint| told.insert(complaint.clone()));
         let why = match complaints.as_slice() {
@@ -67,14 +66,14 @@ pub fn validate(object: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// The limits of each range of a namespace.
+/// Returns `spec.limits` of each LimitRange in a namespace.
 fn limits_of(namespace: &str, ctx: &Ctx<'_>) -> Vec<Value> {
     let ranges = ctx.cache.collection(Resource::LIMITRANGES);
     let ranges = ranges.into_iter().flat_map(|ranges| ranges.in_namespace(namespace));
     ranges.map(|range| range.to_value().at_path(&["spec", "limits"]).clone()).collect()
 }
 
-/// Adds what is missing, and returns the names of it.
+/// Sets the missing amounts in a container's `list` and returns their resource names.
 fn fill(container: &mut Value, list: &str, amounts: &Fields) -> Vec<String> {
     let mut names = Vec::new();
     for (name, amount) in amounts.iter() {
@@ -97,7 +96,7 @@ fn of_pod(pod: &Pod, item: &Value, complaints: &mut Vec<String>) {
             }
         }
         "Pod" => {
-            // What a runtime takes for itself is not the pod's to answer for.
+            // Pod overhead does not count against the limits.
             let mut spec = (*pod.spec).clone();
             if !spec.overhead.is_empty() {
                 spec.overhead = ResourceList::default();
@@ -108,7 +107,8 @@ fn of_pod(pod: &Pod, item: &Value, complaints: &mut Vec<String>) {
     }
 }
 
-/// Models PersistentVolumeClaimValidateLimitFunc: claims have no limits of their own.
+/// Models PersistentVolumeClaimValidateLimitFunc: only requests are checked, as claims have no
+/// limits.
 fn of_claim(claim: &Object, item: &Value, complaints: &mut Vec<String>) {
     if item.at("type").text() != "PersistentVolumeClaim" {
         return;

@@ -1,4 +1,4 @@
-//! Which requests a webhook, a policy or the binding of one is about.
+//! Admission request matching for webhooks, policies and policy bindings.
 //!
 //! Models apiserver/pkg/admission/plugin/{policy/matching,webhook/predicates} and ShouldCallHook of
 //! plugin/webhook/generic.
@@ -10,30 +10,28 @@ use orrery_api::rpc::Request;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, Str, StrMap, Value};
 
-/// What a request does, as admission sees it.
+/// The admission attributes of a request.
 #[derive(Clone, Copy)]
 pub struct Attributes<'a> {
     /// `CREATE`, `UPDATE`, `DELETE` or `CONNECT`.
     pub operation: &'static str,
-    /// To what.
     pub resource: Resource,
-    /// To which part of it; empty for the whole.
+    /// Empty for the main resource.
     pub subresource: &'a str,
-    /// The object as it is to be; `None` when it is deleted.
+    /// The new object; `None` for a delete.
     pub object: Option<&'a Value>,
-    /// The object as it was; `None` when it is created.
+    /// The existing object; `None` for a create.
     pub old: Option<&'a Value>,
-    /// The request.
     pub request: &'a Request,
 }
 
 impl Attributes<'_> {
-    /// The name of the object.
+    /// Returns the object's name.
     pub fn name(&self) -> Str {
         self.metadata("name", self.request.call.name())
     }
 
-    /// The namespace the object is in; a namespace is in itself.
+    /// Returns the object's namespace; for a Namespace, its own name.
     pub fn namespace(&self) -> Str {
         match self.resource {
             Resource::NAMESPACES => self.name(),
@@ -47,15 +45,15 @@ impl Attributes<'_> {
         given.filter(|given| !given.is_empty()).unwrap_or(asked).into()
     }
 
-    /// Whether nobody but the server itself is asked: otherwise a wrong webhook or policy could not
-    /// be taken away again. Models IsExemptAdmissionConfigurationResource.
+    /// Returns whether the request bypasses webhooks and policies, so that a broken one can still
+    /// be removed. Models IsExemptAdmissionConfigurationResource.
     pub fn is_exempt(&self) -> bool {
         self.resource.info().group == "admissionregistration.k8s.io"
     }
 }
 
-/// The resource in whose form a request is one of those that `rules` of a policy or a binding tell
-/// of; nothing said means everything.
+/// Returns the resource as which a request matches the `rules` of a policy or binding, if it does.
+/// Empty rules match everything.
 pub fn matched(rules: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> Option<Resource> {
     let policy = rules.at("matchPolicy").text();
     let excluded = in_rules(rules.at("excludeResourceRules").items(), policy, a, ctx).is_some();
@@ -64,8 +62,8 @@ pub fn matched(rules: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> Option<Resour
     found.filter(|_| !excluded && is_selected(rules, a, ctx))
 }
 
-/// The resource in whose form one of `rules` tells of a request. Under the policy `Equivalent` that
-/// may be another than the one that was asked for, if it shows the same objects.
+/// Returns the resource as which a request matches one of `rules`. With `matchPolicy: Equivalent`,
+/// this may be another group or version of the requested resource.
 pub fn in_rules(
     rules: &[Value],
     policy: &str,
@@ -90,7 +88,8 @@ pub fn in_rules(
     })
 }
 
-/// The other resources that show the same objects. Models runtime.EquivalentResourceRegistry.
+/// Returns the other resources that serve the same objects. Models
+/// runtime.EquivalentResourceRegistry.
 fn equivalents(resource: Resource, ctx: &Ctx<'_>) -> Vec<Resource> {
     let (own, stored) = (resource.info(), resource.stored());
     if resource.is_custom() {
@@ -126,7 +125,7 @@ fn is_in_rule(rule: &Value, a: Attributes<'_>) -> bool {
         && (names.is_empty() || names.iter().any(|name| name.text() == a.name()))
 }
 
-/// Whether the labels of the object and of its namespace are those that `selectors` want.
+/// Returns whether the object and its namespace match `objectSelector` and `namespaceSelector`.
 pub fn is_selected(selectors: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> bool {
     let selects = |selector: &Value, labels: &StrMap| {
         Selector::from(&LabelSelector::load(selector)).matches(labels)
@@ -139,7 +138,7 @@ pub fn is_selected(selectors: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> bool 
     if !of_namespace.is_empty() {
         let namespace = match a.resource {
             Resource::NAMESPACES => labels(a.object.or(a.old)),
-            // What is in no namespace is not kept out by their labels.
+            // The namespace selector never excludes a cluster-scoped object.
             resource if !resource.info().namespaced => None,
             _ => {
                 let found = ctx.cache.get(Resource::NAMESPACES, &Key::new("", &a.namespace()));

@@ -1,6 +1,6 @@
-//! Admission: what the cluster adds to an object before it judges it, and what it refuses after.
+//! Admission control: the mutating chain before validation, and the validating chain after it.
 //!
-//! One plugin a file, in upstream's order. Models pkg/kubeapiserver/options/plugins.go and
+//! One plugin per file, run in upstream's order. Models pkg/kubeapiserver/options/plugins.go and
 //! plugin/pkg/admission.
 
 pub mod certificates;
@@ -32,7 +32,7 @@ use orrery_api::{Cause, Object, Resource, Str, Value};
 
 pub use matching::Attributes;
 
-/// Lets every plugin see, change or refuse an object that is to be created.
+/// Runs mutating admission for a create.
 pub fn mutate(
     resource: Resource,
     object: &mut Value,
@@ -50,9 +50,9 @@ pub fn mutate(
     change(object, attributes, &|object, ctx| run_plugins(resource, object, ctx), ctx)
 }
 
-/// Lets the plugins that are built in change `object`, then policies, then webhooks. What a policy
-/// has changed is looked at once more: by all plugins, and by the policies that want it.
-/// Models apiserver/pkg/admission/reinvocation.go.
+/// Runs the built-in mutating plugins, then policies, then webhooks. If a policy mutates the
+/// object, all plugins and the policies that request reinvocation run again. Models
+/// apiserver/pkg/admission/reinvocation.go.
 fn change(
     object: &mut Value,
     attributes: Attributes<'_>,
@@ -68,7 +68,7 @@ fn change(
     webhook::ask(MUTATING, Attributes { object: Some(object), ..attributes }, ctx)
 }
 
-/// Notes that a plugin has changed the object.
+/// Records in the trace that a plugin mutated the object.
 fn note_change(plugin: &'static str, ctx: &mut Ctx<'_>) {
     let known = &ctx.stages.changed_by;
     if !known.contains(&plugin) {
@@ -76,7 +76,7 @@ fn note_change(plugin: &'static str, ctx: &mut Ctx<'_>) {
     }
 }
 
-/// Lets the plugins that are built in see, change or refuse a new object.
+/// Runs the built-in mutating plugins on a new object.
 fn run_plugins(resource: Resource, object: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     let options = &ctx.cache.options;
     if options.admits_by("NamespaceLifecycle") {
@@ -109,7 +109,7 @@ fn run_plugins(resource: Resource, object: &mut Value, ctx: &mut Ctx<'_>) -> Res
     Ok(())
 }
 
-/// Lets the plugins that also look at updates change what is to take the place of `old`.
+/// Runs mutating admission for an update of `old`.
 pub fn mutate_update(
     part: Part,
     object: &mut Value,
@@ -140,15 +140,15 @@ pub fn mutate_update(
 const MUTATING: Resource = Resource::MUTATINGWEBHOOKCONFIGURATIONS;
 const VALIDATING: Resource = Resource::VALIDATINGWEBHOOKCONFIGURATIONS;
 
-/// Lets the cluster's own policies and webhooks refuse what every other plugin lets pass.
+/// Runs the validating policies and webhooks, which come after the built-in plugins.
 pub fn judge(attributes: Attributes<'_>, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     policy::validate(attributes, ctx)?;
     webhook::ask(VALIDATING, attributes, ctx)
 }
 
-/// Lets policies and webhooks see a request that no other plugin would say anything of: a deletion,
-/// or what a component writes of which it knows the type. Values are made only if there is somebody
-/// to see them.
+/// Runs webhooks and validating policies for a request that no built-in plugin handles: a delete,
+/// or a typed write by a component. Objects are converted to values only if a policy or webhook
+/// exists.
 pub fn see(
     (operation, subresource): (&'static str, &str),
     object: Option<&dyn Fn() -> Value>,
@@ -172,7 +172,7 @@ pub fn see(
     judge(attributes, ctx)
 }
 
-/// A plugin that may change an object, by upstream's name.
+/// A mutating plugin, with its upstream name.
 type Plugin = (&'static str, fn(&mut Value, &mut Ctx<'_>) -> Result<(), Refusal>);
 
 const POD_PLUGINS: [Plugin; 7] = [
@@ -205,7 +205,7 @@ const CLAIM_PLUGINS: [Plugin; 2] = [
     }),
 ];
 
-/// Lets every plugin refuse an object that is valid by itself.
+/// Runs the built-in validating plugins on a new object that has passed validation.
 pub fn validate(object: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     optional::validate(object.resource(), value, Value::null(), ctx)?;
     match object.resource() {
@@ -225,7 +225,7 @@ pub fn validate(object: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(),
     pod_security::validate(object, value, ctx)
 }
 
-/// Lets every plugin refuse what is to take the place of `old`, or warn of it.
+/// Runs the built-in validating plugins on an update of `old`; they may reject or warn.
 pub fn validate_update(
     object: &Object,
     value: &Value,
@@ -250,7 +250,7 @@ pub fn validate_update(
     pod_security::validate_update(object, value, old, ctx)
 }
 
-/// What a pod is labelled with because it is bound to `node`.
+/// Returns the topology labels that a pod gets when it is bound to `node`.
 pub fn labels_of_node<'a>(
     node: &str,
     ctx: &'a Ctx<'_>,
@@ -258,19 +258,19 @@ pub fn labels_of_node<'a>(
     pod_topology_labels::of(node, ctx)
 }
 
-/// Lets plugins refuse containers that are added to a pod while it runs.
+/// Runs the validating plugins on ephemeral containers added to a running pod.
 pub fn validate_containers(pod: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     pod_security::validate(pod, value, ctx)
 }
 
-/// Lets plugins refuse other resources for a pod that exists.
+/// Runs the validating plugins on an in-place pod resize.
 pub fn validate_resize(pod: &Object, old: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     limit_ranger::validate(pod, ctx)?;
     pod_resize::validate(pod, old, ctx)
 }
 
-/// What is wrong with the expressions of an object that is to be stored and has no other mistakes
-/// than `others`.
+/// Validates the CEL expressions in an object to be stored. `others` are its other validation
+/// errors.
 pub fn mistakes(resource: Resource, object: &Value, others: &[Cause]) -> Vec<Cause> {
     match resource {
         Resource::MUTATINGADMISSIONPOLICIES | Resource::VALIDATINGADMISSIONPOLICIES => {
@@ -279,14 +279,14 @@ pub fn mistakes(resource: Resource, object: &Value, others: &[Cause]) -> Vec<Cau
         Resource::MUTATINGWEBHOOKCONFIGURATIONS | Resource::VALIDATINGWEBHOOKCONFIGURATIONS => {
             policy::webhook_mistakes(object)
         }
-        // Nothing can be said of expressions over a schema that is none.
+        // Rules cannot be checked against an invalid schema.
         Resource::CUSTOMRESOURCEDEFINITIONS if others.is_empty() => rules::mistakes(object),
         _ => Vec::new(),
     }
 }
 
-/// What a refusal calls an object that is to be created: upstream refuses before it makes a name.
-/// Models apiserver/pkg/admission/errors.go extractResourceName.
+/// Returns the name of a new object for error messages; upstream rejects before it generates a
+/// name. Models apiserver/pkg/admission/errors.go extractResourceName.
 fn called(object: &Value) -> Str {
     let meta = object.at("metadata");
     let names = ["generateName", "name"].map(|field| meta.at(field).text());

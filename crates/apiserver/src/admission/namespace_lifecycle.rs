@@ -1,4 +1,4 @@
-//! Nothing is created in a namespace that is not there, or is going.
+//! The NamespaceLifecycle admission plugin: rejects creates in a missing or terminating namespace.
 //! Models apiserver/pkg/admission/plugin/namespace/lifecycle/admission.go.
 
 use crate::plan::{Ctx, Refusal};

@@ -1,14 +1,15 @@
-//! A node writes what is its own, and nothing else.
+//! The NodeRestriction admission plugin: a kubelet may write only its own Node, Lease and pods.
 //!
-//! Models plugin/pkg/admission/noderestriction/admission.go, for what the Node authorizer leaves
-//! to it. The simulation's kubelets write nothing else anyway; a person may try as one.
+//! Models plugin/pkg/admission/noderestriction/admission.go, for the checks that the Node
+//! authorizer leaves to it. Simulated kubelets never violate them, but a user acting as a kubelet
+//! can.
 
 use crate::cache::WatchCache;
 use orrery_api::rpc::Call;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Status, quote};
 
-/// Why a write is refused for the node that makes it; `None` if it is not.
+/// Returns the error for a write that `node` may not make, or `None` if it is allowed.
 pub fn refusal(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
     let (resource, name) = (call.resource(), call.name());
     let refused = |why: String| Some(Status::forbidden(resource, name, &why));

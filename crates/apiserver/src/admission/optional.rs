@@ -1,4 +1,4 @@
-//! Small plugins that are off unless `--enable-admission-plugins` names them.
+//! Small admission plugins that are off unless listed in `--enable-admission-plugins`.
 //!
 //! Models plugin/pkg/admission/{alwayspullimages,deny,network/denyserviceexternalips}.
 
@@ -6,7 +6,8 @@ use super::called;
 use crate::plan::{Ctx, Refusal};
 use orrery_api::{Resource, Status, Value};
 
-/// AlwaysPullImages: nobody runs an image only because it is on the node.
+/// Sets `imagePullPolicy: Always`, so that a pod cannot use an image merely because the node has it
+/// cached (AlwaysPullImages).
 pub fn always_pull(pod: &mut Value, _: &mut Ctx<'_>) -> Result<(), Refusal> {
     for list in ["initContainers", "containers"] {
         let containers = pod.entry("spec").make_map().get_mut(list);
@@ -17,7 +18,7 @@ pub fn always_pull(pod: &mut Value, _: &mut Ctx<'_>) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// AlwaysDeny and DenyServiceExternalIPs, of what is written in the place of `old`.
+/// Runs AlwaysDeny and DenyServiceExternalIPs. `old` is null for a create.
 pub fn validate(
     resource: Resource,
     new: &Value,

@@ -1,12 +1,12 @@
-//! A pod cannot be given more than its whole node has.
-//! Models plugin/pkg/admission/podresize/admission.go.
+//! Pod resize admission: a resized pod must fit its node's allocatable resources. Models
+//! plugin/pkg/admission/podresize/admission.go.
 
 use crate::plan::{Ctx, Refusal};
 use orrery_api::resources::pod_requests;
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Cause, Key, Object, Resource, Status, quote};
 
-/// Refuses resources for a bound pod that its node cannot have.
+/// Rejects the resize of a bound pod if its node is not Linux or is too small.
 pub fn validate(new: &Object, old: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     let Some(pod) = new.get::<Pod>().filter(|pod| pod.is_assigned()) else { return Ok(()) };
     if new.meta().generation == old.meta().generation {

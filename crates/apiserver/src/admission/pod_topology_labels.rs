@@ -1,20 +1,20 @@
-//! A pod is labelled with the zone and the region of its node.
+//! The PodTopologyLabels admission plugin: copies a node's zone and region labels to its pods.
 //! Models plugin/pkg/admission/podtopologylabels/admission.go.
 
 use crate::plan::Ctx;
 use orrery_api::{Key, Resource, Str, Value};
 
-/// The labels that are taken over from the node.
+/// The labels copied from the node.
 const COPIED: [&str; 2] = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
 
-/// The labels of `node` that its pods get. Of a node that nobody knows there are none.
+/// Returns the topology labels of `node`; none if the node does not exist.
 pub fn of<'a>(node: &str, ctx: &'a Ctx<'_>) -> impl Iterator<Item = (&'a Str, &'a Str)> {
     let node = ctx.cache.get(Resource::NODES, &Key::new("", node));
     let labels = node.into_iter().flat_map(|node| node.meta().labels.iter());
     labels.filter(|(key, _)| COPIED.contains(&key.as_str()))
 }
 
-/// Labels a pod that is created on a node. What it says itself of its place does not count.
+/// Labels a pod created with `spec.nodeName`, overwriting its own values for those labels.
 pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) {
     let node = pod.at_path(&["spec", "nodeName"]).text().to_owned();
     if node.is_empty() {

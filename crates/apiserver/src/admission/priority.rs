@@ -1,4 +1,5 @@
-//! A pod gets the number of its priority class. Models plugin/pkg/admission/priority/admission.go.
+//! The Priority admission plugin: resolves a pod's PriorityClass to its priority value. Models
+//! plugin/pkg/admission/priority/admission.go.
 
 use crate::plan::{Ctx, Refusal};
 use orrery_api::{Body, Key, Object, Resource, Status, Str, Value};
@@ -6,14 +7,14 @@ use orrery_validation::SYSTEM_PRIORITY_CLASSES;
 
 const PREEMPTS: &str = "PreemptLowerPriority";
 
-/// What a class means to a pod.
+/// The fields of a PriorityClass that are copied to a pod.
 struct Class {
     name: Str,
     value: i64,
     policy: Str,
 }
 
-/// Gives a pod what its class says.
+/// Sets a pod's priority and preemption policy from its class.
 pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     let name = super::called(pod);
     let forbidden = |why: &str| Refusal::from(Status::forbidden(Resource::PODS, &name, why));
@@ -47,7 +48,7 @@ pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// A pod that is replaced keeps what it was given, unless the replacement says otherwise.
+/// Preserves the priority and preemption policy of `old` when an update omits them.
 pub fn keep(pod: &mut Value, old: &Value) {
     for field in ["priority", "preemptionPolicy"] {
         let given = old.at_path(&["spec", field]);
@@ -57,7 +58,7 @@ pub fn keep(pod: &mut Value, old: &Value) {
     }
 }
 
-/// There is one default class at most.
+/// Rejects a second PriorityClass with `globalDefault`.
 pub fn validate(class: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
     if !is_default(class) {
         return Ok(());
@@ -73,7 +74,7 @@ pub fn validate(class: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
 }
 
 fn named(name: &str, ctx: &Ctx<'_>) -> Result<Option<Class>, Refusal> {
-    // The system's own classes are there before they are there.
+    // The system classes resolve even before their objects are created.
     if let Some((name, value)) = SYSTEM_PRIORITY_CLASSES.iter().find(|(known, _)| *known == name) {
         let policy = Str::new_static(PREEMPTS);
         return Ok(Some(Class { name: Str::new_static(name), value: *value, policy }));
@@ -82,7 +83,7 @@ fn named(name: &str, ctx: &Ctx<'_>) -> Result<Option<Class>, Refusal> {
     Ok(found.map(|object| read(&object)))
 }
 
-/// The class of those who name none.
+/// Returns the class for pods that specify none.
 fn default(ctx: &Ctx<'_>) -> Class {
     let least = defaults(ctx).map(read).min_by_key(|class| class.value);
     least.unwrap_or(Class { name: Str::default(), value: 0, policy: Str::new_static(PREEMPTS) })

@@ -1,8 +1,8 @@
-//! Nothing is created or grows beyond what the quotas of its namespace allow.
+//! The ResourceQuota admission plugin: rejects creates and updates that would exceed a quota.
 //!
-//! Models apiserver/pkg/admission/plugin/resourcequota and pkg/quota/v1/evaluator/core. What is
-//! used is noted in the same transaction that creates the object, so that two creations at once
-//! cannot both have the last of it; the controller puts the account right when objects go.
+//! Models apiserver/pkg/admission/plugin/resourcequota and pkg/quota/v1/evaluator/core. Usage is
+//! charged in the transaction that writes the object, so concurrent creates cannot both take the
+//! last unit; the quota controller corrects usage after deletions.
 
 use crate::plan::{Ctx, Extra, Refusal};
 use crate::storage::{key_of, put};
@@ -13,12 +13,12 @@ use orrery_api::types::{Container, Pod, PodSpec, ResourceQuota, ResourceQuotaSta
 use orrery_api::{Key, Object, Quantity, Resource, Status, Str, Typed};
 use orrery_sim::SharedSort;
 
-/// Resources of pods that a quota makes every container name.
+/// The quota resources that every container must specify.
 const COMPUTE: [&str; 6] =
     ["cpu", "limits.cpu", "limits.memory", "memory", "requests.cpu", "requests.memory"];
 
-/// Charges `object` to every quota that counts it: all it uses if it is to be created, and what it
-/// uses beyond `old` if it is to take that one's place in a part. Models CheckRequest.
+/// Charges `object` to every matching quota: its full usage on create, and the increase over `old`
+/// on an update of the given subresource. Models CheckRequest.
 pub fn charge(
     object: &Object,
     old: Option<(&Object, Part)>,
@@ -57,12 +57,12 @@ pub fn charge(
     Ok(())
 }
 
-/// Whether what is to take the place of `old` can use more than that. Models the Handles of the
-/// evaluators.
+/// Returns whether the write can increase usage. Models the evaluators' Handles.
 fn may_use_more(object: &Object, old: Option<(&Object, Part)>) -> bool {
     let Some((old, part)) = old else { return true };
     match object.resource() {
-        // A quota for pods that end, or do not, may count it now.
+        // Changing `activeDeadlineSeconds` can move a pod into a Terminating or NotTerminating
+        // scope.
         Resource::PODS => {
             let ends = |pod: &Object| pod.get::<Pod>().is_some_and(|pod| is_terminating(&pod.spec));
             part == Part::Resize || part == Part::Main && ends(object) != ends(old)
@@ -73,8 +73,8 @@ fn may_use_more(object: &Object, old: Option<(&Object, Part)>) -> bool {
     }
 }
 
-/// Refuses an object that lacks what a quota must know, and all while the controller has not added
-/// up what there is.
+/// Rejects a pod that omits resources the quota requires, and any object while the controller has
+/// not computed the quota's usage.
 fn check(quota: &Typed<ResourceQuota>, object: &Object, names: &[Str]) -> Result<(), Status> {
     let forbidden = |why: String| Status::forbidden(object.resource(), object.name(), &why);
     if let Some(pod) = object.get::<Pod>() {
@@ -91,7 +91,8 @@ fn check(quota: &Typed<ResourceQuota>, object: &Object, names: &[Str]) -> Result
     Ok(())
 }
 
-/// The quota with what the object uses beyond `old` of these names, if that is anything.
+/// Returns the quota with the usage increase for `names` added, or `None` if there is no increase.
+/// Fails if a hard limit is exceeded.
 fn charged(
     quota: &Typed<ResourceQuota>,
     object: &Object,
@@ -115,7 +116,8 @@ fn charged(
         hard.get(name).is_some_and(|most| used(name).plus(*amount) > most)
     };
     let exceeded: Vec<&(&Str, Quantity)> = wanted.iter().filter(too_much).collect();
-    // What has become of a claim already is charged in any case.
+    // A claim's status update reports a change that already happened, so it is charged even over
+    // the limit.
     if !exceeded.is_empty() && old.is_none_or(|(_, part)| part != Part::Status) {
         let list = |of: &dyn Fn(&(&Str, Quantity)) -> Quantity| {
             let texts = exceeded.iter().map(|one| format!("{}={}", one.0, of(one)));
@@ -138,8 +140,8 @@ fn charged(
     Ok(Some(quota.with(|quota| quota.status = status.into()).into()))
 }
 
-/// What containers do not say although a quota needs it: `limits.cpu for: a,b; …`. They need not
-/// say anything where the pod does. Models podEvaluator Constraints.
+/// Lists the required resources that containers omit, as `limits.cpu for: a,b; …`. Pod-level
+/// resources lift the requirement. Models podEvaluator Constraints.
 fn missing(spec: &PodSpec, names: &[Str]) -> String {
     let own = spec.resources.as_ref();
     let mut own = own.into_iter().flat_map(|own| own.requests.iter().chain(own.limits.iter()));

@@ -1,10 +1,10 @@
-//! A pod of a runtime class costs what the class says, and goes where the class runs.
-//! Models plugin/pkg/admission/runtimeclass/admission.go.
+//! The RuntimeClass admission plugin. Models plugin/pkg/admission/runtimeclass/admission.go.
 
 use crate::plan::{Ctx, Refusal};
 use orrery_api::{Fields, Key, Resource, Status, Value, quote};
 
-/// Gives a pod what its class demands.
+/// Applies the overhead, node selector and tolerations of a pod's RuntimeClass, rejecting
+/// conflicts.
 pub fn admit(pod: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     let name = super::called(pod);
     let refused = |why: &str| Refusal::from(Status::forbidden(Resource::PODS, &name, why));

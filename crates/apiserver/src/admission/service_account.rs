@@ -1,4 +1,4 @@
-//! A pod runs as somebody, and finds its credentials in a volume.
+//! The ServiceAccount admission plugin: defaults a pod's service account and mounts its token.
 //! Models plugin/pkg/admission/serviceaccount/admission.go.
 
 use std::sync::LazyLock;
@@ -6,19 +6,19 @@ use std::sync::LazyLock;
 use crate::plan::{Ctx, Refusal};
 use orrery_api::{Key, Resource, Status, Str, Value, names, quote};
 
-/// Where containers find the credentials.
+/// The mount path of the token volume.
 const MOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
-/// How long a token lives, in seconds: one hour, and a little for the kubelet to renew it.
+/// The token lifetime in seconds: one hour, plus a margin for the kubelet to renew it.
 const TOKEN_SECONDS: i64 = 3607;
-/// 0644 in decimal, as JSON has it.
+/// Mode 0644, in decimal as in JSON.
 const DEFAULT_MODE: i64 = 420;
-/// What is in the volume. It is the same for all pods, and they are many: they share one.
+/// The projected volume source. It is the same for all pods, so they share one copy.
 static PROJECTION: LazyLock<Value> = LazyLock::new(projection);
 
 pub fn admit(pod: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     let meta = pod.at("metadata");
     if !meta.at_path(&["annotations", "kubernetes.io/config.mirror"]).is_null() {
-        // A mirror pod cannot use what its static pod did not know of.
+        // A mirror pod must not gain references that its static pod lacks.
         return Ok(());
     }
     let (namespace, name) = (Str::from(meta.at("namespace").text()), super::called(pod));
@@ -83,7 +83,7 @@ fn mount_token(spec: &mut Value, ctx: &mut Ctx<'_>) {
     }
 }
 
-/// Token, certificate and namespace, as every pod finds them.
+/// Builds the projected volume source with the token, the CA certificate and the namespace.
 fn projection() -> Value {
     let certificate = Value::map([("key", Value::from("ca.crt")), ("path", "ca.crt".into())]);
     let field =

@@ -1,5 +1,5 @@
-//! Volumes and claims stay until nobody uses them.
-//! Models plugin/pkg/admission/storage/storageobjectinuseprotection.
+//! The StorageObjectInUseProtection admission plugin: adds the protection finalizer to volumes and
+//! claims. Models plugin/pkg/admission/storage/storageobjectinuseprotection.
 
 use orrery_api::{Resource, Value};
 

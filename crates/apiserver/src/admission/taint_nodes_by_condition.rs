@@ -1,5 +1,5 @@
-//! A new node takes no pods until it is known to be ready.
-//! Models plugin/pkg/admission/nodetaint/admission.go.
+//! The TaintNodesByCondition admission plugin: taints a new node as not ready. Models
+//! plugin/pkg/admission/nodetaint/admission.go.
 
 use orrery_api::Value;
 

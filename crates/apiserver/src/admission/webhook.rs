@@ -1,8 +1,8 @@
-//! Webhooks: servers outside the apiserver that are asked whether a request may pass.
+//! Admission webhooks: selects the webhooks for a request and evaluates their results.
 //!
-//! Models apiserver/pkg/admission/plugin/webhook and pkg/util/webhook/client.go. Who is to be asked
-//! is found out here; [`super::webhook_calls`] asks. Invariant: a webhook is asked once for a
-//! request, however often the request is planned anew.
+//! Models apiserver/pkg/admission/plugin/webhook and pkg/util/webhook/client.go.
+//! [`super::webhook_calls`] makes the calls. Invariant: a webhook is called once per request,
+//! however often the write is replanned.
 
 use super::matching::{Attributes, in_rules, is_selected};
 use super::policy::{conditions_hold, scope};
@@ -11,28 +11,29 @@ use orrery_api::{Cause, Key, Object, Resource, Status, Str, Value, quote};
 use orrery_cel::Val;
 use orrery_sim::Duration;
 
-/// How long a webhook has that is given no time of its own.
+/// The default `timeoutSeconds`.
 const TIMEOUT_SECS: i64 = 10;
-/// Who tells the machines of the apiservers what addresses names have.
+/// The DNS server of the apiserver hosts, as shown in lookup errors.
 const NAMESERVER: &str = "192.168.1.1:53";
 
-/// What is known of a webhook that a request is for.
+/// The state of a webhook that matches a request.
 enum Known {
     Question(Question),
-    /// Why it cannot be asked, with how many were told before.
+    /// A failure, with its position in the order of results (0 if no call was made) and its
+    /// message.
     Failure(usize, String),
     Passes,
 }
 
-/// Whether there is any webhook at all.
+/// Returns whether any webhook configuration exists.
 pub fn are_any(ctx: &Ctx<'_>) -> bool {
     [Resource::MUTATINGWEBHOOKCONFIGURATIONS, Resource::VALIDATINGWEBHOOKCONFIGURATIONS]
         .into_iter()
         .any(|all| ctx.cache.collection(all).is_some_and(|all| !all.is_empty()))
 }
 
-/// Lets the webhooks of all `configurations` look at a request: those that may change it one after
-/// the other, the others all at once.
+/// Runs the webhooks of all `configurations` on a request: mutating ones serially, validating ones
+/// in parallel.
 pub fn ask(
     configurations: Resource,
     attributes: Attributes<'_>,
@@ -63,7 +64,7 @@ pub fn ask(
     decide(&mut questions, &mut failures)
 }
 
-/// Asks what has to be asked, and refuses for the first failure there was.
+/// Requests the outstanding calls, if any; otherwise rejects with the earliest failure.
 fn decide(
     questions: &mut Vec<Question>,
     failures: &mut Vec<(usize, String)>,
@@ -79,7 +80,7 @@ fn decide(
     Err(Status { causes: [cause].into(), ..Status::internal_error(&why) }.into())
 }
 
-/// Whether a request is one that a webhook wants to see. Models ShouldCallHook.
+/// Returns whether a webhook matches a request. Models ShouldCallHook.
 fn is_meant(webhook: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> Result<bool, Refusal> {
     if !is_selected(webhook, a, ctx) {
         return Ok(false);
@@ -99,7 +100,7 @@ fn is_meant(webhook: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> Result<bool, R
     }
 }
 
-/// What is known of a webhook: its answer, if it was asked already.
+/// Returns a webhook's result if it was already called, and otherwise the call to make.
 fn known(configuration: &Object, webhook: &Value, ctx: &Ctx<'_>) -> Known {
     let (resource, name) = (configuration.resource(), webhook.at("name").text());
     let id = Str::from(format!("{}/{}/{name}", resource.info().plural, configuration.name()));
@@ -126,7 +127,7 @@ fn known(configuration: &Object, webhook: &Value, ctx: &Ctx<'_>) -> Known {
     }
 }
 
-/// The URL that is called, and the path in it.
+/// Returns a webhook's URL and the path in it.
 fn url(client: &Value) -> (String, String) {
     let service = client.at("service");
     let (start, path) = if service.is_null() {
@@ -143,7 +144,7 @@ fn url(client: &Value) -> (String, String) {
     (format!("{start}{path}"), path)
 }
 
-/// Who answers for a webhook, and at what address, or why nobody does.
+/// Resolves a webhook's `clientConfig` to a backend and address, or returns the error.
 fn callee(client: &Value, ctx: &Ctx<'_>) -> Result<(Callee, String), String> {
     let service = client.at("service");
     if !service.is_null() {
@@ -159,7 +160,7 @@ fn callee(client: &Value, ctx: &Ctx<'_>) -> Result<(Callee, String), String> {
     dial(host, port, ctx)
 }
 
-/// Who answers at an address: a pod or a service of the cluster. Nobody else listens anywhere.
+/// Resolves an address to a pod or Service in the cluster; nothing else is reachable.
 fn dial(host: &str, port: &str, ctx: &Ctx<'_>) -> Result<(Callee, String), String> {
     let host = if host.eq_ignore_ascii_case("localhost") { "[::1]" } else { host };
     let bare = host.trim_start_matches('[').trim_end_matches(']');
@@ -181,7 +182,7 @@ fn dial(host: &str, port: &str, ctx: &Ctx<'_>) -> Result<(Callee, String), Strin
     found.ok_or_else(|| format!("dial tcp {address}: connect: connection refused"))
 }
 
-/// Who answers at a port of a service, at the address of the service. Models ResolveCluster of
+/// Resolves a Service port to a backend at the Service's ClusterIP. Models ResolveCluster of
 /// apiserver/pkg/util/proxy.
 fn service_at(
     namespace: &str,

@@ -1,8 +1,8 @@
-//! Calls of webhooks, over the network to the nodes of their pods.
+//! Admission webhook calls, sent over the network to the nodes of the webhook pods.
 //!
-//! Departure: the simulation runs no program that reads reviews. One that nobody knows, and that
-//! listens where its manifest says so, is taken for a webhook that lets everything pass and changes
-//! nothing; a web server is known to speak no TLS. No certificate is looked at.
+//! Departure: no simulated program handles AdmissionReviews. An unknown program that listens on its
+//! declared port is treated as a webhook that allows everything and mutates nothing; a known web
+//! server fails because it has no TLS. Certificates are not verified.
 
 use crate::connect::{SILENCE, Target, to_pod};
 use crate::jobs::{Job, Stage};
@@ -12,10 +12,10 @@ use orrery_api::rpc::{FromNode, ToNode};
 use orrery_api::{HttpRequest, HttpResponse, Object, ProxyOptions, Str};
 use orrery_sim::{Address, Time};
 
-/// A webhook that has been called and has not answered.
+/// An outstanding webhook call.
 #[derive(Clone, Debug)]
 pub struct Pending {
-    /// The request that waits for it, by its number.
+    /// The ID of the waiting request.
     job: u32,
     webhook: Str,
     node: Address,
@@ -24,7 +24,7 @@ pub struct Pending {
 }
 
 impl Apiserver {
-    /// Asks webhooks on behalf of a request, which goes on when all have answered or failed to.
+    /// Calls webhooks for a request, which resumes when all have responded or failed.
     pub(crate) fn ask_webhooks(
         &mut self,
         mut job: Job,
@@ -57,7 +57,7 @@ impl Apiserver {
         self.go_on(job, out);
     }
 
-    /// The pod that answers at an address, if there is one.
+    /// Picks the pod that serves a webhook backend, if there is one.
     fn whom(&mut self, callee: Callee, path: String) -> Option<Target> {
         let request =
             HttpRequest { method: "POST".into(), path: path.into(), ..HttpRequest::default() };
@@ -72,7 +72,7 @@ impl Apiserver {
         }
     }
 
-    /// Takes in what a node says, unless it answers no webhook's call.
+    /// Handles a node's message if it responds to a webhook call; otherwise returns the message.
     pub(crate) fn hear_webhook(&mut self, message: FromNode, out: &mut Out) -> Option<FromNode> {
         let (number, answer) = match &message {
             FromNode::Answer(number, answer) => (*number, Some(answer)),
@@ -92,7 +92,7 @@ impl Apiserver {
         None
     }
 
-    /// The time of a webhook is over.
+    /// Fails a webhook call whose timeout has expired.
     pub(crate) fn give_up_webhook(&mut self, number: u32, out: &mut Out) {
         let Some(pending) = self.asked.remove(&number) else { return };
         out.send(pending.node, Message::Node(ToNode::Cancel(number)));
@@ -101,8 +101,8 @@ impl Apiserver {
         self.go_on(pending.job, out);
     }
 
-    /// The connection to a node broke, or never came about. One that breaks after a long silence
-    /// says nothing that the end of a webhook's time will not say.
+    /// Fails the calls to a node whose connection was refused or broke. Calls older than `SILENCE`
+    /// are left to their own timeout.
     pub(crate) fn lose_webhooks(&mut self, node: Address, out: &mut Out) {
         let is_refused = |one: &Pending| one.node == node && out.now().since(one.since) < SILENCE;
         let lost = self.asked.iter().filter(|(_, one)| is_refused(one)).map(|(number, _)| *number);
@@ -117,7 +117,7 @@ impl Apiserver {
         }
     }
 
-    /// Goes on with a request once it waits for no webhook any longer.
+    /// Resumes a request once it has no outstanding webhook calls.
     fn go_on(&mut self, number: u32, out: &mut Out) {
         if self.asked.values().any(|pending| pending.job == number) {
             return;
@@ -129,7 +129,8 @@ impl Apiserver {
     }
 }
 
-/// Whether an answer is that of a web server, which takes the greeting of TLS for a bad request.
+/// Returns whether a response comes from a plain HTTP server, which treats a TLS handshake as a bad
+/// request.
 fn speaks_plainly(answer: &HttpResponse) -> bool {
     answer.media_type == "text/html"
 }

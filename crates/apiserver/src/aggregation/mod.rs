@@ -1,7 +1,7 @@
-//! APIs that other servers answer for: an APIService names the Service to which requests go.
+//! API aggregation: proxies requests to the Service that an APIService references.
 //!
-//! Models kube-aggregator's handler_proxy.go. Who asks is judged here, by what is asked for; the
-//! server behind the Service trusts that.
+//! Models kube-aggregator's handler_proxy.go. Requests are authorized here; the aggregated server
+//! trusts that decision.
 
 mod reading;
 mod served;
@@ -15,13 +15,13 @@ use super::cache::WatchCache;
 use orrery_api::rpc::{Access, Call, Request};
 use orrery_api::{Connect, HttpRequest, Key, Object, ProxyOptions, Resource, Status, Str};
 
-/// Who asks other servers.
+/// The user that sends requests to aggregated servers.
 const OWN: &str = "system:apiserver";
-/// What clients say of an API that is not available.
+/// The error message for an unavailable API.
 const UNAVAILABLE: &str = "the server is currently unable to handle the request";
 
-/// The request that hands another on, if it is for another server; an error is that its user may
-/// not make it, or that the server is not available.
+/// Builds the proxy request if `http` targets an aggregated API. Fails if the user is not
+/// authorized or the APIService is unavailable.
 pub fn handed_on(
     cache: &WatchCache,
     request: &Request,
@@ -42,12 +42,13 @@ pub fn handed_on(
     })
 }
 
-/// The name of the APIService of a version.
+/// Returns the key of the APIService for a group and version.
 fn name_of(group: &str, version: &str) -> Key {
     Key::new("", &format!("{version}.{group}"))
 }
 
-/// The call that brings a request to the Service of an APIService, if it names one.
+/// Builds the call that proxies `http` to an APIService's Service, or returns `None` for a local
+/// APIService.
 fn forwarded(api: &Object, http: &HttpRequest) -> Option<Call> {
     let service = Some(api.part("spec").at("service")).filter(|service| !service.is_null())?;
     let port = service.at("port").as_int().unwrap_or(443).to_string();
@@ -60,7 +61,7 @@ fn forwarded(api: &Object, http: &HttpRequest) -> Option<Call> {
     })
 }
 
-/// What a request to another server asks for. Models requestinfo.go.
+/// Returns the authorization attributes of a request to an aggregated API. Models requestinfo.go.
 fn access(http: &HttpRequest, group: &str, rest: &[&str]) -> Access {
     let (namespace, rest) = match rest {
         ["namespaces", namespace, rest @ ..] if !rest.is_empty() => (*namespace, rest),

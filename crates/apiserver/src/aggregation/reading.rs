@@ -1,6 +1,6 @@
-//! Reading the resources of other servers, for clients whose requests are calls and not HTTP.
+//! Get and list on aggregated APIs, for clients that send typed calls instead of HTTP.
 //!
-//! The call is written as HTTP for the other server, and its answer is read back.
+//! The call is encoded as HTTP for the aggregated server, and the response is decoded.
 
 use super::forwarded;
 use crate::http::not_allowed;
@@ -11,16 +11,16 @@ use orrery_api::rpc::{Answer, Call, Column, Part, Request, Row, Table};
 use orrery_api::{HttpRequest, ListMeta, Object, Resource, Status, Str, Value};
 use orrery_manifest as manifest;
 
-/// What a client takes that wants a table.
+/// The `Accept` header that requests a table.
 const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
 impl Apiserver {
-    /// Whether another server has a resource.
+    /// Returns whether an aggregated server serves `resource`.
     pub(crate) fn is_aggregated(&self, resource: Resource) -> bool {
         self.aggregated.api_of(resource).is_some()
     }
 
-    /// Hands a call on to the server that has its resource.
+    /// Proxies a call to the aggregated server of its resource.
     pub(crate) fn hand_on(&mut self, mut job: Job, out: &mut Out) {
         let api = self.aggregated.api_of(job.call.resource());
         let api = api.and_then(|api| self.cache.get(Resource::APISERVICES, api));
@@ -34,7 +34,8 @@ impl Apiserver {
         self.connect(job, out);
     }
 
-    /// What the answer of another server means to the job that has asked it.
+    /// Decodes the response to a proxied call, or records a discovery response. Other responses
+    /// pass through.
     pub(crate) fn brought_back(&mut self, job: &Job, answer: Answer) -> Result<Answer, Status> {
         match (&job.stage, &answer) {
             (Stage::Discovering(api), _) => self.aggregated.learn(api, &answer),
@@ -51,7 +52,7 @@ impl Apiserver {
     }
 }
 
-/// A request that reads, as HTTP.
+/// Encodes a get or list as HTTP; returns `None` for other calls.
 fn as_http(request: &Request) -> Option<HttpRequest> {
     let call = &request.call;
     let rest = match call {
@@ -65,7 +66,7 @@ fn as_http(request: &Request) -> Option<HttpRequest> {
     Some(http)
 }
 
-/// The answer to a call, from the document that has come.
+/// Decodes the response document of a get or list.
 fn read(call: &Call, value: &Value) -> Answer {
     let resource = call.resource();
     let object = |value: &Value| Object::load(resource, value);

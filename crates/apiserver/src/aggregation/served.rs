@@ -1,8 +1,8 @@
-//! What other servers serve, as they have told when they became available.
+//! Discovery for aggregated APIs, fetched when an APIService becomes available.
 //!
-//! Models kube-aggregator's handler_discovery.go. Departures: a stale API is listed without the
-//! resources that it once had, and every resource has the verbs `get` and `list`, which are those
-//! that [`super::reading`] hands on.
+//! Models kube-aggregator's handler_discovery.go. Departures: a stale API is listed without its
+//! former resources, and every resource has the verbs `get` and `list`, the only ones that
+//! [`super::typed_calls`] proxies.
 
 use std::sync::Arc;
 
@@ -13,17 +13,17 @@ use orrery_api::rpc::{Answer, Request};
 use orrery_api::{HttpRequest, Key, List, Object, Resource, Served, Str, Value};
 use orrery_manifest as manifest;
 
-/// How many resources of one API are taken note of.
+/// Maximum number of resources recorded per API.
 const RESOURCES_MAX: usize = 64;
-/// How long their names may be.
+/// Maximum length of a resource or kind name.
 const NAME_MAX: usize = 63;
 
-/// The APIServices whose servers have answered, each with its resources.
+/// The discovered resources of each APIService whose server has responded.
 #[derive(Clone, Debug, Default)]
 pub struct Aggregated(Vec<(Key, List<Served>)>);
 
 impl Aggregated {
-    /// The APIService that has a resource.
+    /// Returns the APIService that serves a resource.
     pub(super) fn api_of(&self, resource: Resource) -> Option<&Key> {
         let has_it = |all: &List<Served>| all.iter().any(|served| served.resource == resource);
         self.0.iter().find(|(_, all)| has_it(all)).map(|(api, _)| api)
@@ -33,7 +33,7 @@ impl Aggregated {
         self.0.iter().any(|(known, _)| known == api)
     }
 
-    /// Takes note of what a server has answered to the question what it serves.
+    /// Records a server's discovery response.
     pub(crate) fn learn(&mut self, api: &Key, answer: &Answer) {
         let (Answer::Http(page), Some((version, group))) = (answer, api.name().split_once('.'))
         else {
@@ -46,7 +46,7 @@ impl Aggregated {
     }
 }
 
-/// A line of an APIResourceList, unless it is about a part of a resource.
+/// Parses an APIResourceList entry; returns `None` for subresources and invalid names.
 fn served(api: (&str, &str), line: &Value) -> Option<Served> {
     let name = |field: &str| {
         let is_name = |name: &&str| name.bytes().all(|byte| byte.is_ascii_alphanumeric());
@@ -63,12 +63,12 @@ fn served(api: (&str, &str), line: &Value) -> Option<Served> {
     })
 }
 
-/// Whether an APIService names a Service.
+/// Returns whether an APIService references a Service.
 fn is_remote(api: &Object) -> bool {
     !api.part("spec").at("service").is_null()
 }
 
-/// Whether an APIService names a Service behind which somebody answers.
+/// Returns whether an APIService is remote and has the condition `Available`.
 pub(super) fn is_available(api: &Object) -> bool {
     let is_it =
         |it: &Value| it.at("type").text() == "Available" && it.at("status").text() == "True";
@@ -81,20 +81,20 @@ fn group_version(api: &Object) -> String {
 }
 
 impl Apiserver {
-    /// Everything that is served beside what every server serves.
+    /// Returns the custom and aggregated resources.
     pub(crate) fn served(&self) -> List<Served> {
         let of_others = self.aggregated.0.iter().flat_map(|(_, all)| all.iter());
         custom::served(&self.cache).iter().chain(of_others).cloned().collect()
     }
 
-    /// The group versions of other servers that have not said what they serve.
+    /// Returns the aggregated group versions that have no discovery result.
     pub(crate) fn stale(&self) -> List<Str> {
         let all = self.cache.collection(Resource::APISERVICES).into_iter().flat_map(|it| it.iter());
         let is_stale = |api: &&Object| is_remote(api) && !self.aggregated.has_answered(&api.key());
         all.filter(is_stale).map(|api| group_version(api).into()).collect()
     }
 
-    /// Asks the servers that have become available what they serve, and forgets the others.
+    /// Fetches discovery from newly available servers and drops the results of unavailable ones.
     pub(crate) fn discover_others(&mut self, out: &mut Out) {
         let all = self.cache.collection(Resource::APISERVICES).cloned().unwrap_or_default();
         self.aggregated.0.retain(|(api, _)| all.get(api).is_some_and(is_available));

@@ -1,5 +1,5 @@
-//! APIServices: one for every version of every group that the server itself serves, those of
-//! custom resources included.
+//! APIService auto-registration: one for each locally served group version, including those of
+//! CRDs.
 //!
 //! Models cmd/kube-apiserver/app/aggregator.go, pkg/controlplane/controller/crdregistration and
 //! kube-aggregator/pkg/controllers/autoregister.
@@ -10,8 +10,8 @@ use crate::{Apiserver, Out};
 use orrery_api::rpc::{Call, DeleteOptions, Payload};
 use orrery_api::{Change, Object, Resource, Str, Value};
 
-/// The versions that are built in, with the priorities of their group and of themselves.
-/// Models apiVersionPriorities.
+/// The built-in versions, as (group, version, group priority, version priority). Models
+/// apiVersionPriorities.
 const BUILT_IN: [(&str, &str, i64, i64); 21] = [
     ("", "v1", 18000, 1),
     ("admissionregistration.k8s.io", "v1", 16700, 15),
@@ -41,12 +41,12 @@ static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| {
     all.map(|(group, version, of, own)| service(group, version, (*of, *own), "onstart")).collect()
 });
 
-/// Those of the versions that are built in.
+/// Returns the APIServices of the built-in versions.
 pub fn all() -> &'static [Object] {
     &ALL
 }
 
-/// An APIService that the server looks after: when it starts, or always.
+/// Builds a local APIService. `managed` is its `automanaged` label: `onstart` or `true`.
 fn service(group: &str, version: &str, (of, own): (i64, i64), managed: &str) -> Object {
     let labels = Value::map([("kube-aggregator.kubernetes.io/automanaged", Value::from(managed))]);
     let name = Value::from([version, ".", group].concat());
@@ -63,8 +63,8 @@ fn service(group: &str, version: &str, (of, own): (i64, i64), managed: &str) -> 
 }
 
 impl Apiserver {
-    /// Registers the versions of definitions that have changed, and removes those nobody serves;
-    /// and follows what other servers serve.
+    /// Registers and removes APIServices as CRD versions change, and refreshes aggregated discovery
+    /// when an APIService changes.
     pub(crate) fn tend_api_services(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
         if changes.iter().any(|change| change.object().resource() == Resource::APISERVICES) {
@@ -99,7 +99,7 @@ impl Apiserver {
     }
 }
 
-/// What a definition has served: its group with each version.
+/// Returns the (group, version) pairs that a CRD serves.
 fn served(definition: &Object) -> Vec<(Str, Str)> {
     let spec = definition.part("spec");
     let group = Str::from(spec.at("group").text());

@@ -1,5 +1,5 @@
-//! The levels of priority and the flow schemas every cluster has from the start, and what schemas
-//! say of the level they name.
+//! API Priority and Fairness bootstrap: the default priority levels and FlowSchemas, and the
+//! `Dangling` condition.
 //!
 //! Models apiserver/pkg/apis/flowcontrol/bootstrap and the conditions that util/flowcontrol sets.
 
@@ -12,13 +12,13 @@ use orrery_api::{Change, Key, Object, Resource, Timestamp, Value, quote};
 
 static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| read(include_str!("flow.txt")));
 
-/// All of them, levels before the schemas that name them.
+/// Returns the default objects, priority levels before the FlowSchemas that reference them.
 pub fn all() -> &'static [Object] {
     &ALL
 }
 
 impl Apiserver {
-    /// Has schemas say whether their level is there, as far as `changes` touch that.
+    /// Updates the `Dangling` condition of the FlowSchemas that `changes` affect.
     pub(crate) fn tend_flow_schemas(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         for change in changes {
             match (change.object().resource(), &change.after) {
@@ -70,12 +70,12 @@ impl Apiserver {
     }
 }
 
-/// The level a schema names.
+/// Returns the name of the priority level that a FlowSchema references.
 fn level_of(schema: &Object) -> &str {
     schema.part("spec").at_path(&["priorityLevelConfiguration", "name"]).text()
 }
 
-/// Reads the table. What its lines mean its head says.
+/// Parses `flow.txt`, whose header documents the format.
 fn read(text: &str) -> Vec<Object> {
     let mut all: Vec<(Resource, Value)> = Vec::new();
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
@@ -155,7 +155,7 @@ fn subject(word: &str) -> Value {
     Value::map([(field, who), ("kind", kind.into())])
 }
 
-/// Adds what a line stands for to the rules of a schema.
+/// Parses a rule line and appends it to a FlowSchema's rules.
 fn add_rule(rules: &mut Value, line: &str) {
     if line == "*" {
         add_rule(rules, "*|*|*|cluster");

@@ -1,4 +1,4 @@
-//! The Lease by which an apiserver says that it is there.
+//! APIServerIdentity: the Lease that each apiserver renews while it runs.
 //!
 //! Models pkg/controlplane/instance.go and component-helpers/apimachinery/lease.
 
@@ -12,7 +12,7 @@ const NAMESPACE: &str = "kube-system";
 /// Models IdentityLeaseDurationSeconds.
 const SECONDS: i32 = 3600;
 
-/// Who an apiserver is, while its process lives.
+/// The Lease name and holder identity of one apiserver process.
 #[derive(Clone, Debug)]
 pub struct Identity {
     name: Str,
@@ -20,7 +20,7 @@ pub struct Identity {
 }
 
 impl Identity {
-    /// The identity of a new process on a machine.
+    /// Creates the identity of a new process on `host`.
     pub fn new(host: &str, rng: &Rng) -> Self {
         let mut luck = rng.split("identity");
         let name = format!("apiserver-{}", base32(host));
@@ -29,7 +29,7 @@ impl Identity {
     }
 }
 
-/// 26 characters that stand for a machine: upstream's come of another hash.
+/// Hashes a host name to 26 base32 characters. Upstream uses a different hash function.
 fn base32(host: &str) -> String {
     const DIGITS: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
     let halves = [Fingerprint::of_str(host), Fingerprint::of_str(&format!("{host} again"))];
@@ -38,7 +38,7 @@ fn base32(host: &str) -> String {
 }
 
 impl Apiserver {
-    /// Renews its Lease, or makes it.
+    /// Creates or renews this apiserver's Lease.
     pub(super) fn renew_identity(&mut self, out: &mut Out) {
         let (resource, key) = (Resource::LEASES, Key::new(NAMESPACE, &self.identity.name));
         let spec = LeaseSpec {

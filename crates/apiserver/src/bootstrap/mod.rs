@@ -1,9 +1,9 @@
-//! What every cluster has from the start: the system's namespaces, roles, priorities and versions,
-//! and the Service of the API itself.
+//! Post-start hooks: create the system namespaces, RBAC roles, PriorityClasses, APIServices and the
+//! `kubernetes` Service.
 //!
-//! Models the hooks that run when an apiserver has started, and
-//! pkg/controlplane/controller/{systemnamespaces,kubernetesservice}. Every apiserver sees to it;
-//! whoever comes second finds it there.
+//! Models the apiserver's post-start hooks and
+//! pkg/controlplane/controller/{systemnamespaces,kubernetesservice}. Every apiserver runs them;
+//! they are idempotent.
 
 mod api_services;
 pub mod flow;
@@ -22,23 +22,23 @@ use orrery_validation::SYSTEM_PRIORITY_CLASSES;
 
 const NAMESPACES: [&str; 4] = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
-/// Says since when the use of tokens that are Secrets is noted.
+/// The ConfigMap that records since when the use of legacy Secret-based tokens is tracked.
 const TRACKING: &str = "kube-apiserver-legacy-service-account-token-tracking";
 
-/// What the classes of the system say of themselves, in their order.
+/// The descriptions of `SYSTEM_PRIORITY_CLASSES`, in the same order.
 const DESCRIPTIONS: [&str; 2] = [
     "Used for system critical pods that must run in the cluster, but can be moved to another node \
      if necessary.",
     "Used for system critical pods that must not be moved from their current node.",
 ];
 
-/// How often an apiserver looks. Models EndpointInterval.
+/// The reconcile interval. Models EndpointInterval.
 const INTERVAL: Duration = Duration::from_secs(10);
-/// How soon it looks again while it starts.
+/// The reconcile interval during startup.
 const STARTING: Duration = Duration::from_millis(100);
 
 impl Apiserver {
-    /// Creates what is missing, and looks again from time to time.
+    /// Creates the missing bootstrap objects and schedules the next run.
     pub(super) fn bootstrap(&mut self, out: &mut Out) {
         if !self.is_connected(out.now()) {
             return out.timer(STARTING, Timer::Bootstrap);
@@ -50,7 +50,7 @@ impl Apiserver {
         if self.cache.get(Resource::NAMESPACES, &Key::new("", "default")).is_none() {
             return out.timer(STARTING, Timer::Bootstrap);
         }
-        // What is gone later stays gone until the next start, but for what keeps requests in order.
+        // These objects are restored only once per start, unlike the flow control objects below.
         if !self.has_begun {
             let missing =
                 api_services::all().iter().filter(|it| self.ensure_object(it, out)).count();
@@ -84,9 +84,8 @@ impl Apiserver {
         self.ensure(Resource::CONFIGMAPS, "kube-system", TRACKING, tracking, out);
     }
 
-    /// Creates what the cluster begins with beside what every cluster has, and says how much of it
-    /// was missing. The last of it comes when all the rest is there: from then on nothing returns
-    /// that somebody has deleted.
+    /// Creates the missing addons and returns how many it requested. The last addon is created
+    /// after all others and marks completion: while it exists, deleted addons are not recreated.
     fn add_addons(&mut self, out: &mut Out) -> usize {
         let settings = self.settings.clone();
         let Some((last, rest)) = settings.addons.split_last() else { return 0 };
@@ -112,7 +111,7 @@ impl Apiserver {
         wanted.len()
     }
 
-    /// Creates an object if it is missing; says whether it is.
+    /// Creates an object if it is missing, and returns whether it was missing.
     fn ensure_object(&mut self, object: &Object, out: &mut Out) -> bool {
         let resource = object.resource();
         let is_missing = self.cache.get(resource, &object.key()).is_none();
@@ -144,17 +143,17 @@ impl Apiserver {
     }
 }
 
-/// Metadata that say a name alone.
+/// Returns metadata with only a name.
 fn named(name: &str) -> Value {
     Value::map([("name", Value::from(name))])
 }
 
-/// The texts of a list with commas, as the tables of this folder have them.
+/// Parses a comma-separated list, as used in this directory's tables.
 fn texts(list: &str) -> Value {
     list.split(',').map(Value::from).collect()
 }
 
-/// `namespace/name`, or a name alone.
+/// Splits `namespace/name`; a bare name has an empty namespace.
 fn split_name(name: &str) -> (&str, &str) {
     name.split_once('/').unwrap_or(("", name))
 }

@@ -1,4 +1,4 @@
-//! The Service by which pods reach the API, and its endpoints: all apiservers.
+//! The `kubernetes` Service, through which pods reach the API; its endpoints are all apiservers.
 //!
 //! Models pkg/controlplane/controller/kubernetesservice and pkg/controlplane/reconcilers.
 
@@ -6,11 +6,11 @@ use crate::{Apiserver, Out};
 use orrery_api::{Resource, Value};
 
 impl Apiserver {
-    /// Creates what is missing of them.
+    /// Creates the Service, its EndpointSlice and its Endpoints if they are missing.
     pub(super) fn ensure_own_service(&mut self, out: &mut Out) {
         let service = [
             ("metadata", api_metadata("kubernetes", &[("component", "apiserver")])),
-            // The first address of the network of Services is the API's own.
+            // The Service gets the first usable address of the Service CIDR.
             ("spec", api_spec(&self.settings.options.services.at(1))),
         ];
         self.ensure(Resource::SERVICES, "default", "kubernetes", Value::map(service), out);
@@ -34,7 +34,7 @@ impl Apiserver {
         self.ensure_endpoints(out);
     }
 
-    /// The endpoints of the API in their old form.
+    /// Creates the legacy Endpoints object if it is missing.
     fn ensure_endpoints(&mut self, out: &mut Out) {
         const SKIP: &str = "endpointslice.kubernetes.io/skip-mirror";
         let addresses = self.settings.advertised.iter();

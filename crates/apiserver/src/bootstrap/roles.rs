@@ -1,7 +1,7 @@
-//! The roles and bindings every cluster has from the start.
+//! The RBAC bootstrap policy: the default roles and bindings.
 //!
-//! Models plugin/pkg/auth/authorizer/rbac/bootstrappolicy. They are read once and shared by all
-//! clusters of the process.
+//! Models plugin/pkg/auth/authorizer/rbac/bootstrappolicy. They are parsed once and shared by all
+//! clusters in the process.
 
 use std::sync::LazyLock;
 
@@ -15,12 +15,12 @@ const GROUP: &str = "rbac.authorization.k8s.io";
 
 static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| read(include_str!("roles.txt")));
 
-/// All of them, roles before the bindings that name them.
+/// Returns the default objects, roles before the bindings that reference them.
 pub fn all() -> &'static [Object] {
     &ALL
 }
 
-/// What every kubelet may do. Models NodeRules.
+/// Returns the rules that apply to every kubelet. Models NodeRules.
 pub fn of_nodes() -> &'static [Value] {
     static RULES: LazyLock<&[Value]> = LazyLock::new(|| {
         let role = ALL.iter().find(|role| role.name() == "system:node");
@@ -30,8 +30,8 @@ pub fn of_nodes() -> &'static [Value] {
 }
 
 impl Apiserver {
-    /// Gives a role or binding what it lacks of what it has from the start, unless somebody wants
-    /// it left alone; says whether it lacked anything. Models EnsureRBACPolicy.
+    /// Reconciles a role or binding with its default, unless auto-update is disabled on it. Returns
+    /// whether a write was needed. Models EnsureRBACPolicy.
     pub(super) fn reconcile_role(&mut self, wanted: &Object, out: &mut Out) -> bool {
         let (resource, key) = (wanted.resource(), wanted.key());
         let Some(existing) = self.cache.get(resource, &key) else {
@@ -39,7 +39,7 @@ impl Apiserver {
         };
         let is_role = matches!(resource, Resource::CLUSTERROLES | Resource::ROLES);
         let part = if is_role { "rules" } else { "subjects" };
-        // Nearly always nothing has changed, which is seen without a look at every right.
+        // This fast path covers the usual unchanged case without comparing individual permissions.
         let (own, there) = (wanted.meta(), existing.meta());
         if own.labels == there.labels
             && own.annotations == there.annotations
@@ -56,7 +56,7 @@ impl Apiserver {
                 let body = Payload::Object(Object::load(resource, &plan.object));
                 Call::Update { resource, key, part: Part::Main, body }
             }
-            // It is made anew when it is found to be missing.
+            // The next bootstrap run finds the object missing and recreates it.
             Operation::Recreate => {
                 Call::Delete { resource, key, options: DeleteOptions::default() }
             }
@@ -66,10 +66,10 @@ impl Apiserver {
     }
 }
 
-/// Reads the table. What its lines mean its head says.
+/// Parses `roles.txt`, whose header documents the format.
 fn read(text: &str) -> Vec<Object> {
     let mut all: Vec<(Resource, Value)> = Vec::new();
-    // Where the role is that rules and bindings belong to.
+    // `at` is the index of the role that the following rules and bindings belong to.
     let mut at = 0;
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
@@ -96,7 +96,7 @@ fn read(text: &str) -> Vec<Object> {
     all.map(|(resource, value)| Object::load(resource, &value)).collect()
 }
 
-/// What the metadata of all of them say.
+/// Builds the metadata common to all bootstrap roles and bindings.
 fn metadata(namespace: &str, name: &str) -> Value {
     let automatic = ("rbac.authorization.kubernetes.io/autoupdate", Value::from("true"));
     let defaults = ("kubernetes.io/bootstrapping", Value::from("rbac-defaults"));

@@ -1,4 +1,4 @@
-//! What `kubectl get` shows of custom resources: the columns that their definitions name.
+//! `additionalPrinterColumns`: the table that `kubectl get` prints for custom resources.
 //!
 //! Models apiextensions-apiserver/pkg/registry/customresource/tableconvertor.
 
@@ -9,7 +9,7 @@ use orrery_api::{List, MicroTime, Object, Str, Value, parse_rfc3339};
 use orrery_sim::Time;
 
 impl Definition {
-    /// The table that shows `objects` at `now`.
+    /// Renders `objects` as a table at `now`.
     pub fn table<'a>(
         &self,
         resource: orrery_api::Resource,
@@ -38,7 +38,7 @@ impl Definition {
     }
 }
 
-/// The column of what says of no columns.
+/// Returns the default column for a CRD that defines none.
 fn age_column() -> &'static Value {
     static AGE: std::sync::LazyLock<Value> = std::sync::LazyLock::new(|| {
         Value::map([
@@ -68,8 +68,8 @@ fn cell(column: &Value, object: &Value, now: Time) -> Str {
     }
 }
 
-/// What is at a path such as `.status.conditions[?(@.type=="Ready")].status`: the first, if there
-/// are several. Models client-go/util/jsonpath as far as columns need it.
+/// Returns the first match of a JSONPath such as `.status.conditions[?(@.type=="Ready")].status`.
+/// Models the subset of client-go/util/jsonpath that columns need.
 fn found<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
     let mut value = object;
     let mut rest = path.trim_start_matches('$');
@@ -92,7 +92,7 @@ fn found<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
     Some(value)
 }
 
-/// A name up to the next dot or bracket; a backslash takes the meaning from what follows.
+/// Splits off a field name at the next dot or bracket; a backslash escapes the next character.
 fn name(text: &str) -> (String, &str) {
     let mut name = String::new();
     let mut characters = text.char_indices();
@@ -106,7 +106,7 @@ fn name(text: &str) -> (String, &str) {
     (name, "")
 }
 
-/// What is in a bracket, and what follows it.
+/// Splits at the closing bracket into the contents and the remainder.
 fn bracket(text: &str) -> Option<(&str, &str)> {
     let end = match text.starts_with('?') {
         true => text.find(")]")? + 1,

@@ -1,32 +1,33 @@
-//! What the rules of a definition may cost at worst: one that costs too much is not stored.
+//! CEL cost estimation for CRD validation rules: a CRD whose worst case exceeds the budget is
+//! rejected.
 //!
-//! Models apiextensions-apiserver/pkg/apis/apiextensions/validation/cel_validation.go and the parts
-//! of validation.go beside it that are about costs.
+//! Models apiextensions-apiserver/pkg/apis/apiextensions/validation/cel_validation.go and the cost
+//! checks of validation.go in the same package.
 
 use orrery_api::{Cause, Value};
 use orrery_cel::{Bounds, worst};
 use orrery_sim::SharedSort;
 use orrery_validation::{Errors, Field};
 
-/// What one expression may cost.
+/// The cost limit for one expression.
 const RULE_MAX: u64 = 10_000_000;
-/// What all expressions of a schema may cost together.
+/// The cost limit for all expressions in a schema.
 const SCHEMA_MAX: u64 = 100_000_000;
-/// So many of the most expensive rules are named.
+/// Maximum number of expensive rules named in the error.
 const NAMED_MAX: usize = 4;
 
-/// The costs of the rules of one schema.
+/// The accumulated rule costs of one schema.
 #[derive(Default)]
 pub struct Costs {
     total: u64,
-    /// The most expensive rules, by where they are.
+    /// The most expensive rules, as (cost, field path).
     expensive: Vec<(u64, String)>,
-    /// The values the rules are about that are read just now, and how many there can be.
+    /// The size bounds and maximum cardinality of the current schema node.
     bounds: Option<(Bounds, u64)>,
 }
 
 impl Costs {
-    /// Goes on with the rules of a part that holds for `count` values at most, if that is limited.
+    /// Moves to a schema node that matches at most `count` values; `None` means unbounded.
     pub fn enter(&mut self, schema: &Value, is_root: bool, count: Option<u64>) {
         let is_object =
             is_root || schema.at("x-kubernetes-embedded-resource").as_bool() == Some(true);
@@ -35,7 +36,7 @@ impl Costs {
         self.bounds = Some((bounds, count));
     }
 
-    /// Counts an expression, and complains if it alone costs too much.
+    /// Adds an expression's cost, and reports an error if it alone exceeds the limit.
     pub fn add(&mut self, expression: &Field, what: &str, errors: &mut Errors) {
         let Some((bounds, count)) = &self.bounds else { return };
         let cost = worst(expression.text(), bounds).saturating_mul(*count);
@@ -48,7 +49,7 @@ impl Costs {
         }
     }
 
-    /// What is said if all rules of `schema` together cost too much.
+    /// Returns the errors if the total cost of `schema` exceeds the limit.
     pub fn excess(mut self, schema: &Field) -> Vec<Cause> {
         if self.total <= SCHEMA_MAX {
             return Vec::new();
@@ -84,8 +85,8 @@ fn excess(what: &str, cost: u64, most: u64) -> String {
     )
 }
 
-/// How many values there can be of what a schema holds, if there can be `count` of its own. Models
-/// extractMaxElements.
+/// Returns the maximum cardinality of a schema's children, given its own `count`; `None` means
+/// unbounded. Models extractMaxElements.
 pub fn count_below(schema: &Value, count: Option<u64>) -> Option<u64> {
     let is_map = !schema.at("additionalProperties").is_null();
     let most = match schema.at("type").text() {

@@ -1,12 +1,12 @@
-//! The formats that a schema may want of texts and numbers.
+//! OpenAPI `format` validation for strings and numbers in CRD schemas.
 //!
-//! Models apiextensions-apiserver/pkg/apiserver/validation/formats.go over kube-openapi's
-//! pkg/validation/strfmt. A format that the server does not know is none.
+//! Models apiextensions-apiserver/pkg/apiserver/validation/formats.go on top of kube-openapi's
+//! pkg/validation/strfmt. Unknown formats are ignored.
 
 use orrery_api::{Value, base64, parse_rfc3339};
 use orrery_validation::{dns1123_label, dns1123_subdomain};
 
-/// The formats of texts, without their dashes.
+/// The supported string formats, with dashes removed.
 const OF_TEXTS: [&str; 20] = [
     "bsonobjectid",
     "byte",
@@ -29,7 +29,7 @@ const OF_TEXTS: [&str; 20] = [
     "uuid4",
     "uuid5",
 ];
-/// What a day and its parts are called, with their lengths in seconds.
+/// The names of each duration unit; the last name also matches as a prefix.
 const UNITS: [&[&str]; 9] = [
     &["ns", "nano"],
     &["us", "µs", "micro"],
@@ -42,8 +42,8 @@ const UNITS: [&[&str]; 9] = [
     &["wk", "week"],
 ];
 
-/// The format that a schema wants, as far as the server knows it for that type; empty if it wants
-/// none.
+/// Returns a schema's format if it is supported for the schema's type, and otherwise an empty
+/// string.
 pub fn of(schema: &Value) -> &str {
     let format = schema.at("format").text();
     let either = schema.at("x-kubernetes-int-or-string").as_bool() == Some(true);
@@ -57,12 +57,12 @@ pub fn of(schema: &Value) -> &str {
     if is_one { format } else { "" }
 }
 
-/// Whether this is a format of texts.
+/// Returns whether `format` is a supported string format.
 pub fn is_known(format: &str) -> bool {
     OF_TEXTS.contains(&format.replace('-', "").as_str())
 }
 
-/// Whether a text is of a format.
+/// Returns whether `text` is valid for `format`.
 pub fn is_one(format: &str, text: &str) -> bool {
     match format.replace('-', "").as_str() {
         "datetime" => parse_rfc3339(text).is_some(),
@@ -95,7 +95,7 @@ fn is_hex(text: &str) -> bool {
     text.bytes().all(|b| b.is_ascii_hexdigit())
 }
 
-/// 32 digits in groups, of which the dashes between them may be left out.
+/// Returns whether `text` is 32 hex digits in UUID groups; the dashes are optional.
 fn is_uuid(text: &str, version: Option<char>) -> bool {
     let mut rest = text;
     for (at, length) in [8, 4, 4, 4, 12].into_iter().enumerate() {
@@ -114,7 +114,7 @@ fn is_uuid(text: &str, version: Option<char>) -> bool {
     rest.is_empty()
 }
 
-/// `1h30m`, or numbers with units that are written out, such as `3 days`.
+/// Returns whether `text` is a duration such as `1h30m` or `3 days`.
 fn is_duration(text: &str) -> bool {
     let starts = text.char_indices().filter(|(at, c)| {
         c.is_ascii_digit() && !text[..*at].ends_with(|before: char| before.is_ascii_digit())
@@ -151,7 +151,7 @@ fn is_mac(text: &str) -> bool {
     matches!(length, Some(12 | 16 | 40))
 }
 
-/// Models net/url ParseRequestURI: a path from the root, or something after a scheme.
+/// Returns whether `text` is an absolute path or has a scheme. Models net/url ParseRequestURI.
 fn is_uri(text: &str) -> bool {
     let is_scheme = |scheme: &str| {
         scheme.starts_with(|c: char| c.is_ascii_alphabetic())
@@ -161,7 +161,7 @@ fn is_uri(text: &str) -> bool {
         && (text.starts_with('/') || text.split_once(':').is_some_and(|(own, _)| is_scheme(own)))
 }
 
-/// Models net/mail ParseAddress: an address, or one in angles after a name.
+/// Returns whether `text` is an address, bare or as `Name <address>`. Models net/mail ParseAddress.
 fn is_email(text: &str) -> bool {
     let address = match text.rsplit_once('<') {
         Some((_, inner)) => inner.strip_suffix('>').unwrap_or_default(),

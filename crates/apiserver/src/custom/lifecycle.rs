@@ -1,8 +1,8 @@
-//! The life of a definition: its names are accepted, it is established, and its objects go before
-//! it does.
+//! The CRD controllers: accept a CRD's names, establish it, and delete its objects before it is
+//! removed.
 //!
 //! Models the controllers of apiextensions-apiserver/pkg/controller: status (names), establish and
-//! finalizer. Every apiserver runs them; whoever comes second finds nothing left to do.
+//! finalizer. Every apiserver runs them; they are idempotent.
 
 use std::sync::Arc;
 
@@ -13,11 +13,11 @@ use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, Selection, Version};
 use orrery_api::{Change, Object, Resource, Timestamp, Value};
 use orrery_sim::Time;
 
-/// What keeps a definition until its objects are gone.
+/// The finalizer that keeps a CRD until its objects are deleted.
 pub const CLEANUP: &str = "customresourcecleanup.apiextensions.k8s.io";
 
 impl Apiserver {
-    /// Sees to definitions that have changed, and to those of objects that have gone.
+    /// Reconciles the CRDs that changed, and those whose objects were deleted.
     pub(crate) fn tend_definitions(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         for change in changes {
             let object = change.object();
@@ -35,7 +35,7 @@ impl Apiserver {
         }
     }
 
-    /// Sees to all definitions there are.
+    /// Reconciles all CRDs.
     pub(crate) fn tend_all_definitions(&mut self, out: &mut Out) {
         let all = self.cache.collection(DEFINITIONS).cloned().unwrap_or_default();
         all.iter().for_each(|object| self.tend(object, out));
@@ -56,8 +56,8 @@ impl Apiserver {
         }
     }
 
-    /// Says that a definition's objects are being deleted, deletes what is left of them, and lets
-    /// the definition go when nothing is.
+    /// Finalizes a CRD: sets `Terminating`, deletes the remaining objects, and removes the
+    /// finalizer once none are left.
     fn clean_up(&mut self, object: &Object, mut value: Value, out: &mut Out) {
         let mut told = value.clone();
         let progress = "CustomResource deletion is in progress";
@@ -68,7 +68,7 @@ impl Apiserver {
             out.now(),
         );
         if told != value {
-            // What is written comes back here.
+            // The status update triggers another reconcile.
             return self.write_definition(told, Part::Status, out);
         }
         let stored = value.at_path(&["spec", "versions"]).items().iter();
@@ -78,7 +78,7 @@ impl Apiserver {
         if let Some(resource) = stored
             && let Some(left) = self.cache.collection(resource).filter(|left| !left.is_empty())
         {
-            // What is going already goes when those who hold it let go.
+            // Objects that are already terminating disappear once their finalizers are removed.
             if left.iter().all(|object| object.meta().is_deleting()) {
                 return;
             }
@@ -99,15 +99,16 @@ impl Apiserver {
     }
 }
 
-/// Says that a definition is going. Models customresourcedefinition/etcd.go Delete.
+/// Sets the `Terminating` condition on a deleted CRD. Models customresourcedefinition/etcd.go
+/// Delete.
 pub fn mark_deleted(definition: &mut Value, now: Time) {
     let why =
         "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
     condition(definition, "Terminating", (true, "InstanceDeletionPending", why), now);
 }
 
-/// Accepts the names that nobody else has, and establishes a definition whose names all are.
-/// Models NamingConditionController calculateNamesAndConditions.
+/// Accepts a CRD's names and establishes it, unless a name conflicts. Models
+/// NamingConditionController calculateNamesAndConditions.
 fn accept_names(cache: &WatchCache, definition: &mut Value, now: Time) {
     let names = definition.at_path(&["spec", "names"]).clone();
     let conflict = conflict(cache, definition, &names);
@@ -130,7 +131,7 @@ fn accept_names(cache: &WatchCache, definition: &mut Value, now: Time) {
     }
 }
 
-/// A name that another definition of the group has been given already.
+/// Returns the reason and message for the first name that another CRD in the group already uses.
 fn conflict(
     cache: &WatchCache,
     definition: &Value,
@@ -177,7 +178,8 @@ fn in_use(name: &str) -> String {
     format!("{} is already in use", orrery_api::quote(name))
 }
 
-/// Puts a condition in, as of when it became so. Models SetCRDCondition.
+/// Sets a condition, keeping `lastTransitionTime` if the status is unchanged. Models
+/// SetCRDCondition.
 fn condition(
     definition: &mut Value,
     kind: &str,

@@ -1,8 +1,8 @@
-//! Custom resources: what their definitions say, and what is done about it.
+//! Custom resources: serving, decoding and validating them according to their CRDs.
 //!
-//! Models apiextensions-apiserver, which is a part of kube-apiserver. A definition is read from the
-//! object in the watch cache each time it is asked, and nothing is kept beside it. Invariant: a
-//! custom resource is served exactly while its definition is established.
+//! Models apiextensions-apiserver, which is part of kube-apiserver. A CRD is read from the watch
+//! cache on every use; no derived state is kept. Invariant: a custom resource is served exactly
+//! while its CRD is established.
 
 mod columns;
 mod costs;
@@ -22,7 +22,7 @@ use orrery_api::{Cause, Fields, Key, List, Object, Resource, Served, Status, Str
 use orrery_sim::SharedSort;
 use orrery_validation::{Errors, semantically_equal};
 
-/// Mistakes after which rules are not looked at. Models hasBlockingErr.
+/// The error types that prevent CEL rules from running. Models hasBlockingErr.
 const BLOCKING: [&str; 5] = [
     "FieldValueNotSupported",
     "FieldValueRequired",
@@ -35,16 +35,16 @@ const UNCHECKED: &str = "some validation rules were not checked because the obje
 
 const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
 
-/// What a CustomResourceDefinition says of one resource in one version.
+/// A CustomResourceDefinition, viewed at one served version.
 #[derive(Clone, Debug)]
 pub struct Definition {
-    /// The definition as it is written.
+    /// The whole CRD.
     value: Value,
-    /// The version that is asked for.
+    /// The requested entry of `spec.versions`.
     version: Value,
 }
 
-/// Everything that definitions serve, in the order of discovery.
+/// Returns all served custom resources, in discovery order.
 pub fn served(cache: &WatchCache) -> List<Served> {
     let all = cache.collection(DEFINITIONS).into_iter().flat_map(|all| all.iter());
     let established = all.map(Object::to_value).filter(is_established);
@@ -56,7 +56,7 @@ pub fn served(cache: &WatchCache) -> List<Served> {
     served.into()
 }
 
-/// Every custom resource that is served, with its schema.
+/// Returns every served custom resource with its schema.
 pub fn schemas(cache: &WatchCache) -> Vec<(Resource, Value)> {
     let schema = |served: &Served| {
         let definition = Definition::of(cache, served.resource)?;
@@ -65,7 +65,7 @@ pub fn schemas(cache: &WatchCache) -> Vec<(Resource, Value)> {
     served(cache).iter().filter_map(schema).collect()
 }
 
-/// The resource in whose form the objects of `resource` are stored.
+/// Returns the storage version of `resource`.
 pub fn stored(cache: &WatchCache, resource: Resource) -> Resource {
     match Definition::of(cache, resource) {
         Some(definition) => definition.stored(),
@@ -73,8 +73,7 @@ pub fn stored(cache: &WatchCache, resource: Resource) -> Resource {
     }
 }
 
-/// Lets a call about a custom resource be about the version in which it is stored. Bodies stay as
-/// they are.
+/// Retargets a custom resource call to the storage version. Bodies are not converted.
 pub fn ask_of_stored(cache: &WatchCache, call: &mut Call) {
     if !call.resource().is_custom() || matches!(call, Call::Create { .. }) {
         return;
@@ -92,7 +91,8 @@ pub fn ask_of_stored(cache: &WatchCache, call: &mut Call) {
     }
 }
 
-/// Why a call about a custom resource is refused before anything else; `None` if it is not.
+/// Returns the error for a call to an unserved custom resource or subresource, or for a create
+/// while the CRD is terminating. Returns `None` otherwise.
 pub fn refusal(cache: &WatchCache, call: &Call) -> Option<Status> {
     let resource = call.resource();
     if !resource.is_custom() {
@@ -123,7 +123,7 @@ pub fn refusal(cache: &WatchCache, call: &Call) -> Option<Status> {
     None
 }
 
-/// What is wrong with a status, said of the object it is in.
+/// Prefixes the field path of an error with `status`.
 fn in_status(cause: Cause) -> Cause {
     let field = match cause.field.as_str() {
         "" | "<nil>" => Str::new_static("status"),
@@ -132,7 +132,7 @@ fn in_status(cause: Cause) -> Cause {
     Cause { field, ..cause }
 }
 
-/// The condition `kind` of a definition.
+/// Returns whether the CRD's condition `kind` is true.
 fn is_so(definition: &Value, kind: &str) -> bool {
     let conditions = definition.at_path(&["status", "conditions"]).items();
     conditions.iter().any(|c| c.at("type").text() == kind && c.at("status").text() == "True")
@@ -142,7 +142,7 @@ fn is_established(definition: &Value) -> bool {
     is_so(definition, "Established")
 }
 
-/// The resources of all versions that a definition serves.
+/// Returns the resources for all served versions of a CRD.
 fn versions(definition: &Value) -> Vec<Served> {
     let names = definition.at_path(&["status", "acceptedNames"]);
     let texts = |list: &str| -> List<Str> {
@@ -166,7 +166,7 @@ fn versions(definition: &Value) -> Vec<Served> {
 }
 
 impl Definition {
-    /// The definition of a resource, if it serves it.
+    /// Returns the CRD of `resource`, if it is established and serves that version.
     pub fn of(cache: &WatchCache, resource: Resource) -> Option<Self> {
         if !resource.is_custom() {
             return None;
@@ -182,12 +182,12 @@ impl Definition {
         (is_right && is_established(&value)).then_some(Self { value, version })
     }
 
-    /// The definition as it is written.
+    /// Returns the whole CRD.
     pub fn value(&self) -> &Value {
         &self.value
     }
 
-    /// The resource in whose form objects are stored.
+    /// Returns the resource at the storage version.
     fn stored(&self) -> Resource {
         let versions = self.value.at_path(&["spec", "versions"]).items();
         let stored = versions.iter().find(|v| v.at("storage").as_bool() == Some(true));
@@ -202,7 +202,7 @@ impl Definition {
         self.value.at_path(&["spec", "preserveUnknownFields"]).as_bool() == Some(true)
     }
 
-    /// Whether objects can be selected by the field at `path`.
+    /// Returns whether `path` is one of the `selectableFields`.
     pub fn selects(&self, path: &str) -> bool {
         let fields = self.version.at("selectableFields").items().iter();
         fields
@@ -210,12 +210,12 @@ impl Definition {
             .any(|own| own.strip_prefix('.') == Some(path))
     }
 
-    /// Whether the status is written by itself.
+    /// Returns whether the `status` subresource is enabled.
     pub fn has_status(&self) -> bool {
         !self.version.at_path(&["subresources", "status"]).is_null()
     }
 
-    /// Where the numbers of its `scale` are, if it has one.
+    /// Returns the field paths of the `scale` subresource, if it is enabled.
     pub fn scale(&self) -> Option<ScalePaths> {
         let scale = self.version.at_path(&["subresources", "scale"]);
         let path = |key: &str| -> Vec<Str> {
@@ -229,12 +229,11 @@ impl Definition {
         })
     }
 
-    /// Reads what a client wrote: what the schema does not know is dropped and noted, and what has
-    /// a default and is missing is filled in.
+    /// Decodes a client's object: prunes and reports unknown fields, and applies defaults.
     ///
     /// # Errors
     ///
-    /// That it is of another kind or version, or that its metadata are of wrong types.
+    /// Fails if the kind or version does not match, or if metadata fields have the wrong types.
     pub fn decode(&self, resource: Resource, value: &Value) -> Result<Decoded, Status> {
         let (given, expected) = (value.at("apiVersion").text(), resource.api_version());
         if given != expected {
@@ -255,9 +254,9 @@ impl Definition {
         Ok(decoded)
     }
 
-    /// What is wrong with `part` of an object that is to take the place of `old`, if there is one.
-    /// Rules are for what has the right shape. Models Validate, ValidateUpdate and
-    /// ValidateStatusUpdate of registry/customresource/strategy.go.
+    /// Validates `part` of an object, against `old` for an update. CEL rules run only if there are
+    /// no blocking errors. Models Validate, ValidateUpdate and ValidateStatusUpdate of
+    /// registry/customresource/strategy.go.
     pub fn validate(
         &self,
         object: &Value,
@@ -293,17 +292,17 @@ impl Definition {
         causes
     }
 
-    /// Prepares an object that is to be created. Models customResourceStrategy PrepareForCreate.
+    /// Prepares an object for creation. Models customResourceStrategy PrepareForCreate.
     pub fn prepare_create(&self, object: &mut Value) {
         *object.entry_path(&["metadata", "generation"]) = 1.into();
         if self.has_status() {
             object.make_map().remove("status");
-            // Upstream fills in defaults whenever it reads an object from the store.
+            // Upstream applies defaults whenever it reads an object from etcd.
             schema::default(self.schema(), object);
         }
     }
 
-    /// Prepares an object that is to replace another. Models PrepareForUpdate.
+    /// Prepares an object for an update of `old`. Models PrepareForUpdate.
     pub fn prepare_update(&self, object: &mut Value, old: &Value) {
         let counted = |value: &Value| -> Value {
             let fields = value.as_map().into_iter().flat_map(Fields::iter);
@@ -323,7 +322,7 @@ impl Definition {
         *object.entry_path(&["metadata", "generation"]) = (generation + i64::from(grows)).into();
     }
 
-    /// Prepares an object whose status is to replace another's. Models statusStrategy.
+    /// Prepares an object for a status update of `old`. Models statusStrategy.
     pub fn prepare_status_update(object: &mut Value, old: &Value) {
         let status = object.at("status").clone();
         *object = old.clone();

@@ -1,12 +1,12 @@
-//! What is known to be a way out of a container.
+//! The baseline Pod Security Standard, which prevents known privilege escalations.
 //!
-//! Models pod-security-admission/policy: the checks of level baseline, in the order of their names.
+//! Models pod-security-admission/policy: the baseline checks, ordered by name.
 
 use super::{Level, Violation, bad_containers, containers, context, named, quoted, setters};
 use orrery_api::{Str, Value, quote};
 use orrery_sim::SharedSort;
 
-/// Capabilities that containers have anyway.
+/// The capabilities that containers have by default.
 const DEFAULT_CAPABILITIES: [&str; 13] = [
     "AUDIT_WRITE",
     "CHOWN",
@@ -22,7 +22,7 @@ const DEFAULT_CAPABILITIES: [&str; 13] = [
     "SETUID",
     "SYS_CHROOT",
 ];
-/// Settings of the kernel that concern the pod alone, and since which version they are allowed.
+/// The namespaced sysctls that are allowed, each with the minor version that first allows it.
 const SAFE_SYSCTLS: [(&str, u32); 10] = [
     ("kernel.shm_rmid_forced", 0),
     ("net.ipv4.ip_local_port_range", 0),
@@ -35,12 +35,13 @@ const SAFE_SYSCTLS: [(&str, u32); 10] = [
     ("net.ipv4.tcp_keepalive_time", 29),
     ("net.ipv4.tcp_syncookies", 0),
 ];
-/// Where probes may knock: at the pod itself.
+/// The hosts that probes and lifecycle handlers may target: the pod itself.
 const OWN_HOSTS: [&str; 3] = ["", "127.0.0.1", "::1"];
 const SELINUX_TYPES: [&str; 5] =
     ["", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"];
 
-/// What a pod does that this level forbids; what the next level says anew is left to it.
+/// Returns the baseline violations of a pod spec, skipping checks that the restricted level
+/// overrides.
 pub fn violations(spec: &Value, level: &Level) -> Vec<Violation> {
     let is_restricted = level.is_restricted();
     let mut found = Vec::new();
@@ -101,8 +102,8 @@ fn app_armor(spec: &Value) -> (usize, Option<String>) {
     (usize::from(is_bad(spec)) + bad.len(), detail)
 }
 
-/// The containers of which `of` finds something, whether they `use` or one `uses` it, and all of it
-/// in order.
+/// Collects the forbidden values that `forbidden` finds in each container. Returns the formatted
+/// containers, the verb (`use` or `uses`) and the sorted values.
 fn offences(
     spec: &Value,
     of: impl Fn(&Value) -> Vec<String>,
@@ -115,7 +116,7 @@ fn offences(
     setters(false, &bad).map(|who| (who, verb, all))
 }
 
-/// Who adds capabilities that are not `allowed`, and which.
+/// Describes the containers that add capabilities outside `allowed`.
 pub fn added_capabilities(spec: &Value, allowed: &[&str]) -> Option<String> {
     let added = |container: &Value| -> Vec<String> {
         let added = context(container, &["capabilities", "add"]).items().iter();
@@ -147,7 +148,7 @@ fn host_ports(spec: &Value) -> Option<String> {
     })
 }
 
-/// Who has the machine knock elsewhere than at the pod.
+/// Describes the containers whose probes or lifecycle handlers target another host.
 fn probed_hosts(spec: &Value) -> Option<String> {
     const HANDLERS: [&[&str]; 5] = [
         &["livenessProbe"],
@@ -170,7 +171,7 @@ fn probed_hosts(spec: &Value) -> Option<String> {
 }
 
 fn proc_mount(spec: &Value) -> Option<String> {
-    // Who is root only within the pod may see what it likes.
+    // A pod in a user namespace may use any `procMount`.
     if spec.at("hostUsers").as_bool() == Some(false) {
         return None;
     }
@@ -212,7 +213,7 @@ fn selinux(spec: &Value) -> Option<String> {
     Some(format!("{who} set forbidden securityContext.seLinuxOptions: {}", what.join("; ")))
 }
 
-/// Who turns the filter of system calls off.
+/// Describes the pod or containers that set a forbidden seccomp profile type.
 pub fn unconfined(spec: &Value) -> Option<String> {
     let is_bad = |of: &Value| {
         !matches!(

@@ -1,7 +1,7 @@
-//! How secure the pods of a namespace have to be, as its labels say.
+//! Pod Security Admission: enforces the Pod Security Standards that a namespace's labels select.
 //!
-//! Models k8s.io/pod-security-admission. Invariant: only pods are refused; of what makes pods it is
-//! said beforehand what will become of them.
+//! Models k8s.io/pod-security-admission. Invariant: only pods are rejected; workloads with pod
+//! templates only get warnings.
 
 mod baseline;
 mod restricted;
@@ -15,21 +15,22 @@ use orrery_validation::{Errors, Field};
 const LABEL: &str = "pod-security.kubernetes.io/";
 const LEVELS: [&str; 3] = ["privileged", "baseline", "restricted"];
 
-/// A level of security in one version of the rules, such as `restricted:latest`.
+/// A Pod Security level and version, such as `restricted:latest`.
 struct Level {
     level: Str,
     version: Str,
 }
 
-/// Something a pod does that its level forbids.
+/// A failed check.
 pub struct Violation {
-    /// What it is.
+    /// The short name of the failure.
     reason: &'static str,
-    /// Who does it.
+    /// The offending containers, volumes or values.
     detail: String,
 }
 
-/// Refuses a pod that is not as secure as it has to be, and warns of what makes such pods.
+/// Rejects a pod that violates the `enforce` level, and warns about pods and templates that violate
+/// the `warn` level.
 pub fn validate(object: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     let Some(spec) = spec_of(object.resource(), value) else { return Ok(()) };
     let Some(labels) = labels_of(object.namespace(), ctx) else { return Ok(()) };
@@ -46,8 +47,8 @@ pub fn validate(object: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(),
     Ok(())
 }
 
-/// Refuses or warns of what is to take the place of `old`. Of pods only images matter that change.
-/// Models isSignificantPodUpdate.
+/// Validates an update of `old`. A pod is rechecked only if its images change. Models
+/// isSignificantPodUpdate.
 pub fn validate_update(
     object: &Object,
     value: &Value,
@@ -73,8 +74,8 @@ fn warn(spec: &Value, labels: &StrMap, ctx: &mut Ctx<'_>) {
     }
 }
 
-/// Refuses labels of a namespace that say nothing, and warns of pods that a new level would not
-/// let in. Models ValidateNamespace.
+/// Rejects invalid Pod Security labels on a namespace, and warns about existing pods that violate a
+/// new level. Models ValidateNamespace.
 pub fn validate_namespace(
     namespace: &Value,
     old: Option<&Value>,
@@ -105,7 +106,7 @@ pub fn validate_namespace(
     let Some(level) = Level::of(&labels, "enforce").filter(|_| old.is_some()) else {
         return Ok(());
     };
-    // What was as strict in the same version has held them to it already.
+    // The pods were already held to a level at least as strict, in the same version.
     let is_relaxed = |before: Level| {
         before.version == level.version && (before.is_restricted() || !level.is_restricted())
     };
@@ -115,7 +116,7 @@ pub fn validate_namespace(
     Ok(())
 }
 
-/// Names one pod of each kind that a level would not let in. Models
+/// Warns about existing pods that violate `level`, naming one pod per set of reasons. Models
 /// EvaluatePodsInNamespace.
 fn warn_of_pods(namespace: &str, level: &Level, ctx: &mut Ctx<'_>) {
     let mut kinds: VecMap<String, (Str, usize)> = VecMap::new();
@@ -152,7 +153,7 @@ fn warn_of_pods(namespace: &str, level: &Level, ctx: &mut Ctx<'_>) {
     ctx.warnings.extend(lines.into_iter().map(Str::from));
 }
 
-/// The pod that an object is or makes.
+/// Returns the pod spec of a pod or of a workload's template.
 fn spec_of(resource: Resource, value: &Value) -> Option<&Value> {
     Some(match resource {
         Resource::PODS => value.at("spec"),
@@ -178,7 +179,7 @@ fn is_version(text: &str) -> bool {
     text == "latest" || minor.is_some_and(|minor| minor.parse::<u32>().is_ok())
 }
 
-/// What a pod is told of what it does.
+/// Formats violations for an error or warning.
 fn told(violations: &[Violation]) -> String {
     let one = |violation: &Violation| match violation.detail.as_str() {
         "" => violation.reason.to_owned(),
@@ -188,8 +189,8 @@ fn told(violations: &[Violation]) -> String {
 }
 
 impl Level {
-    /// The level a namespace wants, unless it lets everything in. Where it wants none it is that
-    /// which is enforced. Models PolicyToEvaluate.
+    /// Returns a namespace's level for `mode`, or `None` if it is privileged. An unset mode falls
+    /// back to `enforce`. Models PolicyToEvaluate.
     fn of(labels: &StrMap, mode: &str) -> Option<Self> {
         let label = |mode: &str, what: &str| labels.get(&format!("{LABEL}{mode}{what}"));
         let follows = label(mode, "").is_none();
@@ -202,7 +203,7 @@ impl Level {
         known.then(|| Self { level: level.clone(), version })
     }
 
-    /// What a pod does that this level forbids.
+    /// Returns the checks of this level that a pod spec fails.
     fn violations(&self, spec: &Value) -> Vec<Violation> {
         let mut found = baseline::violations(spec, self);
         if self.is_restricted() {
@@ -215,7 +216,7 @@ impl Level {
         self.level == "restricted"
     }
 
-    /// Whether the rules are those of v1.`minor` or later.
+    /// Returns whether the policy version is v1.`minor` or later.
     fn since(&self, minor: u32) -> bool {
         let own = self.version.strip_prefix("v1.").and_then(|own| own.parse::<u32>().ok());
         own.is_none_or(|own| own >= minor)
@@ -228,18 +229,18 @@ impl std::fmt::Display for Level {
     }
 }
 
-/// Every container of a pod, those that come first first.
+/// Returns a pod's init, regular and ephemeral containers, in that order.
 fn containers(spec: &Value) -> impl Iterator<Item = &Value> {
     let lists = ["initContainers", "containers", "ephemeralContainers"];
     lists.into_iter().flat_map(|list| spec.at(list).items())
 }
 
-/// The names of the containers that `is_bad` says it of.
+/// Returns the names of the containers for which `is_bad` holds.
 fn bad_containers(spec: &Value, is_bad: impl Fn(&Value) -> bool) -> Vec<String> {
     containers(spec).filter(|c| is_bad(c)).map(|c| c.at("name").text().to_owned()).collect()
 }
 
-/// `container "a"`, or `containers "a", "b"`.
+/// Formats `container "a"` or `containers "a", "b"`.
 fn named(one: &str, many: &str, names: &[String]) -> String {
     format!("{} {}", if names.len() == 1 { one } else { many }, quoted(names))
 }
@@ -248,7 +249,7 @@ fn quoted(names: &[String]) -> String {
     names.iter().map(|name| quote(name)).collect::<Vec<_>>().join(", ")
 }
 
-/// Who sets something that must not be set: `pod and container "a"`.
+/// Formats the offenders, such as `pod and container "a"`, or returns `None` if there are none.
 fn setters(pod: bool, containers: &[String]) -> Option<String> {
     let mut setters: Vec<String> = Vec::new();
     setters.extend(pod.then(|| "pod".to_owned()));

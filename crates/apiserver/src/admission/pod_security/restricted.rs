@@ -1,14 +1,13 @@
-//! What a pod can do without.
+//! The restricted Pod Security Standard, which enforces pod hardening.
 //!
-//! Models pod-security-admission/policy: the checks of level restricted, in the order of their
-//! names.
+//! Models pod-security-admission/policy: the restricted checks, ordered by name.
 
 use super::baseline::{added_capabilities, unconfined};
 use super::{Level, Violation, bad_containers, context, named, quoted, setters};
 use orrery_api::Value;
 use orrery_sim::SharedSort;
 
-/// Volumes that hold nothing of the machine.
+/// The allowed volume types, which expose nothing of the host.
 const VOLUMES: [&str; 9] = [
     "configMap",
     "csi",
@@ -21,10 +20,10 @@ const VOLUMES: [&str; 9] = [
     "secret",
 ];
 
-/// What a pod does that this level forbids.
+/// Returns the restricted violations of a pod spec.
 pub fn violations(spec: &Value, level: &Level) -> Vec<Violation> {
     let is_windows = spec.at_path(&["os", "name"]).text() == "windows" && level.since(25);
-    // Who is root only within the pod is nobody outside it.
+    // Root in a user namespace is unprivileged on the host.
     let is_user = spec.at("hostUsers").as_bool() == Some(false);
     let mut found = Vec::new();
     let mut add = |reason, detail: Option<String>| {
@@ -105,7 +104,7 @@ fn non_root(spec: &Value) -> Option<String> {
     })
 }
 
-/// Who says nothing of a filter of system calls.
+/// Describes the containers that have no seccomp profile, neither their own nor the pod's.
 fn unfiltered(spec: &Value) -> Option<String> {
     let is_silent = |of: &Value| context(of, &["seccompProfile", "type"]).text().is_empty();
     if !is_silent(spec) {

@@ -1,9 +1,9 @@
-//! What is said of pods at each level.
+//! Tests of the violation messages at each Pod Security level.
 
 use super::*;
 use orrery_testkit::document;
 
-/// `level` is one such as `baseline`, or `baseline:v1.20`.
+/// Asserts the violations of `spec` at `level`, such as `baseline` or `baseline:v1.20`.
 fn check(level: &str, spec: &str, expected: &str) {
     let (level, version) = level.split_once(':').unwrap_or((level, "latest"));
     let level = Level { level: level.into(), version: version.into() };

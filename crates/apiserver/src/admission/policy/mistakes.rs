@@ -1,12 +1,12 @@
-//! What is wrong with expressions that are to be stored, in policies and in webhooks.
+//! Compile-time validation of the CEL expressions in admission policies and webhook configurations.
 //!
-//! Models pkg/apis/admissionregistration/validation, as far as it compiles expressions.
+//! Models the parts of pkg/apis/admissionregistration/validation that compile expressions.
 
 use orrery_api::{Cause, Value};
 use orrery_cel::{Type, Variables, typed};
 use orrery_validation::{Errors, Field};
 
-/// What is wrong with the expressions of a policy that is to be stored.
+/// Returns the errors in a policy's expressions.
 pub fn mistakes(policy: &Value) -> Vec<Cause> {
     let mut errors = Errors::default();
     let root = Field::root(policy);
@@ -45,7 +45,7 @@ pub fn mistakes(policy: &Value) -> Vec<Cause> {
     errors.into_causes()
 }
 
-/// What is wrong with the expressions of a configuration of webhooks.
+/// Returns the errors in a webhook configuration's `matchConditions`.
 pub fn webhook_mistakes(configuration: &Value) -> Vec<Cause> {
     let mut errors = Errors::default();
     let mut known = variables();
@@ -62,8 +62,8 @@ fn check_conditions(conditions: &Field, known: &Variables<'_>, errors: &mut Erro
     }
 }
 
-/// Complains of an expression that cannot be read or comes to none of the `wanted` types, and says
-/// what it comes to, if there is one and as far as that is known.
+/// Reports an expression that does not compile or has none of the `expected` types. Returns its
+/// type (empty if unknown), or `None` if there is no expression.
 fn check(
     field: &Field,
     known: Variables<'_>,
@@ -91,8 +91,8 @@ fn check(
     Some(found)
 }
 
-/// What expressions may name in any case, with its type.
-/// Models apiserver/pkg/admission/plugin/cel/compile.go BuildRequestType.
+/// Returns the variables available to every expression, with their types. Models
+/// apiserver/pkg/admission/plugin/cel/compile.go BuildRequestType.
 fn variables() -> Variables<'static> {
     let texts = |names: &[&'static str]| names.iter().map(|name| (*name, text())).collect();
     fn text() -> Type<'static> {

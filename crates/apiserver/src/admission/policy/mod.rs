@@ -1,7 +1,7 @@
-//! Rules that the cluster's administrator writes as expressions.
+//! CEL admission policies: the code shared by validating and mutating policies.
 //!
-//! Models apiserver/pkg/admission/plugin/policy. A policy says what is matched and what must hold
-//! or is to be changed; a binding puts it to use.
+//! Models apiserver/pkg/admission/plugin/policy. A policy defines what to match and what to
+//! validate or mutate; a binding activates it.
 
 mod mistakes;
 mod mutating;
@@ -19,33 +19,32 @@ use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Object, Resource, Str, Value, convert, quote};
 use orrery_cel::{Program, Scope, Val};
 
-/// What expressions may name.
+/// The variables available to expressions.
 const VARIABLES: [&str; 6] =
     ["object", "oldObject", "request", "params", "namespaceObject", "variables"];
 
-/// A policy that one of its bindings puts to use on a request.
+/// A policy and one of its bindings, both matching a request.
 struct Use {
-    /// The names of the policy and of the binding.
+    /// (policy name, binding name).
     names: (Str, Str),
-    /// What the policy says.
+    /// The policy's spec.
     spec: Value,
-    /// What the binding says.
+    /// The binding's spec.
     binding: Value,
-    /// The resource in whose form the policy sees the object.
+    /// The matched resource, in whose version the policy sees the object.
     resource: Resource,
-    /// The parameters, one after the other, or why there are none.
+    /// The parameter objects, each evaluated separately, or the error from resolving them.
     params: Result<Vec<Val>, String>,
 }
 
-/// Whether there is any policy at all.
+/// Returns whether any admission policy exists.
 pub fn are_any(ctx: &Ctx<'_>) -> bool {
     [Resource::MUTATINGADMISSIONPOLICIES, Resource::VALIDATINGADMISSIONPOLICIES]
         .into_iter()
         .any(|all| ctx.cache.collection(all).is_some_and(|all| !all.is_empty()))
 }
 
-/// The policies among `policies` that `bindings` put to use on a request, in the order of their
-/// names.
+/// Returns the policy and binding pairs that match a request, ordered by name.
 fn uses(
     (policies, bindings): (Resource, Resource),
     attributes: Attributes<'_>,
@@ -80,7 +79,7 @@ fn uses(
     uses
 }
 
-/// What one expression comes to.
+/// Evaluates an expression, quoting it in the error.
 fn evaluated(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
     run(expression, scope)
         .map_err(|why| format!("expression '{expression}' resulted in error: {why}"))
@@ -90,8 +89,8 @@ fn run(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
     Program::compile(expression, &VARIABLES).and_then(|program| program.evaluate(scope))
 }
 
-/// Whether all conditions hold. One that does not decides, whatever is wrong with others.
-/// Models plugin/webhook/matchconditions.
+/// Returns whether all `matchConditions` hold. A false condition takes precedence over errors in
+/// the others. Models plugin/webhook/matchconditions.
 pub fn conditions_hold(conditions: &Value, scope: &mut Scope<'_>) -> Result<bool, String> {
     let mut mistakes = Vec::new();
     for condition in conditions.items() {
@@ -108,8 +107,8 @@ pub fn conditions_hold(conditions: &Value, scope: &mut Scope<'_>) -> Result<bool
     }
 }
 
-/// Gives the policy's own variables their values, each of which may use those before it. What
-/// comes to nothing is missing, and is missed only where it is used.
+/// Evaluates a policy's `variables` in order; each may use the earlier ones. A variable that fails
+/// to evaluate is an error only when referenced.
 fn compose(variables: &Value, scope: &mut Scope<'_>) {
     let mut made = Vec::new();
     for variable in variables.items() {
@@ -123,7 +122,7 @@ fn compose(variables: &Value, scope: &mut Scope<'_>) {
     }
 }
 
-/// What expressions see that look at objects in the form of `resource`.
+/// Builds the CEL scope for a request, with the objects converted to `resource`.
 pub fn scope<'a>(
     attributes: Attributes<'_>,
     resource: Resource,
@@ -147,7 +146,7 @@ pub fn scope<'a>(
     ])
 }
 
-/// An object as it is shown to whoever asks for `resource`.
+/// Converts an object to the API version of `resource`.
 fn in_form_of(resource: Resource, object: &Value) -> Value {
     let version = resource.api_version();
     if object.at("apiVersion").text() == version || object.at("apiVersion").is_null() {
@@ -158,7 +157,7 @@ fn in_form_of(resource: Resource, object: &Value) -> Value {
     object
 }
 
-/// The request as expressions see it. Models admission/v1 AdmissionRequest.
+/// Builds the `request` variable. Models admission/v1 AdmissionRequest.
 fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
     let request = attributes.request;
     let of = |resource: Resource, key: &'static str| {
@@ -186,7 +185,7 @@ fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
     ])
 }
 
-/// The parameters a binding names: one `null` where the policy takes none.
+/// Resolves a binding's `paramRef`; returns a single `null` if the policy takes no parameters.
 fn params(
     kind: &Value,
     wanted: &Value,

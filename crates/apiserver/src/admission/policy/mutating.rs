@@ -1,7 +1,7 @@
-//! Policies that change what is written.
+//! The MutatingAdmissionPolicy plugin.
 //!
-//! Models apiserver/pkg/admission/plugin/policy/mutating. Invariant: a policy that cannot be
-//! carried out refuses the request, unless it says otherwise.
+//! Models apiserver/pkg/admission/plugin/policy/mutating. Invariant: a policy that fails rejects
+//! the request, unless its `failurePolicy` is `Ignore`.
 
 use super::{Use, compose, conditions_hold, evaluated, scope, uses};
 use crate::admission::matching::Attributes;
@@ -16,14 +16,14 @@ use orrery_validation::defaults;
 const KINDS: (Resource, Resource) =
     (Resource::MUTATINGADMISSIONPOLICIES, Resource::MUTATINGADMISSIONPOLICYBINDINGS);
 
-/// A policy that was carried out: its name, its binding's, and which of the parameters it had.
+/// One run of a policy: (policy name, binding name, parameter index).
 pub type Invocation = (Str, Str, usize);
 
-/// Why a mutation came to nothing.
+/// The error from applying a mutation.
 enum Failure {
-    /// The policy is to blame, and says itself whether that matters.
+    /// A policy error, subject to `failurePolicy`.
     OfPolicy(String),
-    /// The request ends with this.
+    /// An error that always fails the request.
     OfRequest(Status),
 }
 
@@ -33,9 +33,9 @@ impl From<String> for Failure {
     }
 }
 
-/// Lets every policy that is bound change `object`, which `attributes` tell of otherwise; `again`
-/// are those that have had their turn and want another. If any policy had something to do, these
-/// are given back.
+/// Applies all matching policies to `object`; `attributes` describe the rest of the request. If
+/// `reinvoke` is set, only those invocations run. Returns the invocations that request
+/// reinvocation, or `None` if no mutation was applied.
 pub fn mutate(
     object: &mut Value,
     attributes: Attributes<'_>,
@@ -81,15 +81,15 @@ pub fn mutate(
     Err(Status { message, reason, causes, ..status }.into())
 }
 
-/// What is said of a policy that cannot be carried out, if that matters.
+/// Returns the rejection for a policy error, unless `failurePolicy` is `Ignore`.
 fn refusal(one: &Use, reason: Reason, why: &str) -> Option<(Reason, Str)> {
     let (policy, binding) = &one.names;
     let message = format!("policy '{policy}' with binding '{binding}' denied request: {why}");
     (one.spec.at("failurePolicy").text() != "Ignore").then(|| (reason, message.into()))
 }
 
-/// Makes of `object` what one policy wants, and notes what went wrong. Says whether anything was
-/// done; nothing if the policy is not for this object.
+/// Applies one policy to `object`, collecting its errors. Returns whether a mutation was applied,
+/// or `None` if the policy's conditions do not match.
 fn carry_out(
     one: &Use,
     params: &Val,
@@ -125,7 +125,7 @@ fn carry_out(
     Ok(Some(is_changed))
 }
 
-/// What one mutation makes of an object, which it sees in the form of `resource`.
+/// Applies one mutation to an object, converted to the version of `resource`.
 fn mutated(
     mutation: &Value,
     object: &Value,
@@ -143,7 +143,7 @@ fn mutated(
             Ok(patched) => {
                 read(&patched).map_err(|why| Failure::OfRequest(Status::internal_error(&why)))?
             }
-            // What is tested for and not so leaves the object as it is.
+            // A failed JSON Patch `test` operation leaves the object unchanged.
             Err(PatchError::Inapplicable(why)) if why.ends_with("test failed") => seen,
             Err(why) => return Err(format!("JSON Patch: {why}").into()),
         }
@@ -161,7 +161,7 @@ fn mutated(
     Ok(value)
 }
 
-/// What an expression makes that names the types of what it makes.
+/// Evaluates a patch expression to JSON, checking the type names of its object literals.
 fn made(expression: &str, scope: &mut Scope<'_>) -> Result<Value, String> {
     let value = evaluated(expression, scope)?;
     if let Some(why) = Program::compile(expression, &super::VARIABLES)?.misnamed() {
@@ -170,7 +170,7 @@ fn made(expression: &str, scope: &mut Scope<'_>) -> Result<Value, String> {
     value.to_value().ok_or_else(|| "evaluated to a type that could not marshal to JSON".to_owned())
 }
 
-/// An object as the server reads it.
+/// Decodes an object; for built-in types, decoding is strict.
 fn read(
     resource: Resource,
     definition: Option<&Definition>,

@@ -1,7 +1,7 @@
-//! Policies that refuse requests, or warn of them.
+//! The ValidatingAdmissionPolicy plugin.
 //!
-//! Models apiserver/pkg/admission/plugin/policy/validating. Invariant: an expression that cannot be
-//! evaluated refuses the request, unless its policy says otherwise.
+//! Models apiserver/pkg/admission/plugin/policy/validating. Invariant: an expression that fails to
+//! evaluate denies the request, unless `failurePolicy` is `Ignore`.
 
 use super::{Use, compose, conditions_hold, evaluated, scope, uses};
 use crate::admission::matching::Attributes;
@@ -11,23 +11,23 @@ use orrery_cel::{Scope, Val};
 
 const KINDS: (Resource, Resource) =
     (Resource::VALIDATINGADMISSIONPOLICIES, Resource::VALIDATINGADMISSIONPOLICYBINDINGS);
-/// A message that an expression makes up may be as long as this, in bytes.
+/// Maximum length of a `messageExpression` result, in bytes.
 const MESSAGE_MAX: usize = 5 * 1024;
 
-/// What a policy has against a request.
+/// A failed validation.
 struct Denial {
     message: String,
     reason: Str,
 }
 
-/// Lets every policy that is bound refuse the request, or warn.
+/// Evaluates all matching policies, which may reject the request or add warnings.
 pub fn validate(attributes: Attributes<'_>, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     let mut refusal = None;
     for one in uses(KINDS, attributes, ctx) {
         let fails = one.spec.at("failurePolicy").text() != "Ignore";
         let params = match &one.params {
             Ok(params) => params.clone(),
-            // A binding that cannot be used refuses, whatever it wants done about denials.
+            // A misconfigured binding rejects the request regardless of its `validationActions`.
             Err(why) if fails => {
                 let why = format!("failed to configure binding: {why}");
                 refusal = refusal.or_else(|| Some(denied(&one, &why, "", attributes)));
@@ -44,7 +44,7 @@ pub fn validate(attributes: Attributes<'_>, ctx: &mut Ctx<'_>) -> Result<(), Ref
     refusal.map_or(Ok(()), |status| Err(status.into()))
 }
 
-/// Does what a binding wants done about a denial: the refusal, if it is one.
+/// Applies a binding's `validationActions` to a denial. Returns the error if they include `Deny`.
 fn act(
     one: &Use,
     Denial { message, reason }: &Denial,
@@ -76,7 +76,7 @@ fn denied(one: &Use, why: &str, reason: &str, attributes: Attributes<'_>) -> Sta
     Status { code, reason, causes: [cause].into(), ..status }
 }
 
-/// What a policy has against the request, with one object of parameters. Models validator.Validate.
+/// Evaluates a policy with one parameter object and returns its denials. Models validator.Validate.
 fn denials(one: &Use, params: Val, attributes: Attributes<'_>, ctx: &Ctx<'_>) -> Vec<Denial> {
     let spec = &one.spec;
     let fails = spec.at("failurePolicy").text() != "Ignore";
@@ -102,7 +102,7 @@ fn denials(one: &Use, params: Val, attributes: Attributes<'_>, ctx: &Ctx<'_>) ->
     denials
 }
 
-/// Whether one validation denies the request.
+/// Evaluates one validation and returns its denial, if any.
 fn outcome(validation: &Value, scope: &mut Scope<'_>) -> Result<Option<Denial>, String> {
     let expression = validation.at("expression").text();
     if evaluated(expression, scope)? == Val::Bool(true) {
