@@ -1,9 +1,10 @@
-//! Who may talk to whom: NetworkPolicies, as the pod network enforces them.
+//! NetworkPolicy enforcement, as a CNI plugin does it.
 //!
-//! Models k8s.io/api/networking/v1 NetworkPolicy and what plugins such as Calico do with it: a
-//! packet is judged when it leaves its pod and again when it reaches another, after its address was
-//! translated to that of an endpoint. Invariant: a verdict is a function of the policies, the pods
-//! and the namespaces alone.
+//! Models k8s.io/api/networking/v1 NetworkPolicy and its enforcement by plugins such as Calico: a
+//! packet is checked on egress from its source pod and again on ingress to its destination, after
+//! DNAT to an endpoint address.
+//!
+//! Invariant: a verdict depends only on the policies, the pods and the namespaces.
 
 mod rule;
 
@@ -15,49 +16,46 @@ use orrery_api::types::{LabelSelector, Pod};
 use orrery_api::{Codec, Collection, Key, Object};
 use orrery_network::Flow;
 
-/// Everything that a verdict depends on.
+/// The cluster state that policies are evaluated against.
 #[derive(Clone, Copy, Debug)]
 pub struct View<'a> {
-    /// All policies.
     pub policies: &'a Collection,
-    /// All namespaces.
     pub namespaces: &'a Collection,
 }
 
-/// One end of a connection.
+/// The source or destination of a connection.
 #[derive(Clone, Copy, Debug)]
 pub struct End<'a> {
-    /// Its address.
     pub ip: Ipv4Addr,
-    /// The pod that has it, unless that shares it with its node.
+    /// The pod with this IP; `None` for other addresses, including those of `hostNetwork` pods.
     pub pod: Option<&'a Object>,
 }
 
-/// Which way a policy looks from the pod that it selects.
+/// The direction of traffic, relative to the pod that a policy selects.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Way {
-    /// At what comes in.
+    /// Ingress.
     Into,
-    /// At what goes out.
+    /// Egress.
     OutOf,
 }
 
-/// Why a connection is not let through: no rule of these policies, which select the pod, allows it.
+/// A denied connection: policies isolate the pod, and none of their rules allows it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Refusal {
-    /// Which way.
+    /// The direction in which the connection was denied.
     pub way: Way,
-    /// The pod that is closed.
+    /// The isolated pod.
     pub pod: Key,
-    /// The policies, in order.
+    /// The policies that isolate the pod, in key order.
     pub policies: Vec<Key>,
-    /// Whether they let nobody through at all.
+    /// Whether the policies have no rules in this direction, and so deny everything.
     pub is_closed: bool,
 }
 
 impl View<'_> {
-    /// Judges a connection. What a node sends to its own pods always gets through, and so does what
-    /// a pod sends to itself: `is_from_own_node` says the first.
+    /// Checks a connection against egress and ingress policies. A pod can always reach itself, and
+    /// ingress from the pod's own node (`is_from_own_node`) is always allowed.
     pub fn judge(
         &self,
         flow: Flow,
@@ -74,7 +72,7 @@ impl View<'_> {
         self.check(Way::Into, flow, to, from)
     }
 
-    /// The policies that close a pod one way.
+    /// Returns the policies that isolate `pod` in the given direction.
     pub fn closing<'a>(
         &'a self,
         way: Way,
@@ -108,12 +106,12 @@ impl View<'_> {
 }
 
 impl Way {
-    /// Where a policy has its rules for this way.
+    /// Returns the spec field that holds the rules for this direction.
     fn rules(self) -> &'static str {
         if self == Self::Into { "ingress" } else { "egress" }
     }
 
-    /// Whether a policy is about this way: it says so, or leaves it to its rules.
+    /// Returns whether a policy applies to this direction, by its `policyTypes` or their default.
     fn is_closed_by(self, policy: &Object) -> bool {
         let spec = policy.part("spec");
         let own = if self == Self::Into { "Ingress" } else { "Egress" };
@@ -130,7 +128,7 @@ fn selects(policy: &Object, pod: &Object) -> bool {
     is_own_network && Selector::from(&selector).matches(&pod.meta().labels)
 }
 
-/// In one sentence.
+/// Formats the denial as one sentence.
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names: Vec<&str> = self.policies.iter().map(Key::name).collect();

@@ -1,4 +1,4 @@
-//! One rule of a NetworkPolicy: which peers at which ports.
+//! NetworkPolicy rules: matches the ports and peers of one ingress or egress rule.
 
 use std::net::Ipv4Addr;
 
@@ -8,8 +8,8 @@ use orrery_api::types::{LabelSelector, Pod};
 use orrery_api::{Codec, Collection, Key, Object, Value};
 use orrery_network::{Cidr, Flow, Protocol};
 
-/// Whether a rule is about the port that is asked for; without ports it is about all.
-/// A name is looked up in the pod that is asked.
+/// Returns whether a rule matches the destination port; a rule without ports matches all. Named
+/// ports are resolved in the `destination` pod.
 pub(super) fn fits_port(rule: &Value, flow: Flow, listener: Option<&Object>) -> bool {
     let ports = rule.at("ports").items();
     let fits = |port: &Value| {
@@ -37,7 +37,8 @@ fn has_port(pod: &Object, name: &str, flow: Flow) -> bool {
     })
 }
 
-/// Whether a rule of a policy in `namespace` is about `other`; without peers it is about everybody.
+/// Returns whether a rule of a policy in `namespace` matches `remote`; a rule without peers matches
+/// all.
 pub(super) fn fits_peer(
     rule: &Value,
     way: Way,
@@ -52,7 +53,8 @@ pub(super) fn fits_peer(
     peers.is_empty() || peers.iter().any(fits)
 }
 
-/// Namespaces and pods are both to fit; a rule that names no namespaces is about its own.
+/// Returns whether `pod` matches both selectors of a peer. Without a `namespaceSelector`, only the
+/// policy's namespace matches.
 fn is_meant(peer: &Value, namespace: &str, pod: &Object, namespaces: &Collection) -> bool {
     let selector = |name: &str| match peer.at(name) {
         Value::Null => None,

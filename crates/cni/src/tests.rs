@@ -1,4 +1,4 @@
-//! The recipes that people copy, and what they come to.
+//! Tests of common NetworkPolicy recipes.
 
 use std::net::Ipv4Addr;
 
@@ -28,8 +28,8 @@ metadata: {name: web, namespace: other, labels: {app: web}}
 spec: {containers: [{name: c}]}
 ";
 
-/// Who asks whom, as `namespace/pod` or an address, at which port; and what comes of it, which is
-/// empty when it gets through.
+/// Checks cases of (source, destination, port, expected denial). Each end is `namespace/pod` or an
+/// IP; an empty denial means allowed.
 fn check(policies: &str, cases: &[(&str, &str, u16, &str)]) {
     let objects: Vec<Object> = documents(&format!("{CLUSTER}---\n{policies}"))
         .iter()

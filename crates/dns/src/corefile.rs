@@ -1,12 +1,12 @@
-//! The configuration of CoreDNS: server blocks with their plugins.
+//! The Corefile parser: CoreDNS server blocks and their plugins.
 //!
-//! Models coredns/caddy caddyfile (lexer and parser) and how each plugin reads its arguments.
+//! Models coredns/caddy caddyfile (lexer and parser) and each plugin's argument parsing.
 
 use orrery_api::Str;
 
 use super::message::absolute;
 
-/// What kubeadm writes.
+/// The Corefile that kubeadm installs.
 pub const KUBEADM: &str = "\
 .:53 {
     errors
@@ -33,7 +33,7 @@ pub const KUBEADM: &str = "\
 }
 ";
 
-/// Plugins that CoreDNS is compiled with, in the order in which they see a question.
+/// The plugins compiled into CoreDNS, in chain order.
 const PLUGINS: [&str; 55] = [
     "root",
     "metadata",
@@ -92,7 +92,7 @@ const PLUGINS: [&str; 55] = [
     "whoami",
 ];
 
-/// A configuration that CoreDNS can start with.
+/// A parsed and validated Corefile.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Corefile {
     pub(super) servers: Vec<Block>,
@@ -101,13 +101,13 @@ pub struct Corefile {
 /// A server block.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct Block {
-    /// The zones it answers for.
+    /// The zones that the block serves.
     pub zones: Vec<Str>,
     pub port: u16,
     plugins: Vec<Plugin>,
 }
 
-/// A plugin with its arguments, and the lines of its own block.
+/// A plugin directive: its arguments and the lines of its option block.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct Plugin {
     pub name: Str,
@@ -116,25 +116,25 @@ pub(super) struct Plugin {
 }
 
 impl Block {
-    /// The plugins called `name`.
+    /// Returns the block's directives for the plugin `name`.
     pub fn plugins(&self, name: &'static str) -> impl Iterator<Item = &Plugin> {
         self.plugins.iter().filter(move |plugin| plugin.name == name)
     }
 }
 
 impl Plugin {
-    /// The arguments of an option, if it is set.
+    /// Returns the arguments of an option, if it is set.
     pub fn option(&self, name: &str) -> Option<&[Str]> {
         let option = self.options.iter().find(|option| option[0] == name);
         option.map(|option| &option[1..])
     }
 }
 
-/// A word, and the line it stands in.
+/// A token with its line number.
 type Word = (usize, Str);
 
 impl Corefile {
-    /// Reads a configuration. An error is what CoreDNS says before it ends.
+    /// Parses a Corefile. The error is the message that CoreDNS prints before it exits.
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut words = words(text).into_iter().peekable();
         let mut servers = Vec::new();
@@ -171,7 +171,7 @@ fn problem(line: usize, what: &str) -> String {
     format!("/etc/coredns/Corefile:{line} - Error during parsing: {what}")
 }
 
-/// The block that begins with these names, such as `.:53` or `example.org`.
+/// Creates an empty server block from its keys, such as `.:53` or `example.org`.
 fn block(names: &[Str]) -> Block {
     let mut block = Block { port: 53, ..Block::default() };
     for name in names.iter().flat_map(|names| names.split(',')).filter(|name| !name.is_empty()) {
@@ -183,7 +183,7 @@ fn block(names: &[Str]) -> Block {
     block
 }
 
-/// A plugin goes to the end of its line, or to that of its block.
+/// Parses a plugin directive up to the end of its line or of its option block.
 fn plugin(
     name: Str,
     line: usize,
@@ -213,7 +213,7 @@ fn plugin(
     Ok(plugin)
 }
 
-/// What a plugin refuses to start with.
+/// Validates the options of the `kubernetes` plugin, as its setup does at startup.
 fn check(block: &Block) -> Result<(), String> {
     const KNOWN: [&str; 17] = [
         "endpoint_pod_names",
@@ -251,7 +251,7 @@ fn check(block: &Block) -> Result<(), String> {
     Ok(())
 }
 
-/// The words of a text with the lines they stand in, from 1; what stands behind a `#` is none.
+/// Splits text into tokens with 1-based line numbers, skipping `#` comments.
 fn words(text: &str) -> Vec<Word> {
     let mut words = Vec::new();
     for (at, line) in text.lines().enumerate() {
@@ -268,7 +268,7 @@ mod tests {
 
     #[test]
     fn kubeadms_own_is_read_whole() {
-        let corefile = Corefile::parse(KUBEADM).expect("it is right");
+        let corefile = Corefile::parse(KUBEADM).expect("a valid Corefile");
         let [server] = &corefile.servers[..] else { panic!("one server") };
         assert_eq!((server.zones.as_slice(), server.port), (&[".".into()][..], 53));
         let kubernetes = server.plugins("kubernetes").next().expect("the plugin");

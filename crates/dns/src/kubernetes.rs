@@ -1,7 +1,7 @@
-//! The plugin `kubernetes`: names of Services, of what is behind them, and of pods.
+//! The CoreDNS `kubernetes` plugin: records for Services, their endpoints, and pods.
 //!
-//! Models plugin/kubernetes of CoreDNS (kubernetes.go, parse.go, reverse.go, ns.go) and what
-//! plugin/backend_lookup.go makes of it.
+//! Models plugin/kubernetes of CoreDNS (kubernetes.go, parse.go, reverse.go, ns.go) and the record
+//! building in plugin/backend_lookup.go.
 
 use std::net::Ipv4Addr;
 
@@ -12,37 +12,35 @@ use orrery_api::{Collection, Key, Object, Str};
 use orrery_sim::{SharedSort, VecSet};
 
 const SERVICE_NAME: &str = "kubernetes.io/service-name";
-/// How many names may lead to one another.
+/// The maximum length of a CNAME chain.
 const CHAIN_MAX: usize = 10;
 
-/// The cluster as CoreDNS sees it.
+/// The cluster state that CoreDNS serves.
 #[derive(Clone, Copy, Debug)]
 pub struct View<'a> {
-    /// All Services.
     pub services: &'a Collection,
-    /// All slices.
+    /// EndpointSlices.
     pub slices: &'a Collection,
-    /// All namespaces.
     pub namespaces: &'a Collection,
-    /// The address of this CoreDNS.
+    /// The pod IP of this CoreDNS instance.
     pub own: Ipv4Addr,
-    /// The serial of its zones: when something changed last, in seconds.
+    /// The SOA serial: the time of the last change, in seconds.
     pub serial: u32,
 }
 
-/// The plugin as a Corefile sets it up.
+/// The plugin, configured from a Corefile.
 pub(super) struct Kubernetes<'a> {
     view: View<'a>,
     plugin: &'a Plugin,
     ttl: u32,
 }
 
-/// What a name leads to.
+/// A backend that a name resolves to.
 struct Target {
     host: Host,
-    /// The port it is reached at, if it has one.
+    /// The port, if the backend has one.
     port: Option<u16>,
-    /// The name that this one answer belongs to.
+    /// The backend's own name, used as the SRV target.
     name: String,
 }
 
@@ -51,10 +49,10 @@ enum Host {
     Name(Str),
 }
 
-/// No such name: there is a difference to a name that has nothing.
+/// The name does not exist (NXDOMAIN), as opposed to having no records of the type (NODATA).
 struct NoName;
 
-/// What is asked about a Service or pod.
+/// A query name, parsed into its Service or pod parts.
 #[derive(Default)]
 struct Request<'a> {
     port: &'a str,
@@ -71,21 +69,21 @@ impl<'a> Kubernetes<'a> {
         Self { view, plugin, ttl: ttl.unwrap_or(5) }
     }
 
-    /// The zone that a name is in, if it is one of this plugin's.
+    /// Returns the longest of the plugin's zones that contains `name`.
     pub fn zone(&self, name: &str) -> Option<Str> {
         let zones = self.plugin.args.iter().map(|zone| absolute(zone));
         zones.filter(|zone| is_within(name, zone)).max_by_key(|zone| zone.len())
     }
 
-    /// Whether somebody else is asked for a name that is not there.
+    /// Returns whether a nonexistent `name` falls through to the next plugin.
     pub fn falls_through(&self, name: &str) -> bool {
         self.plugin.option("fallthrough").is_some_and(|zones| {
             zones.is_empty() || zones.iter().any(|zone| is_within(name, &absolute(zone)))
         })
     }
 
-    /// Answers a question about a name in `zone`: records and what goes with them, or how it is
-    /// that there are none. Names outside are looked up by `other`.
+    /// Resolves a query for a name in `zone` to its answer and additional sections, or to an error
+    /// code. `upstream` resolves CNAME targets outside the zone.
     pub fn answer(
         &self,
         question: &Question,
@@ -110,7 +108,7 @@ impl<'a> Kubernetes<'a> {
         found.map(|records| [records, Vec::new()]).map_err(|NoName| Code::NxDomain)
     }
 
-    /// The record that begins a zone.
+    /// Returns the SOA record of `zone`.
     pub fn soa(&self, zone: &str) -> Record {
         let of = |host: &str| Str::from(format!("{host}.{zone}").replace("..", "."));
         let (server, mail) = (of("ns.dns"), of("hostmaster"));
@@ -156,7 +154,7 @@ impl<'a> Kubernetes<'a> {
                 true => self.addresses(&host, zone, other, depth + 1).unwrap_or_default(),
                 false => other(&host),
             };
-            // A name of the cluster that leads nowhere is not even told.
+            // The CNAME is omitted if its target is in the zone and does not resolve.
             if !next.is_empty() || !is_inside {
                 records.push(self.record(name, Data::Cname(host.name)));
                 records.extend(next);
@@ -203,7 +201,8 @@ impl<'a> Kubernetes<'a> {
         }
     }
 
-    /// The names of an address: of the Service that has it, or else of all that lead to it.
+    /// Returns the PTR records of an IP: the Service with that ClusterIP, or else all ready
+    /// endpoints with it.
     fn names(&self, name: &str, zone: &str) -> Result<Vec<Record>, NoName> {
         let Some(ip) = reversed(name) else { return self.targets(name, zone).map(|_| Vec::new()) };
         let primary = self.plugin.args.iter().find(|zone| !zone.ends_with(".arpa"));
@@ -227,7 +226,8 @@ impl<'a> Kubernetes<'a> {
         if records.is_empty() { Err(NoName) } else { Ok(records) }
     }
 
-    /// Who answers for the zone: the Services that lead to this CoreDNS.
+    /// Returns the zone's NS records and their glue: the Services that select this CoreDNS
+    /// instance.
     fn servers(&self, name: &str, zone: &str) -> [Vec<Record>; 2] {
         let (mut records, mut extra) = (Vec::new(), Vec::new());
         for (server, ip) in self.own_names(zone) {
@@ -260,7 +260,7 @@ impl<'a> Kubernetes<'a> {
         if names.is_empty() { vec![(format!("ns.dns.{zone}"), own)] } else { names }
     }
 
-    /// What a name leads to. Models Services and Records.
+    /// Returns the backends of a name. Models Services and Records.
     fn targets(&self, name: &str, zone: &str) -> Result<Vec<Target>, NoName> {
         let base = name.strip_suffix(zone).unwrap_or("").trim_end_matches('.');
         if base == "ns.dns" {
@@ -286,7 +286,7 @@ impl<'a> Kubernetes<'a> {
             && self.view.namespaces.get(&Key::new("", namespace)).is_some()
     }
 
-    /// Any address is a pod, as long as nobody has to verify it.
+    /// Resolves a pod name. With `pods insecure`, any IP is accepted.
     fn pod(&self, request: &Request, name: &str) -> Result<Vec<Target>, NoName> {
         let mode = self.plugin.option("pods").and_then(|mode| mode.first());
         let ip: Ipv4Addr = request.service.replace('-', ".").parse().map_err(|_| NoName)?;
@@ -352,7 +352,7 @@ impl<'a> Kubernetes<'a> {
 }
 
 impl<'a> Request<'a> {
-    /// Reads what stands before the zone; `None` if it is too short to be about anything.
+    /// Parses the labels before the zone; `None` if there are too few to name a namespace.
     fn parse(base: &'a str) -> Result<Option<Self>, NoName> {
         let mut labels = base.rsplit('.');
         let is_pod = match labels.next().unwrap_or_default() {
@@ -377,7 +377,7 @@ impl<'a> Request<'a> {
         Ok(Some(request))
     }
 
-    /// The numbers of the ports that are meant; where there are no ports at all, one without a
+    /// Returns the ports that match the query. An empty port list counts as one port without a
     /// number.
     fn ports(&self, all: Vec<(Str, Str, Option<i32>)>) -> Vec<Option<u16>> {
         let all = if all.is_empty() { vec![(Str::default(), Str::default(), None)] } else { all };
@@ -389,7 +389,7 @@ impl<'a> Request<'a> {
     }
 }
 
-/// The slices of a Service.
+/// Returns the EndpointSlices of a Service.
 fn slices_of<'a>(slices: &'a Collection, service: &Key) -> impl Iterator<Item = &'a Object> {
     let name = service.name().to_owned();
     slices.in_namespace(service.namespace()).filter(move |slice| {
@@ -397,7 +397,7 @@ fn slices_of<'a>(slices: &'a Collection, service: &Key) -> impl Iterator<Item = 
     })
 }
 
-/// The endpoints of a slice that are ready, with each of their addresses.
+/// Returns the ready endpoints of a slice, once per address.
 fn ready(slice: &Object) -> impl Iterator<Item = (&Endpoint, Ipv4Addr)> {
     let endpoints = slice.get::<EndpointSlice>().into_iter().flat_map(|s| s.body.endpoints.iter());
     let ready = endpoints.filter(|endpoint| endpoint.conditions.ready.unwrap_or(true));

@@ -1,11 +1,12 @@
-//! Names: CoreDNS as a cluster has it, and how programs ask it.
+//! Cluster DNS: CoreDNS, the stub resolver and the DNS lookup tools.
 //!
 //! Models CoreDNS 1.14 with the plugins of kubeadm's Corefile (`kubernetes`, `forward`, `cache`,
 //! `hosts`, `rewrite`), the resolvers of C libraries, and `nslookup`, `host`, `dig` and `getent`.
 //!
-//! [`Corefile`] is what a person wrote, [`Server`] answers by it from a [`View`] of the cluster,
-//! [`Resolver`] is a pod's `/etc/resolv.conf`. Invariant: an answer is a function of these and of
-//! the question.
+//! [`Corefile`] is the parsed configuration, [`Server`] serves queries from it and a [`View`] of
+//! the cluster, and [`Resolver`] is a pod's `/etc/resolv.conf`.
+//!
+//! Invariant: a response is a pure function of these and the query.
 
 mod corefile;
 mod kubernetes;

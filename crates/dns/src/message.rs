@@ -1,32 +1,32 @@
-//! Questions and answers, as `dig` prints them. Models the messages of RFC 1035.
+//! DNS messages and their presentation format, as `dig` prints it. Models the messages of RFC 1035.
 
 use std::fmt;
 use std::net::{Ipv4Addr, Ipv6Addr};
 
 use orrery_api::Str;
 
-/// What is asked of a name.
+/// A record or query type.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Kind {
-    /// Its IPv4 addresses.
+    /// An IPv4 address.
     A,
-    /// Its IPv6 addresses.
+    /// An IPv6 address.
     Aaaa,
-    /// Of which name it is another.
+    /// The canonical name of an alias.
     Cname,
-    /// The name of an address.
+    /// The name of an IP address.
     Ptr,
-    /// Where a service is.
+    /// The host and port of a service.
     Srv,
     /// Text.
     Txt,
-    /// Who knows about it.
+    /// An authoritative name server.
     Ns,
-    /// What is the beginning of its zone.
+    /// The start of authority of a zone.
     Soa,
-    /// Who takes its mail.
+    /// A mail exchanger.
     Mx,
-    /// Everything.
+    /// All types.
     Any,
 }
 
@@ -44,7 +44,7 @@ const KINDS: [(Kind, &str); 10] = [
 ];
 
 impl Kind {
-    /// The kind called `name`, in capitals or not.
+    /// Parses a type name, ignoring case.
     pub fn parse(name: &str) -> Option<Self> {
         KINDS.iter().find(|(_, own)| own.eq_ignore_ascii_case(name)).map(|(kind, _)| *kind)
     }
@@ -56,23 +56,23 @@ impl fmt::Display for Kind {
     }
 }
 
-/// A question: the name in small letters and with its last dot.
+/// The question section of a query.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Question {
-    /// The name.
+    /// The fully qualified name, in lowercase and with the trailing dot.
     pub name: Str,
-    /// What is asked of it.
+    /// The query type.
     pub kind: Kind,
 }
 
 impl Question {
-    /// A question about `name`, which is taken as complete.
+    /// Creates a question, treating `name` as fully qualified.
     pub fn new(name: &str, kind: Kind) -> Self {
         Self { name: absolute(name), kind }
     }
 }
 
-/// A name in small letters that ends in a dot.
+/// Lowercases a name and appends the trailing dot if it is missing.
 pub(super) fn absolute(name: &str) -> Str {
     let mut name = name.to_ascii_lowercase();
     if !name.ends_with('.') {
@@ -81,36 +81,36 @@ pub(super) fn absolute(name: &str) -> Str {
     name.into()
 }
 
-/// Whether `name` lies in `zone`, or is it.
+/// Returns whether `name` is `zone` or a subdomain of it.
 pub(super) fn is_within(name: &str, zone: &str) -> bool {
     let rest = name.strip_suffix(zone);
     zone == "." || rest.is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
 }
 
-/// The name that is asked for the name of an address.
+/// Returns the `in-addr.arpa` name of an IP.
 pub fn reverse(ip: Ipv4Addr) -> String {
     let [a, b, c, d] = ip.octets();
     format!("{d}.{c}.{b}.{a}.in-addr.arpa")
 }
 
-/// The address whose name is asked for by `name`.
+/// Parses an `in-addr.arpa` name into its IP.
 pub(super) fn reversed(name: &str) -> Option<Ipv4Addr> {
     let mut parts: Vec<&str> = name.strip_suffix(".in-addr.arpa.")?.split('.').collect();
     parts.reverse();
     parts.join(".").parse().ok()
 }
 
-/// How an answer went.
+/// A response code (RCODE).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Code {
-    /// The name exists, whether it has what was asked or not.
+    /// The name exists, even if it has no records of the requested type.
     #[default]
     NoError,
-    /// It does not.
+    /// The name does not exist.
     NxDomain,
-    /// The server cannot say.
+    /// The server failed to process the query.
     ServFail,
-    /// It will not.
+    /// The server refuses the query.
     Refused,
 }
 
@@ -125,26 +125,25 @@ impl fmt::Display for Code {
     }
 }
 
-/// An answer.
+/// A DNS response.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Answer {
-    /// How it went.
     pub code: Code,
-    /// What was asked for.
+    /// The answer section.
     pub answer: Vec<Record>,
-    /// Who knows that there is nothing.
+    /// The authority section: the zone's SOA record in a negative response.
     pub authority: Vec<Record>,
-    /// What the asker will want next.
+    /// The additional section, such as the addresses of SRV and NS targets.
     pub additional: Vec<Record>,
 }
 
 impl Answer {
-    /// An answer without records.
+    /// Creates a response without records.
     pub fn empty(code: Code) -> Self {
         Self { code, ..Self::default() }
     }
 
-    /// The IPv4 addresses in it.
+    /// Returns the names and addresses of the A records in the answer section.
     pub fn addresses(&self) -> impl Iterator<Item = (&Str, Ipv4Addr)> {
         self.answer.iter().filter_map(|record| match &record.data {
             Data::A(ip) => Some((&record.name, *ip)),
@@ -153,18 +152,16 @@ impl Answer {
     }
 }
 
-/// One thing that is known of a name.
+/// A resource record.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Record {
-    /// The name.
     pub name: Str,
-    /// For how many seconds it may be remembered.
+    /// The time to live, in seconds.
     pub ttl: u32,
-    /// What is known.
     pub data: Data,
 }
 
-/// What a record says.
+/// The data of a record (RDATA). `least` is the MINIMUM field of an SOA record.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(missing_docs, reason = "they are named as the fields of RFC 1035 and 2782")]
 pub enum Data {
@@ -179,7 +176,7 @@ pub enum Data {
 }
 
 impl Data {
-    /// What kind of question it answers.
+    /// Returns the record type.
     pub fn kind(&self) -> Kind {
         match self {
             Self::A(_) => Kind::A,

@@ -1,13 +1,15 @@
-//! The names of the world outside the cluster, as far as people look them up while they learn.
+//! The upstream resolver: a fixed table of the internet names that learners commonly look up.
 //!
-//! Models what a resolver on the internet answers. Invariant: it knows no name of a cluster.
+//! Models the responses of a public recursive resolver.
+//!
+//! Invariant: it has no cluster names.
 
 use std::net::Ipv4Addr;
 
 use super::message::{Answer, Code, Data, Kind, Question, Record, is_within};
 use orrery_api::Str;
 
-/// Zones with who keeps them, the serial and times of their beginning, and their names.
+/// The known zones, with their SOA data and hosts.
 const ZONES: [Zone; 5] = [
     Zone {
         name: "example.com.",
@@ -33,7 +35,7 @@ const ZONES: [Zone; 5] = [
         numbers: [1_656_468_023, 43_200, 7200, 1_209_600, 3600],
         hosts: &[("", [20, 200, 245, 247])],
     },
-    // Whatever is in none of them.
+    // The root zone covers all other names.
     Zone {
         name: ".",
         keeper: ["a.root-servers.net.", "nstld.verisign-grs.com."],
@@ -49,7 +51,7 @@ struct Zone {
     hosts: &'static [(&'static str, [u8; 4])],
 }
 
-/// What the world outside answers.
+/// Resolves a query against the table of external names.
 pub fn outside(question: &Question) -> Answer {
     let name = &question.name;
     let zone = ZONES.iter().find(|zone| is_within(name, zone.name)).unwrap_or(&ZONES[4]);

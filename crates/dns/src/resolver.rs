@@ -1,6 +1,6 @@
-//! How a program finds the address of a name: `/etc/resolv.conf`, its search list and ndots.
+//! The stub resolver: `/etc/resolv.conf`, its search list and `ndots`.
 //!
-//! Models the resolver of glibc, and pkg/kubelet/network/dns for what the file says.
+//! Models the glibc resolver, and pkg/kubelet/network/dns for the file's contents.
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -8,33 +8,33 @@ use std::net::Ipv4Addr;
 use super::message::{Answer, Code, Kind, Question};
 use orrery_api::Str;
 
-/// Somebody who asks a server; `None` when no answer comes.
+/// A callback that sends a query to the server; returns `None` on timeout.
 pub type Ask<'a> = &'a mut dyn FnMut(&Question) -> Option<Answer>;
 
-/// `/etc/resolv.conf`.
+/// A parsed `/etc/resolv.conf`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Resolver {
-    /// Whom to ask.
+    /// The `nameserver` addresses.
     pub servers: Vec<Ipv4Addr>,
-    /// What is put behind a short name.
+    /// The search domains.
     pub search: Vec<Str>,
-    /// How many dots a name must have to be tried as it is first.
+    /// The number of dots at which a name is tried as absolute before the search list.
     pub ndots: usize,
 }
 
-/// What came of looking a name up.
+/// The result of a host lookup.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Found {
-    /// Its addresses, under the name that they were found by.
+    /// The canonical name and its addresses.
     Addresses(Str, Vec<Ipv4Addr>),
-    /// There is no such name.
+    /// The name does not exist or has no address.
     Nothing,
-    /// No server could say.
+    /// Every query timed out or failed.
     NoAnswer,
 }
 
 impl Resolver {
-    /// Reads the file.
+    /// Parses the text of `/etc/resolv.conf`.
     pub fn parse(text: &str) -> Self {
         let mut resolver = Self { ndots: 1, ..Self::default() };
         for line in text.lines() {
@@ -55,7 +55,7 @@ impl Resolver {
         resolver
     }
 
-    /// The full names to try for `name`, in order.
+    /// Returns the fully qualified names to try for `name`, in order.
     pub fn candidates(&self, name: &str) -> Vec<String> {
         if let Some(name) = name.strip_suffix('.') {
             return vec![name.to_owned()];
@@ -70,7 +70,7 @@ impl Resolver {
         candidates
     }
 
-    /// Looks `name` up as a program does that wants to connect.
+    /// Resolves `name` to IPv4 addresses through the search list, like `getaddrinfo`.
     pub fn find(&self, name: &str, ask: Ask) -> Found {
         if let Ok(ip) = name.parse() {
             return Found::Addresses(name.into(), vec![ip]);
@@ -89,7 +89,7 @@ impl Resolver {
     }
 }
 
-/// As the file is written.
+/// Formats the resolver as `/etc/resolv.conf`.
 impl fmt::Display for Resolver {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.search.is_empty() {

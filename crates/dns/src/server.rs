@@ -1,4 +1,4 @@
-//! CoreDNS: a question passes the plugins of the server block that is meant, in their order.
+//! The CoreDNS server: routes a query to the best-matching server block and runs its plugin chain.
 //!
 //! Models core/dnsserver/server.go and the plugins rewrite, cache, hosts and forward.
 
@@ -8,29 +8,28 @@ use super::message::{Answer, Code, Data, Kind, Question, Record, absolute, is_wi
 use super::outside::outside;
 use orrery_api::Str;
 
-/// For how long an answer may be remembered, unless the plugin cache is told otherwise.
+/// The default TTL cap of the `cache` plugin, in seconds.
 const CACHED_MAX: u32 = 3600;
-/// How often a question may be asked anew on its way.
+/// The maximum depth of internal lookups for CNAME targets.
 const DEPTH_MAX: usize = 8;
 
-/// A CoreDNS that has started.
+/// A running CoreDNS instance.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Server {
     corefile: Corefile,
 }
 
 impl Server {
-    /// CoreDNS with this configuration.
     pub fn new(corefile: Corefile) -> Self {
         Self { corefile }
     }
 
-    /// Whether it reads its configuration again when that changes.
+    /// Returns whether the `reload` plugin is enabled.
     pub fn reloads(&self) -> bool {
         self.corefile.servers.iter().any(|block| block.plugins("reload").next().is_some())
     }
 
-    /// Answers a question.
+    /// Resolves a query.
     pub fn answer(&self, question: &Question, view: View) -> Answer {
         self.ask(question, view, 0)
     }
@@ -78,7 +77,7 @@ impl Server {
         }
     }
 
-    /// The answer of the plugin kubernetes; `None` where another is to be asked.
+    /// Runs the `kubernetes` plugin; `None` passes the query to the next plugin.
     fn ask_cluster(
         &self,
         kubernetes: &Kubernetes,
@@ -103,13 +102,13 @@ impl Server {
 }
 
 impl Block {
-    /// How much of a name the best of its zones covers, if any does.
+    /// Returns the length of the block's longest zone that contains `name`.
     fn fit(&self, name: &str) -> Option<usize> {
         self.zones.iter().filter(|zone| is_within(name, zone)).map(|zone| zone.len()).max()
     }
 }
 
-/// The name that the plugin rewrite asks for instead: `rewrite name [exact] FROM TO`.
+/// Applies the `rewrite` plugin: `rewrite name [exact] FROM TO`.
 fn rewritten(block: &Block, name: &Str) -> Str {
     for rewrite in block.plugins("rewrite") {
         let mut args: Vec<&str> = rewrite.args.iter().map(Str::as_str).collect();
@@ -123,7 +122,7 @@ fn rewritten(block: &Block, name: &Str) -> Str {
     name.clone()
 }
 
-/// What the plugin hosts knows: lines of an address and names.
+/// Returns the A records from the inline entries of the `hosts` plugin.
 fn named(hosts: &Plugin, question: &Question) -> Vec<Record> {
     let is_it = |line: &&Vec<Str>| line[1..].iter().any(|name| absolute(name) == question.name);
     let lines = hosts.options.iter().filter(|_| question.kind == Kind::A).filter(is_it);

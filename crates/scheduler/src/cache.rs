@@ -1,10 +1,11 @@
-//! What the scheduler knows of nodes and of the pods on them, those included that it has decided
-//! about and nobody else knows of yet.
+//! The scheduler cache: nodes and the pods on them, including assumed pods whose binding has not
+//! been observed yet.
 //!
-//! Models pkg/scheduler/backend/cache/cache.go, node_tree.go and snapshot.go. Upstream copies
-//! what has changed into a snapshot for every cycle; here collections are persistent and a cycle
-//! decides in one go, so the cache itself is the snapshot. The invariant is that it equals what
-//! would be built anew from the nodes, the pods that have one, and the pods assumed to.
+//! Models pkg/scheduler/backend/cache/cache.go, node_tree.go and snapshot.go. Upstream updates a
+//! snapshot for every cycle; here collections are persistent and a cycle decides atomically, so the
+//! cache itself is the snapshot.
+//!
+//! Invariant: the cache equals one rebuilt from the nodes, the assigned pods and the assumed pods.
 
 use std::sync::Arc;
 
@@ -21,106 +22,105 @@ use super::pod::{LabelSetId, Needs, Placed, PodInfo, asks_the_same};
 pub struct Cache {
     nodes: Log<Arc<NodeInfo>>,
     slots: Map<Str, u64>,
-    /// The slots of the nodes that exist, in the order in which cycles look at them.
+    /// The slots of the existing nodes, in evaluation order.
     order: Arc<[u32]>,
     is_arranged: bool,
-    /// Pods whose binding has been asked for and not been seen, with their nodes.
+    /// The node of each assumed pod, until its binding is observed.
     assumed: Map<Uid, Str>,
-    /// The labels that pods on nodes have, by namespace.
+    /// The distinct label sets of assigned pods, by namespace.
     label_sets: Map<(Str, LabelSetId), LabelSet>,
     images: Map<Str, ImageState>,
-    /// How many pods have rules about other pods, and how many of these keep others away.
+    /// The number of pods with inter-pod affinity terms, and of those with required anti-affinity.
     affinity: (u32, u32),
-    /// What the pod added last asks for: the next one of its template asks for the same.
+    /// The needs of the last pod added, shared with the next pod if it has the same template.
     last_needs: Option<Arc<Needs>>,
 }
 
-/// Labels that pods on nodes have.
+/// A set of pod labels, with the number of assigned pods that have it.
 #[derive(Clone, Debug)]
 pub struct LabelSet {
-    /// The labels.
     pub labels: StrMap,
     pods: u32,
 }
 
-/// What is known of an image. Models staging/src/k8s.io/kube-scheduler/framework/types.go
+/// The size and spread of an image. Models staging/src/k8s.io/kube-scheduler/framework/types.go
 /// ImageStateSummary.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ImageState {
-    /// Its size in bytes, as the first node that had it said.
+    /// The size in bytes, as reported by the first node that had the image.
     pub size: i64,
-    /// How many nodes have it.
+    /// The number of nodes that have the image.
     pub nodes: u32,
 }
 
 impl Cache {
-    /// How many nodes there are.
+    /// Returns the number of nodes.
     pub fn len(&self) -> usize {
-        debug_assert!(self.is_arranged, "nodes are arranged before they are looked at");
+        debug_assert!(self.is_arranged, "`arrange` must be called first");
         self.order.len()
     }
 
-    /// Whether there are no nodes.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The slots of all nodes, in the order in which cycles look at them.
+    /// Returns the slots of all nodes in evaluation order.
     pub fn order(&self) -> &[u32] {
         &self.order
     }
 
-    /// The node in a slot.
+    /// Returns the node in `slot`.
     pub fn at(&self, slot: u32) -> &NodeInfo {
         self.nodes.get(slot.into()).expect("slots come from the cache")
     }
 
-    /// All nodes in the order in which cycles look at them.
+    /// Iterates over all nodes in evaluation order.
     pub fn iter(&self) -> impl Iterator<Item = &NodeInfo> {
         self.order.iter().map(|slot| self.at(*slot))
     }
 
-    /// The slot of the node `name`, if it exists.
+    /// Returns the slot of the node `name`, if the Node exists.
     pub fn slot(&self, name: &str) -> Option<u32> {
         let slot = *self.slots.get(name)? as u32;
         self.at(slot).node().is_some().then_some(slot)
     }
 
-    /// The node `name`, if it exists.
+    /// Returns the node `name`, if the Node exists.
     pub fn node(&self, name: &str) -> Option<&NodeInfo> {
         self.slot(name).map(|slot| self.at(slot))
     }
 
-    /// The node that the pod `uid` is assumed to go to, while its binding has not been seen.
+    /// Returns the node that the pod `uid` is assumed on; `None` once its binding is observed.
     pub fn assumed(&self, uid: Uid) -> Option<&Str> {
         self.assumed.get(&uid)
     }
 
-    /// The sets of labels that pods in `namespace` have.
+    /// Returns the distinct label sets of the pods in `namespace`.
     pub fn label_sets_in(&self, namespace: &Str) -> impl Iterator<Item = (LabelSetId, &StrMap)> {
         let (least, most) = (LabelSetId(0), LabelSetId(u64::MAX));
         let bounds = (namespace.clone(), least)..=(namespace.clone(), most);
         self.label_sets.range(bounds).map(|((_, id), set)| (*id, &set.labels))
     }
 
-    /// All sets of labels that pods have, with their namespaces.
+    /// Returns the distinct label sets of all pods, with their namespaces.
     pub fn label_sets(&self) -> impl Iterator<Item = (&Str, LabelSetId, &StrMap)> {
         self.label_sets.iter().map(|((namespace, id), set)| (namespace, *id, &set.labels))
     }
 
-    /// What is known of an image, under the name that nodes give it.
+    /// Looks up an image by a name in `node.status.images`.
     pub fn image(&self, name: &str) -> Option<ImageState> {
         self.images.get(name).copied()
     }
 
-    /// Whether any pod on a node has rules about other pods, and whether any keeps others away.
+    /// Returns whether any assigned pod has inter-pod affinity terms, and whether any has required
+    /// anti-affinity.
     pub fn has_affinity(&self) -> (bool, bool) {
         (self.affinity.0 > 0, self.affinity.1 > 0)
     }
 
-    /// Puts the nodes in order if any came, went or moved. Has to be called before a cycle looks
-    /// at them. Zones take turns, so that the first nodes of a search are not all in one; within
-    /// a zone nodes go by name, which is how a list brings them. Models node_tree.go list.
+    /// Recomputes the evaluation order if nodes were added, removed or changed zone. Must be called
+    /// before a cycle. Zones are interleaved round-robin, so that a partial search covers several;
+    /// within a zone nodes are sorted by name, as in a list response. Models node_tree.go list.
     pub fn arrange(&mut self) {
         if self.is_arranged {
             return;
@@ -143,7 +143,7 @@ impl Cache {
         self.is_arranged = true;
     }
 
-    /// Takes over a node that is new or has changed.
+    /// Adds or updates a node.
     pub fn set_node(&mut self, node: Typed<Node>) {
         self.drop_images(node.name());
         for image in node.status.images.iter() {
@@ -159,7 +159,7 @@ impl Cache {
         self.is_arranged &= stays;
     }
 
-    /// A node is gone. It is remembered as long as pods are known to be on it.
+    /// Removes a node. Its entry is kept until its pods are removed too.
     pub fn remove_node(&mut self, name: &str) {
         self.drop_images(name);
         let Some(&slot) = self.slots.get(name) else { return };
@@ -169,7 +169,7 @@ impl Cache {
         self.forget_if_empty(slot);
     }
 
-    /// Takes over a pod that has a node. One that was assumed is so no longer.
+    /// Adds an assigned pod, which confirms it if it was assumed.
     pub fn add_pod(&mut self, pod: &Typed<Pod>) {
         let (uid, node) = (pod.uid(), &pod.spec.node_name);
         if let Some(assumed) = self.assumed.remove(&uid)
@@ -180,8 +180,7 @@ impl Cache {
         self.put(PodInfo::new(pod.clone()).placed(), node.clone());
     }
 
-    /// Takes over a change of a pod that has a node and was known before. Most changes are of its
-    /// status, and cost nothing.
+    /// Updates an assigned pod. Status-only changes, the most common kind, are a no-op.
     pub fn update_pod(&mut self, before: &Typed<Pod>, after: &Typed<Pod>) {
         let moved = before.spec.node_name != after.spec.node_name;
         let same_life = before.meta().is_deleting() == after.meta().is_deleting();
@@ -193,27 +192,26 @@ impl Cache {
         }
     }
 
-    /// A pod that had a node is gone.
+    /// Removes an assigned pod.
     pub fn remove_pod(&mut self, pod: &Typed<Pod>) {
         self.assumed.remove(&pod.uid());
         self.take(pod.uid(), &pod.spec.node_name);
     }
 
-    /// Counts `pod` on `node` before anyone has heard of its going there.
-    /// Models cache.go AssumePod.
+    /// Accounts for `pod` on `node` before it is bound. Models cache.go AssumePod.
     pub fn assume(&mut self, pod: &PodInfo, node: &Str) {
         self.assumed.insert(pod.uid(), node.clone());
         self.put(pod.placed(), node.clone());
     }
 
-    /// The binding of an assumed pod did not come about. Models cache.go ForgetPod.
+    /// Removes an assumed pod whose binding failed. Models cache.go ForgetPod.
     pub fn forget(&mut self, uid: Uid) {
         if let Some(node) = self.assumed.remove(&uid) {
             self.take(uid, &node);
         }
     }
 
-    /// Puts a pod on a node, known or not, without saying that it is assumed.
+    /// Adds a pod to a node, which need not exist, without marking the pod as assumed.
     pub fn put(&mut self, mut pod: Placed, node: Str) {
         pod.needs = self.shared(pod.needs);
         let info = self.make(node);
@@ -224,7 +222,7 @@ impl Cache {
         self.count(&pod);
     }
 
-    /// Takes a pod off a node.
+    /// Removes a pod from a node.
     pub fn take(&mut self, uid: Uid, node: &str) {
         let Some(&slot) = self.slots.get(node) else { return };
         if let Some(pod) = self.info_mut(slot).take(uid) {
@@ -246,7 +244,7 @@ impl Cache {
 
     fn discount(&mut self, pod: &Placed) {
         let key = (Str::from(pod.key.namespace()), pod.needs.labels);
-        let set = self.label_sets.get_mut(&key).expect("what is discounted was counted");
+        let set = self.label_sets.get_mut(&key).expect("the pod was counted when it was added");
         set.pods -= 1;
         if set.pods == 0 {
             self.label_sets.remove(&key);
@@ -264,7 +262,7 @@ impl Cache {
         }
     }
 
-    /// The node `name`, made if it is not known.
+    /// Returns the entry of the node `name`, creating it if needed.
     fn make(&mut self, name: Str) -> &mut NodeInfo {
         let slot = match self.slots.get(&name) {
             Some(&slot) => slot,
@@ -281,7 +279,7 @@ impl Cache {
         Arc::make_mut(self.nodes.get_mut(slot).expect("slots come from the cache"))
     }
 
-    /// Gives up the slot of a node that is gone and has no pods; the last node moves into it.
+    /// Frees the slot of a deleted node that has no pods, by moving the last node into it.
     fn forget_if_empty(&mut self, slot: u64) {
         let info = &self.nodes.get(slot).expect("slots come from the cache");
         if info.node().is_some() || !info.pods().is_empty() {
@@ -290,7 +288,7 @@ impl Cache {
         self.slots.remove(&info.name);
         let end = self.nodes.end() - 1;
         if slot != end {
-            let last = self.nodes.last().expect("there is one at `slot` at least").clone();
+            let last = self.nodes.last().expect("`slot` is occupied").clone();
             self.slots.insert(last.name.clone(), slot);
             *self.nodes.get_mut(slot).expect("slots come from the cache") = last;
         }
@@ -303,7 +301,7 @@ impl Cache {
         let info = self.nodes.get(*slot).expect("slots come from the cache").clone();
         let named = info.node().into_iter().flat_map(|node| node.status.images.iter());
         for name in named.flat_map(|image| image.names.iter()) {
-            let state = self.images.get_mut(name).expect("it was counted when the node came");
+            let state = self.images.get_mut(name).expect("counted when the node was added");
             state.nodes -= 1;
             if state.nodes == 0 {
                 self.images.remove(name);
@@ -394,7 +392,7 @@ mod tests {
         assert_eq!(cache.image("i"), None);
     }
 
-    /// Whatever happens in whatever order, the cache equals one built from what there is.
+    /// After any sequence of operations, the cache equals one built from the final state.
     #[test]
     fn equals_a_cache_built_anew() {
         let mut rng = orrery_sim::Rng::new(5);

@@ -1,4 +1,4 @@
-//! What the scheduler hears from the apiserver: one cache for every resource it reads.
+//! The scheduler's informers, one for each resource it reads.
 
 use super::framework::{Budget, Listers};
 use super::{Out, Token};
@@ -10,41 +10,36 @@ use orrery_sim::Rng;
 /// A resource that the scheduler watches.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Watched {
-    /// Pods. Upstream leaves out those that have ended (`status.phase!=Succeeded` and so on); here
-    /// all are watched, so that everyone shares one cache, and those that have ended are ignored.
+    /// Pods. Upstream filters out terminal pods (`status.phase!=Succeeded` and so on); here all are
+    /// watched, so that all components share one cache, and terminal pods are ignored later.
     Pods,
-    /// Nodes.
     Nodes,
-    /// Namespaces.
     Namespaces,
-    /// Services.
     Services,
-    /// Replication controllers.
     ReplicationControllers,
-    /// Replica sets.
     ReplicaSets,
-    /// Claims on volumes.
+    /// PersistentVolumeClaims.
     Claims,
-    /// Volumes.
+    /// PersistentVolumes.
     Volumes,
-    /// Classes of volumes.
+    /// StorageClasses.
     Classes,
-    /// The storage drivers of nodes.
+    /// CSINodes.
     Drivers,
-    /// Disruption budgets.
+    /// PodDisruptionBudgets.
     Budgets,
 }
 
-/// One cache for every resource.
+/// One informer for each [`Watched`] resource.
 #[derive(Clone, Debug)]
 pub struct Caches {
     all: [Informer; Watched::ALL.len()],
-    /// The disruption budgets as preemption reads them.
+    /// The PodDisruptionBudgets, parsed for preemption.
     budgets: Vec<Budget>,
 }
 
 impl Watched {
-    /// Everything that is watched.
+    /// All watched resources.
     pub const ALL: [Self; 11] = [
         Self::Pods,
         Self::Nodes,
@@ -77,23 +72,23 @@ impl Watched {
 }
 
 impl Caches {
-    /// Caches that have not heard anything.
+    /// Creates empty informers that have not started.
     pub fn new() -> Self {
         let all = |watched: Watched| Informer::new(Selection::all(watched.resource()), &[]);
         Self { all: Watched::ALL.map(all), budgets: Vec::new() }
     }
 
-    /// Whether each has held the whole truth at least once.
+    /// Returns whether every informer has completed its initial list.
     pub fn are_synced(&self) -> bool {
         self.all.iter().all(Informer::is_synced)
     }
 
-    /// What is known of a resource.
+    /// Returns the cached objects of a resource.
     pub fn objects(&self, watched: Watched) -> &Collection {
         self.all[watched as usize].objects()
     }
 
-    /// What plugins read beside nodes and pods.
+    /// Returns the listers that plugins read.
     pub fn listers(&self) -> Listers<'_> {
         Listers {
             namespaces: self.objects(Watched::Namespaces),
@@ -109,12 +104,12 @@ impl Caches {
         }
     }
 
-    /// Lists a resource, or watches it on from where it was.
+    /// Lists a resource, or resumes its watch from the last resource version.
     pub fn start(&mut self, watched: Watched, api: &mut Client<Token>, out: &mut Out) {
         self.cache(watched).start(api, out, Token::Watch(watched));
     }
 
-    /// The answer to a list or watch came.
+    /// Handles the response to a list or watch request.
     pub fn on_response(
         &mut self,
         watched: Watched,
@@ -135,14 +130,14 @@ impl Caches {
         }
     }
 
-    /// Events of a watch came.
+    /// Applies watch events and returns the resulting deltas.
     pub fn on_events(&mut self, watched: Watched, events: &[WatchEvent]) -> Vec<Delta> {
         let deltas = self.cache(watched).on_events(events);
         self.note_budgets(watched);
         deltas
     }
 
-    /// A watch ended.
+    /// Handles the end of a watch.
     pub fn on_watch_closed(
         &mut self,
         watched: Watched,
@@ -152,7 +147,7 @@ impl Caches {
         self.cache(watched).on_watch_closed(status, rng)
     }
 
-    /// The connection of a list or watch broke.
+    /// Handles a lost connection during a list or watch.
     pub fn on_failure(&mut self, watched: Watched, rng: &mut Rng) -> Progress {
         self.cache(watched).on_failure(None, rng)
     }

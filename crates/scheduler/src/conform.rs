@@ -1,8 +1,8 @@
-//! Replays recorded decisions of a real kube-scheduler and says where ours differ.
+//! Conformance: replays decisions recorded from a real kube-scheduler and reports differences.
 //!
-//! A scenario is a cluster and pods that come one after another; the recording has, for each, the
-//! node it went to with every plugin's score on every node, or the words of its refusal, or who
-//! had to make room for it. Where several answers are equally good upstream, any of them counts.
+//! A scenario is a cluster and a sequence of pods. For each pod the recording has the chosen node
+//! and every plugin's score on every node, or the unschedulable message, or the preemption victims.
+//! Where upstream could pick any of several tied results, all of them match.
 
 use std::fmt;
 
@@ -16,33 +16,34 @@ use orrery_api::types::{Node, Pod};
 use orrery_api::{Collection, Object, Resource, Str, Typed, Uid, Value};
 use orrery_sim::{Rng, VecMap, VecSet};
 
-/// How many differences are described.
+/// The maximum number of differences reported.
 const DIFFERENCES_MAX: usize = 20;
 
-/// Luck decides between equals. This many tries find every one of a few equals.
+/// The number of seeds tried. Ties are broken at random; this is enough to hit each of a few tied
+/// results.
 const TRIES: u64 = 64;
 
-/// How the replay went.
+/// The result of a replay.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Report {
-    /// Pods that went where they went, or were refused in the same words.
+    /// Pods that got the recorded node, or the recorded unschedulable message.
     pub decisions: Tally,
-    /// Tables of scores that are equal to the digit.
+    /// Score tables that match exactly.
     pub scores: Tally,
-    /// Preemptions on the same node with the same victims.
+    /// Preemptions with the recorded node and victims.
     pub preemptions: Tally,
-    /// Pods that need what the simulation does not have, with what that is; not counted above.
+    /// Pods that use an unsupported feature, with the feature; excluded from the tallies.
     pub gaps: Vec<String>,
     /// The first differences.
     pub differences: Vec<String>,
 }
 
-/// So many of so many.
+/// A count of matches out of a total.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Tally {
-    /// How many are as recorded.
+    /// The number that match the recording.
     pub matched: usize,
-    /// How many there are.
+    /// The total.
     pub of: usize,
 }
 
@@ -59,7 +60,7 @@ pub fn run(scenarios: &Value) -> Report {
     report
 }
 
-/// What the scheduler sees, without an apiserver.
+/// The scheduler's view of a cluster, built without an apiserver.
 struct Cluster {
     cache: Cache,
     pods: Collection,
@@ -102,7 +103,7 @@ impl Cluster {
         cluster
     }
 
-    /// What an apiserver makes of a pod before a scheduler sees it.
+    /// Applies what admission would: namespace, UID, priority and preemption policy.
     fn admit(&mut self, value: &Value) -> Typed<Pod> {
         self.named += 1;
         let uid = Uid::random(self.named, self.named);
@@ -115,7 +116,7 @@ impl Cluster {
         pod.with(|pod| {
             let mut spec = (*pod.spec).clone();
             spec.priority = Some(*priority);
-            // The recordings have one class that does not preempt.
+            // The recordings have one PriorityClass that does not preempt.
             let never = spec.priority_class_name == "polite";
             spec.preemption_policy = never.then(|| "Never".into());
             pod.spec = spec.into();
@@ -202,7 +203,7 @@ impl Cluster {
     }
 }
 
-/// One step as it was recorded.
+/// One recorded step of a scenario.
 struct Recorded<'a> {
     step: &'a Value,
     name: &'a str,
@@ -274,7 +275,7 @@ impl Recorded<'_> {
     }
 }
 
-/// By node: the weighted scores by plugin, and their sum.
+/// The weighted score of each plugin and their total, by node.
 type Table = VecMap<String, (VecMap<String, i64>, i64)>;
 
 fn table(outcome: &Outcome<'_>) -> Table {
@@ -290,7 +291,7 @@ fn table(outcome: &Outcome<'_>) -> Table {
     (0..count).map(row).collect()
 }
 
-/// Whether `node` is one of the best.
+/// Returns whether `node` is feasible and has the highest total score.
 fn is_best(outcome: &Outcome<'_>, node: &str) -> bool {
     let Some(at) = outcome.feasible.iter().position(|feasible| feasible.name == node) else {
         return false;
@@ -299,7 +300,7 @@ fn is_best(outcome: &Outcome<'_>, node: &str) -> bool {
     totals.get(at) == totals.iter().max()
 }
 
-/// What a pod needs that the simulation does not have.
+/// Returns the unsupported feature that a pod uses, if any.
 fn gap(pod: &Pod) -> Option<&'static str> {
     let claims = |volume: &Value| {
         !volume.at("persistentVolumeClaim").is_null() || !volume.at("ephemeral").is_null()
@@ -323,7 +324,7 @@ impl Report {
 }
 
 impl Tally {
-    /// Whether all are as recorded.
+    /// Returns whether everything matched.
     pub fn is_full(self) -> bool {
         self.matched == self.of
     }

@@ -1,7 +1,8 @@
-//! One scheduling cycle: which node a pod goes to, or why to none.
+//! The scheduling cycle: filters and scores nodes to select one for a pod, or diagnoses why none
+//! fits.
 //!
-//! Models pkg/scheduler/schedule_one.go schedulePod and what it calls. A cycle looks and decides;
-//! it changes nothing but where the next search starts, and its luck.
+//! Models pkg/scheduler/schedule_one.go schedulePod and its callees. A cycle mutates nothing but
+//! the start index of the next search and the RNG.
 
 use orrery_api::Str;
 use orrery_sim::Rng;
@@ -11,64 +12,62 @@ use super::framework::{Ctx, Diagnosis, Filters, Framework, Help, Preemption, Sco
 use super::node_info::NodeInfo;
 use super::nominations::Nominations;
 
-/// Fewer feasible nodes than this are never enough, if there are more nodes.
+/// The minimum number of feasible nodes to find before filtering may stop early.
 const ENOUGH_NODES: usize = 100;
 
-/// The least share of nodes, in percent, that is looked for however many there are.
+/// The lower bound of the adaptive percentage of nodes to find.
 const LEAST_PERCENTAGE: usize = 5;
 
-/// How cycles search, and where the next one starts.
+/// The scheduling algorithm: its settings and the start index of the next search.
 #[derive(Clone, Debug)]
 pub struct Algorithm {
-    /// The plugins.
     pub framework: Framework,
-    /// How many feasible nodes are enough, in percent of all; 0 lets the number of nodes decide.
+    /// The percentage of nodes that must be feasible before filtering stops; 0 derives it from the
+    /// cluster size.
     pub percentage: u8,
     next_start: usize,
 }
 
-/// Tries out whether a pod fits on nodes, as they are or as they would be.
+/// Runs the filter plugins on a node, in the actual cache or in a hypothetical one.
 #[derive(Clone, Copy, Debug)]
 pub struct Search<'a> {
-    /// The plugins.
     pub framework: Framework,
-    /// Pods that wait for room on nodes.
+    /// The nominated pods, which filters must account for.
     pub nominations: &'a Nominations,
 }
 
-/// What a cycle found out.
+/// The result of a scheduling cycle.
 #[derive(Debug)]
 pub struct Outcome<'a> {
-    /// What is to be done.
     pub verdict: Verdict,
-    /// The nodes the pod fits on, of those that were looked at.
+    /// The evaluated nodes that passed all filters.
     pub feasible: Vec<&'a NodeInfo>,
-    /// The place among them of the one that was chosen.
+    /// The index of the selected node in `feasible`.
     pub chosen: Option<usize>,
-    /// Their scores; none when there was no choice.
+    /// The scores of the feasible nodes; `None` if there are fewer than two.
     pub scores: Option<Scores>,
-    /// Why the pod does not fit on others.
+    /// The reasons the other nodes were rejected.
     pub diagnosis: Diagnosis,
 }
 
-/// What is to be done with a pod.
+/// The decision of a scheduling cycle.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Verdict {
-    /// It goes to this node.
+    /// The pod is to be bound to this node.
     Chosen(Str),
-    /// It fits nowhere. Room may be made for it.
+    /// No node is feasible; preemption may have found a candidate.
     Unfit(Option<Preemption>),
-    /// There are no nodes at all.
+    /// The cluster has no nodes.
     NoNodes,
 }
 
 impl Algorithm {
-    /// An algorithm that starts with the first node.
+    /// Creates an algorithm whose first search starts at the first node.
     pub fn new(framework: Framework, percentage: u8) -> Self {
         Self { framework, percentage, next_start: 0 }
     }
 
-    /// Decides about the pod of `ctx`.
+    /// Runs one scheduling cycle for `ctx.pod`.
     pub fn schedule<'a>(
         &mut self,
         ctx: Ctx<'a>,
@@ -97,7 +96,7 @@ impl Algorithm {
         Outcome { verdict, feasible, chosen, scores, diagnosis }
     }
 
-    /// Models findNodesThatFitPod: first the node where room was made for the pod, then all.
+    /// Finds feasible nodes, trying the pod's nominated node first. Models findNodesThatFitPod.
     fn find<'a>(
         &mut self,
         search: &Search<'_>,
@@ -132,7 +131,7 @@ impl Algorithm {
         feasible
     }
 
-    /// How many feasible nodes are enough. Models numFeasibleNodesToFind.
+    /// Returns how many feasible nodes to find before stopping. Models numFeasibleNodesToFind.
     fn enough(&self, nodes: usize) -> usize {
         if nodes < ENOUGH_NODES {
             return nodes;
@@ -144,7 +143,7 @@ impl Algorithm {
         (nodes * percentage / 100).max(ENOUGH_NODES).min(nodes)
     }
 
-    /// Asks for help with a pod that fits nowhere.
+    /// Runs the PostFilter plugins for a pod that has no feasible node.
     fn help(
         &self,
         search: &Search<'_>,
@@ -165,8 +164,8 @@ impl Algorithm {
 }
 
 impl Search<'_> {
-    /// Whether the pod fits on `node`: as it is, and also if the pods that wait for room there and
-    /// are at least as important had come already. Models RunFilterPluginsWithNominatedPods.
+    /// Checks that the pod fits on `node`, both with and without the nominated pods of equal or
+    /// higher priority. Models RunFilterPluginsWithNominatedPods.
     pub fn passes(
         &self,
         ctx: &Ctx<'_>,
@@ -179,7 +178,7 @@ impl Search<'_> {
         filters.filter(node)
     }
 
-    /// The same in a cluster that was changed to try something out.
+    /// Checks like [`Search::passes`], but reruns PreFilter, for a cache modified by a dry run.
     pub fn would_pass(&self, ctx: &Ctx<'_>, node: &Str) -> Result<(), Status> {
         if let Some(cache) = self.with_nominated(ctx, node) {
             self.fits(&Ctx { cache: &cache, ..*ctx }, node)?;
@@ -187,8 +186,8 @@ impl Search<'_> {
         self.fits(ctx, node)
     }
 
-    /// The cluster as it would be if those who wait for room on `node` had come; `None` if there
-    /// are none that the pod has to respect.
+    /// Returns a copy of the cache with the pods nominated to `node` added; `None` if none of them
+    /// has equal or higher priority.
     fn with_nominated(&self, ctx: &Ctx<'_>, node: &Str) -> Option<Cache> {
         if self.nominations.is_empty() {
             return None;
@@ -204,24 +203,24 @@ impl Search<'_> {
     fn fits(&self, ctx: &Ctx<'_>, node: &Str) -> Result<(), Status> {
         let mut diagnosis = Diagnosis::of(ctx.cache.len());
         let Some(filters) = self.framework.pre_filter(ctx, &mut diagnosis) else {
-            return Err(diagnosis.absent.expect("a pod that fits nowhere is refused everywhere"));
+            return Err(diagnosis.absent.expect("a PreFilter rejection covers all nodes"));
         };
-        let node = ctx.cache.node(node).expect("what is tried out are pods, not nodes");
+        let node = ctx.cache.node(node).expect("a dry run does not remove nodes");
         filters.filter(node)
     }
 }
 
-/// The place of the best total, by lot where several are best.
+/// Returns the index of the highest total, breaking ties at random.
 ///
-/// Up to 1.34 kube-scheduler drew lots; since 1.35 the first of the best in the order of the
-/// search wins, which depends on how threads race and is called unintended upstream (pull request
-/// 141024 restores the lot). Luck is handed down here, so the lot is kept.
+/// Up to 1.34 kube-scheduler broke ties at random. Since 1.35 the first best node in search order
+/// wins, which depends on thread timing and which upstream calls unintended (pull request 141024
+/// restores the random choice). The RNG here is seeded, so the random choice is kept.
 fn best(totals: &[i64], rng: &mut Rng) -> usize {
     let most = totals.iter().copied().max().expect("there are several nodes to choose from");
     let ties = totals.iter().filter(|total| **total == most).count();
     let lot = if ties == 1 { 0 } else { rng.below(ties as u64) as usize };
     let mut best = totals.iter().enumerate().filter(|(_, total)| **total == most);
-    best.nth(lot).expect("the lot is below the number of ties").0
+    best.nth(lot).expect("the pick is below the number of ties").0
 }
 
 #[cfg(test)]

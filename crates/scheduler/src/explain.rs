@@ -1,7 +1,7 @@
-//! Why a pod went where it went, or went nowhere: a decision as plain data, to be shown.
+//! Scheduling decisions as plain data, for display: why a pod got its node, or none.
 //!
-//! What is kept of a decision does not grow with the cluster: in a small one every node is there,
-//! in a large one the best of those that were scored and how often each reason was given.
+//! The size of a decision is bounded. In a small cluster it has every node; in a large one, the
+//! top-scoring nodes and a count of each rejection reason.
 
 use std::cmp::Reverse;
 use std::fmt;
@@ -13,116 +13,107 @@ use super::plugins::node_resources_fit::shortages;
 use orrery_api::{Key, List, Str, Uid};
 use orrery_sim::{Fingerprint, SharedSort};
 
-/// Up to this many nodes a decision tells of every one.
+/// The maximum number of evaluated nodes for which a decision keeps every node.
 const SMALL_CLUSTER: usize = 20;
 
-/// How many nodes it tells of beyond that.
+/// The number of nodes kept in larger clusters.
 const NODES_KEPT: usize = 12;
 
-/// What one scheduling cycle decided, and why.
+/// The result of one scheduling cycle, with its reasons.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Decision {
-    /// The pod.
     pub pod: Key,
-    /// Which pod exactly.
     pub uid: Uid,
-    /// How often it has been tried, this time included.
+    /// The attempt number, starting at 1.
     pub attempt: u32,
-    /// What was decided.
     pub result: Decided,
-    /// How many nodes there were.
+    /// The number of nodes in the cluster.
     pub nodes: u32,
-    /// How many of them were looked at.
+    /// The number of nodes evaluated.
     pub evaluated: u32,
-    /// On how many of those the pod fits.
+    /// The number of evaluated nodes that passed all filters.
     pub feasible: u32,
-    /// The plugins that scored, with their weights.
     pub plugins: Scorers,
-    /// Nodes with what was found out about them: the chosen one first, then by total.
+    /// Per-node results: the selected node first, then by descending total, then rejected nodes.
     pub verdicts: List<NodeVerdict>,
-    /// Why nodes were refused, most frequent first.
+    /// The rejection reasons, most frequent first.
     pub refusals: List<Refusal>,
 }
 
-/// Plugins that scored, with their weights.
+/// The Score plugins that ran, with their weights.
 pub type Scorers = List<(&'static str, i64)>;
 
-/// Parts of the last decision. The next mostly has equal ones, and then shares them.
+/// Allocations of the previous decision, shared with the next one if equal, as they usually are.
 #[derive(Clone, Debug, Default)]
 pub struct Recent {
     plugins: Scorers,
     scores: List<PluginScore>,
 }
 
-/// What was decided.
+/// The result of a [`Decision`].
 #[derive(Clone, PartialEq, Debug)]
 pub enum Decided {
-    /// The pod goes to this node.
+    /// The selected node.
     Chosen(Str),
-    /// The pod fits nowhere, in the words of its condition. Room is made on the node, if there is
-    /// one, by evicting so many pods.
+    /// No node is feasible: the `PodScheduled` condition's message and, if preemption found a
+    /// candidate, the nominated node and the number of victims.
     Unschedulable(Str, Option<(Str, u32)>),
 }
 
-/// What was found out about a node.
+/// The result for one named node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeVerdict {
-    /// Its name.
     pub node: Str,
-    /// What was found out.
     pub verdict: OnNode,
 }
 
-/// What was found out about a node.
+/// The filter and score result for a node.
 #[derive(Clone, PartialEq, Debug)]
 pub enum OnNode {
-    /// The pod fits, and there was no other choice.
+    /// The only feasible node; scoring was skipped.
     Only,
-    /// The pod fits this well.
+    /// A feasible node with its scores.
     Scored {
         /// The sum of the weighted scores.
         total: i64,
-        /// One score a plugin, in the order of [`Decision::plugins`].
+        /// One score per plugin, in the order of [`Decision::plugins`].
         scores: List<PluginScore>,
     },
-    /// The pod does not fit.
+    /// A node that a filter rejected.
     Refused(Box<Refused>),
 }
 
-/// Why a pod does not fit on a node.
+/// The reason a filter rejected a node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Refused {
-    /// What the plugin said.
+    /// The status that the plugin returned.
     pub status: Status,
-    /// The resources of which too little is left: what the pod asks for and what is free, in
-    /// thousandths of a cpu, bytes or units.
+    /// The insufficient resources as (name, requested, free), in millicores, bytes or units.
     pub short_of: List<(Str, i64, i64)>,
 }
 
-/// What one plugin gave one node.
+/// The score of one plugin for one node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PluginScore {
-    /// In the plugin's own measure.
+    /// The score before normalization.
     pub raw: i32,
-    /// From 0 to 100.
+    /// The score from 0 to 100.
     pub normalized: i32,
 }
 
-/// Why some nodes were refused.
+/// A rejection reason, aggregated over nodes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Refusal {
-    /// The plugin that refused.
     pub plugin: &'static str,
-    /// Its reason.
     pub reason: Str,
-    /// Whether evicting others would not help.
+    /// Whether the status is `UnschedulableAndUnresolvable`, so preemption would not help.
     pub is_final: bool,
-    /// How many nodes it was given for.
+    /// The number of nodes rejected for this reason.
     pub nodes: u32,
 }
 
 impl Decision {
-    /// What `outcome` tells about the pod of `ctx`, tried for the `attempt`th time.
+    /// Summarizes the `outcome` of attempt number `attempt` to schedule `ctx.pod`.
     pub fn of(
         ctx: &Ctx<'_>,
         outcome: &Outcome<'_>,
@@ -158,8 +149,8 @@ impl Decision {
         }
     }
 
-    /// What is kept of it for good: all of a decision in a small cluster; in a large one the node
-    /// that was chosen, and the next best, which says why.
+    /// Returns the version kept in history: the whole decision in a small cluster, and only the
+    /// selected node and the runner-up in a large one.
     pub fn brief(self: &Arc<Self>) -> Arc<Self> {
         if self.evaluated as usize <= SMALL_CLUSTER {
             return self.clone();
@@ -168,7 +159,7 @@ impl Decision {
         Arc::new(Self { verdicts, refusals: List::default(), ..(**self).clone() })
     }
 
-    /// The score of a plugin times its weight, on a node this decision tells of.
+    /// Returns a plugin's weighted score for `node`; `None` if the decision has no such score.
     pub fn weighted(&self, node: &str, plugin: &str) -> Option<i64> {
         let at = self.plugins.iter().position(|(name, _)| *name == plugin)?;
         let verdict = self.verdicts.iter().find(|verdict| verdict.node == node)?;
@@ -176,7 +167,7 @@ impl Decision {
         Some(i64::from(scores[at].normalized) * self.plugins[at].1)
     }
 
-    /// Adds it to the record hash.
+    /// Adds the decision to the record hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         hash.str(self.pod.as_str());
         hash.u64(self.attempt.into());
@@ -194,7 +185,7 @@ impl Decision {
     }
 }
 
-/// In the words of kube-scheduler's log.
+/// Formats the decision as a kube-scheduler log line.
 impl fmt::Display for Decision {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { pod, evaluated, feasible, .. } = self;
@@ -240,7 +231,7 @@ fn verdicts(
     verdicts.into()
 }
 
-/// The chosen node and the best others, `kept` of them at most.
+/// Returns the selected node and the next best ones, at most `kept` in all.
 fn scored(outcome: &Outcome<'_>, kept: usize, last: &mut List<PluginScore>) -> Vec<NodeVerdict> {
     let Some(scores) = &outcome.scores else {
         let only = |node: &&super::node_info::NodeInfo| NodeVerdict {
@@ -312,8 +303,7 @@ mod tests {
     use crate::testing::{cache, plain_node, pod, with_ctx};
     use orrery_sim::Rng;
 
-    /// The decision about a pod asking for 1 cpu among `free` nodes, and `full` ones that are
-    /// cordoned.
+    /// Schedules a pod that requests 1 CPU among `schedulable` nodes and `cordoned` nodes.
     fn decide(free: usize, full: usize) -> Decision {
         decide_for("'1'", free, full)
     }
@@ -362,7 +352,7 @@ mod tests {
             other => panic!("{other:?}"),
         };
         assert_eq!(short_of(0), [("cpu".into(), 4500, 4000)]);
-        assert_eq!(short_of(1), [], "a cordoned node was not asked for room");
+        assert_eq!(short_of(1), [], "a cordoned node never reaches NodeResourcesFit");
     }
 
     #[test]

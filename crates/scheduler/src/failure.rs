@@ -1,5 +1,5 @@
-//! What is done about a pod that could not be scheduled, and about those that have to make room
-//! for it.
+//! Scheduling failures and preemption: requeues a pod that could not be scheduled, updates its
+//! status, and deletes victims.
 //!
 //! Models pkg/scheduler/schedule_one.go handleSchedulingFailure and
 //! pkg/scheduler/framework/preemption/executor.go.
@@ -13,35 +13,31 @@ use orrery_api::rpc::{Call, DeleteOptions, Part, Patch};
 use orrery_api::types::{Pod, PodCondition, PodStatus};
 use orrery_api::{Resource, Str, Timestamp, Typed};
 
-/// Events carry texts of so many bytes at most. Models apis/core/validation NoteLengthLimit.
+/// The maximum length of an event message, in bytes. Models apis/core/validation NoteLengthLimit.
 const NOTE_MAX: usize = 1024;
 
-/// Why a pod was not scheduled.
+/// A failed scheduling attempt.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Failure {
-    /// In the words of its condition.
+    /// The message of the `PodScheduled` condition.
     pub message: Str,
-    /// The reason of its condition: `Unschedulable` or `SchedulerError`.
+    /// The reason of the `PodScheduled` condition: `Unschedulable` or `SchedulerError`.
     pub reason: &'static str,
-    /// The plugins that refused it; none when something went wrong.
+    /// The plugins that rejected the pod; empty after an error.
     pub rejectors: PluginSet,
-    /// What becomes of the node it waited for.
     pub nomination: Nomination,
 }
 
-/// What becomes of the node on which a pod waits for room.
+/// The change to a pod's `status.nominatedNodeName`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Nomination {
-    /// It goes on waiting where it did.
     Keep,
-    /// It waits on none.
     Clear,
-    /// It waits on this one.
     Set(Str),
 }
 
 impl Failure {
-    /// Something went wrong that has nothing to do with the pod.
+    /// Creates a `SchedulerError` failure, which is not caused by the pod.
     pub fn error(message: Str) -> Self {
         Self {
             message,
@@ -53,7 +49,7 @@ impl Failure {
 }
 
 impl Work {
-    /// Puts a pod back into the queue if it still waits, and tells why it was not scheduled.
+    /// Requeues the pod if it is still pending, emits `FailedScheduling` and updates its status.
     pub(super) fn fail(&mut self, mut queued: Queued, failure: Failure, desk: &mut Desk<'_>) {
         self.counts.count_failed(failure.reason);
         desk.tell_failure(&queued.pod, failure.message.clone());
@@ -77,8 +73,8 @@ impl Work {
         desk.write_status(&pod, &failure);
     }
 
-    /// Evicts the pods that have to make room for `pod`, and lets those that waited for room on
-    /// the same node and are less important look elsewhere.
+    /// Deletes the victims of `pod`, and clears the nominations of lower-priority pods on the same
+    /// node so that they are rescheduled.
     pub(super) fn make_room(
         &mut self,
         pod: &PodInfo,
@@ -110,13 +106,13 @@ impl Work {
 }
 
 impl Desk<'_> {
-    /// Tells that a pod was not scheduled.
+    /// Emits a `FailedScheduling` event.
     pub(super) fn tell_failure(&mut self, pod: &PodInfo, message: Str) {
         let words = truncated(message);
         self.tell(pod, ("Warning", "FailedScheduling", "Scheduling"), words);
     }
 
-    /// Writes into the status of a pod why it was not scheduled, if that is not there already.
+    /// Sets the `PodScheduled` condition and the nominated node, unless they are unchanged.
     fn write_status(&mut self, pod: &PodInfo, failure: &Failure) {
         let condition = PodCondition {
             kind: Str::new_static("PodScheduled"),
@@ -156,7 +152,7 @@ impl Desk<'_> {
         self.tell(&victim, ("Normal", "Preempted", "Preempting"), words.into());
     }
 
-    /// Changes the status of a pod, unless it is so already.
+    /// Patches the status of a pod, unless `change` is a no-op.
     fn patch_status(&mut self, pod: &Typed<Pod>, change: impl FnOnce(&mut PodStatus)) {
         let mut status = (*pod.status).clone();
         change(&mut status);

@@ -1,5 +1,5 @@
-//! A small cluster for the tests of this crate: an apiserver that stores, watches and refuses as
-//! the real one does, and schedulers that talk to it, a millisecond away.
+//! A fake cluster for this crate's tests: schedulers, and an apiserver one millisecond away that
+//! stores, watches and rejects like the real one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,16 +15,16 @@ use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Time};
 
 const LATENCY: Duration = Duration::from_millis(1);
 
-/// An apiserver and its schedulers.
+/// A fake apiserver and its schedulers.
 #[derive(Clone)]
 pub struct World {
     pub now: Time,
     pub schedulers: Vec<Scheduler>,
-    /// Everything recorded, with who recorded it.
+    /// All records, each with its time and the index of its scheduler.
     pub records: Vec<(Time, usize, Record)>,
-    /// The answer to bindings while it is set.
+    /// If set, the error returned for every binding.
     pub refuse_bindings: Option<Status>,
-    /// Schedulers that hear nothing and are not heard.
+    /// The schedulers that are partitioned from the apiserver.
     pub cut_off: BTreeSet<usize>,
     queue: Queue<Happening>,
     objects: BTreeMap<Resource, Collection>,
@@ -41,7 +41,7 @@ enum Happening {
 }
 
 impl World {
-    /// A cluster with so many schedulers, all started.
+    /// Creates a cluster and starts `schedulers` schedulers.
     pub fn new(schedulers: usize) -> Self {
         let rng = Rng::new(42);
         let start = |n| {
@@ -66,7 +66,7 @@ impl World {
         world
     }
 
-    /// Lets time pass.
+    /// Advances the simulation by `time`.
     pub fn run(&mut self, time: Duration) {
         let until = self.now + time;
         while self.queue.next_time().is_some_and(|at| at <= until) {
@@ -80,36 +80,35 @@ impl World {
         self.now = until;
     }
 
-    /// Breaks the connection of a scheduler; what it has asked may have been done.
+    /// Drops a scheduler's connection; its in-flight requests may still take effect.
     pub fn disconnect(&mut self, n: usize) {
         self.watches.retain(|(watcher, ..)| *watcher != n);
         self.queue.push(self.now, Happening::Told(n, Input::Disconnected));
     }
 
-    /// Stores an object, in place of an older one.
+    /// Creates or replaces an object.
     pub fn put(&mut self, object: impl Into<Object>) {
         let object = object.into();
         let before = self.get(object.resource(), &object.key());
         self.write(before, Some(object));
     }
 
-    /// Removes an object.
     pub fn remove(&mut self, resource: Resource, key: &Key) {
         let before = self.get(resource, key);
         self.write(before, None);
     }
 
-    /// The pod `name` in namespace default.
+    /// Returns the pod `name` in the `default` namespace.
     pub fn pod(&self, name: &str) -> Option<Typed<Pod>> {
         self.get(Resource::PODS, &Key::new("default", name))?.typed()
     }
 
-    /// The node of the pod `name`; empty when it has none.
+    /// Returns the node of the pod `name`; empty if it is unassigned.
     pub fn node_of(&self, name: &str) -> Str {
         self.pod(name).map(|pod| pod.spec.node_name.clone()).unwrap_or_default()
     }
 
-    /// Reasons and messages of all events about the pod `name`.
+    /// Returns the reason and message of each event about the pod `name`.
     pub fn events(&self, name: &str) -> Vec<(Str, Str)> {
         let objects = self.objects.get(&Resource::EVENTS).into_iter().flat_map(|o| o.iter());
         let bodies = objects.filter_map(|object| Some(&object.get::<Event>()?.body));
@@ -117,13 +116,13 @@ impl World {
         about.map(|event| (event.reason.clone(), event.message.clone())).collect()
     }
 
-    /// The lines of the log of a scheduler.
+    /// Returns the log lines of scheduler `n`.
     pub fn log(&self, n: usize) -> Vec<String> {
         let own = self.records.iter().filter(|(_, who, _)| *who == n);
         own.map(|(_, _, record)| record.to_string()).collect()
     }
 
-    /// How many requests have been made.
+    /// Returns the number of messages sent to the apiserver.
     pub fn asked(&self) -> usize {
         self.asked
     }
@@ -204,7 +203,7 @@ impl World {
                 let before = find(self, key)?;
                 let status = object.get::<Pod>().map(|pod| pod.status.clone());
                 let pod = before.typed::<Pod>().expect("only pods have their status patched");
-                let after = pod.with(|pod| pod.status = status.expect("it is a pod as well"));
+                let after = pod.with(|pod| pod.status = status.expect("the patch is a pod"));
                 Ok(Answer::Object(self.write(Some(before), Some(after.into()))))
             }
             Call::Patch { key, .. } => Ok(Answer::Object(find(self, key)?)),
@@ -213,7 +212,7 @@ impl World {
                 Ok(Answer::Object(self.write(Some(before), None)))
             }
             Call::Bind { key, uid, node } => self.bind(find(self, key)?, *uid, node),
-            other => unreachable!("a scheduler does not ask for {other:?}"),
+            other => unreachable!("a scheduler does not send {other:?}"),
         }
     }
 
@@ -222,7 +221,7 @@ impl World {
             return Err(status.clone());
         }
         let pod = before.typed::<Pod>().expect("only pods are bound");
-        assert_eq!(pod.uid(), uid, "another pod of that name was meant");
+        assert_eq!(pod.uid(), uid, "the binding is for another pod of that name");
         if pod.is_assigned() {
             let why = format!("pod {} is already assigned to a node", pod.name());
             return Err(Status::conflict(Resource::PODS, pod.name(), &why));
@@ -235,7 +234,7 @@ impl World {
     fn write(&mut self, before: Option<Object>, after: Option<Object>) -> Object {
         self.revision += 1;
         let after = after.map(|object| object.at_revision(self.revision));
-        let object = after.clone().or(before.clone()).expect("something changes");
+        let object = after.clone().or(before.clone()).expect("`before` or `after` is set");
         let objects = self.objects.entry(object.resource()).or_default();
         match &after {
             Some(object) => _ = objects.insert(object.clone()),
@@ -257,7 +256,7 @@ impl World {
     }
 }
 
-/// What a watch hears of a change.
+/// Returns the watch event for `change`, if the watch selects it.
 fn told(id: u32, change: &Arc<Change>, selection: &Selection) -> Option<ToClient> {
     let concerns = change.object().resource() == selection.resource;
     let event = WatchEvent::of(change, selection).filter(|_| concerns)?;

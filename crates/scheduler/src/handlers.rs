@@ -1,4 +1,4 @@
-//! What the leader does when its caches change.
+//! Informer event handlers: keep the leader's scheduler cache and queue up to date.
 //!
 //! Models pkg/scheduler/eventhandlers.go.
 
@@ -12,7 +12,7 @@ use orrery_api::{Object, Typed};
 use orrery_client::Delta;
 
 impl Work {
-    /// A cache changed.
+    /// Dispatches one informer delta.
     pub(super) fn on_delta(&mut self, watched: Watched, delta: &Delta, desk: &mut Desk<'_>) {
         match watched {
             Watched::Pods => self.on_pod(alive(&delta.before), alive(&delta.after), desk),
@@ -20,7 +20,7 @@ impl Work {
                 let node = |object: &Option<Object>| object.as_ref()?.typed::<Node>();
                 self.on_node(node(&delta.before), node(&delta.after), desk);
             }
-            // They are read when a pod is scheduled; that they change makes no room.
+            // Plugins read these during a cycle, but changes to them requeue no pods.
             Watched::Namespaces
             | Watched::Services
             | Watched::ReplicationControllers
@@ -35,7 +35,8 @@ impl Work {
         }
     }
 
-    /// Takes up a pod that is new to this scheduler. Says whether it is on a node.
+    /// Adds a newly observed pod to the cache or the queue. Returns whether it was added to the
+    /// cache.
     pub(super) fn take_up(&mut self, pod: &Typed<Pod>, out: &Out) -> bool {
         if pod.is_terminal() {
             return false;
@@ -141,7 +142,7 @@ impl Work {
             self.nominations.remove(&after.key());
         }
         if !was.is_empty() && was != is {
-            // For those who are less important it was as good as on that node.
+            // To lower-priority pods, the nominated pod occupied that node.
             self.on_event(&Event::AssignedPodDeleted(before), desk);
         }
     }
@@ -162,16 +163,16 @@ impl Work {
         }
     }
 
-    /// A pod goes that was about to be bound. Models handleAssumedPodDeletion.
+    /// Handles the deletion of an assumed pod. Models handleAssumedPodDeletion.
     fn forget(&mut self, pod: &Typed<Pod>, desk: &mut Desk<'_>) {
         self.cache.forget(pod.uid());
         self.on_event(&Event::AssignedPodDeleted(pod), desk);
-        // What it waited for does not matter any longer.
+        // If the pod was waiting in PreBind, it can stop waiting.
         self.go_on_binding(desk);
     }
 }
 
-/// Pods that have ended take nothing and need nothing: as if they were gone.
+/// Returns the pod unless it is terminal: terminal pods use no resources and count as deleted.
 fn alive(object: &Option<Object>) -> Option<Typed<Pod>> {
     object.as_ref()?.typed::<Pod>().filter(|pod| !pod.is_terminal())
 }
@@ -180,8 +181,8 @@ fn is_ours(pod: &Pod) -> bool {
     pod.spec.scheduler_name == NAME
 }
 
-/// Whether a node changed in a way that scheduling reads; heartbeats do not.
-/// Models pkg/scheduler/framework/events.go NodeSchedulingPropertiesChange.
+/// Returns whether a node changed in a way that affects scheduling; heartbeats do not. Models
+/// pkg/scheduler/framework/events.go NodeSchedulingPropertiesChange.
 fn node_changed(before: &Typed<Node>, after: &Typed<Node>) -> bool {
     let labels = before.meta().labels != after.meta().labels;
     labels

@@ -1,23 +1,24 @@
-//! kube-scheduler: decides which node every pod runs on.
+//! kube-scheduler: assigns pods to nodes.
 //!
 //! Models pkg/scheduler and cmd/kube-scheduler of Kubernetes v1.36 with the default profile:
 //!
 //! ```text
-//!  apiserver ──▶ caches ──▶ handlers ──▶ cache (nodes, pods on them) ──┐
-//!                              │                                      ▼
+//!  apiserver ─▶ informers ─▶ handlers ──▶ cache (nodes, pods on them) ──┐
+//!                              │                                        ▼
 //!                              └──────▶ queue ── a pod ──▶ cycle (framework, plugins)
 //!                                         ▲                           │ decision
-//!                                         └── cannot be bound ── work ┴──▶ bind, event, condition
+//!                                         └──── requeue ─────── work ─┴──▶ bind, event, condition
 //! ```
 //!
-//! Read [`framework`] for the points at which plugins take part, [`plugins`] for the plugins,
-//! [`cycle`] for how one pod is decided about, [`queue`] for who is next, [`cache`] for what is
-//! known of nodes, and [`explain`] for what is kept of a decision.
+//! See [`framework`] for the extension points, [`plugins`] for the plugins, [`cycle`] for the
+//! scheduling cycle, [`queue`] for the scheduling queue, [`cache`] for the scheduler cache, and
+//! [`explain`] for the record of a decision.
 //!
-//! Of several schedulers one leads. The others keep their caches warm, which costs next to nothing
-//! because caches share what they hold, and count nothing until they are elected.
+//! Only the elected leader schedules. Standbys keep their informers synced, which is cheap because
+//! informers share their objects, and build no scheduler cache until they are elected.
 //!
-//! Invariant: it talks to the apiserver only, and decides from what its caches say, which lags.
+//! Invariant: the scheduler talks only to the apiserver, and decides from informer caches that may
+//! be stale.
 
 pub mod cache;
 mod caches;
@@ -59,109 +60,110 @@ use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 use caches::Caches;
 use work::Desk;
 
-/// The Lease in kube-system by which schedulers elect their leader.
+/// The name of the leader election Lease in kube-system.
 pub const LEASE: &str = "kube-scheduler";
 
-/// The pods it schedules are those that name it. Models api/core/v1/types.go DefaultSchedulerName.
+/// The `spec.schedulerName` of the pods that this scheduler handles. Models api/core/v1/types.go
+/// DefaultSchedulerName.
 pub const NAME: &str = "default-scheduler";
 
-/// As kube-scheduler, it has one client for its work, one for events and one for its Lease, so
-/// that they do not wait for each other.
+/// The number of API clients. As in kube-scheduler, scheduling, events and leader election each
+/// have their own, so that they do not throttle each other.
 const CLIENTS: u8 = 3;
 
-/// So many lives of a process pass before request numbers come again.
+/// The number of restarts after which request IDs are reused.
 const LIVES_APART: u32 = 80;
 
-/// How a scheduler is set up.
+/// The configuration of a scheduler.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Config {
-    /// The machine it is on, for telling schedulers apart.
+    /// The host name, which is part of the scheduler's identity.
     pub host: Str,
-    /// How many feasible nodes are enough, in percent of all; 0 lets the number of nodes decide.
+    /// The percentage of nodes that must be feasible before filtering stops; 0 derives it from the
+    /// cluster size.
     pub percentage_of_nodes_to_score: u8,
-    /// How the leader is elected.
+    /// The leader election settings.
     pub election: Election,
-    /// How long its work takes.
     pub costs: Costs,
 }
 
-/// How long the work of a scheduler takes, in simulated time.
+/// The simulated durations and rate limits of a scheduler.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Costs {
-    /// A scheduling cycle, whatever the size of the cluster.
+    /// The fixed cost of a scheduling cycle.
     pub cycle: Duration,
-    /// What each node that is looked at adds.
+    /// The additional cost of each evaluated node.
     pub per_node: Duration,
-    /// From the end of its process to the next.
+    /// The delay between process exit and restart.
     pub restart: Duration,
-    /// Requests a second, and how many at once.
+    /// The client rate limit: QPS and burst.
     pub rate: (u32, u32),
 }
 
-/// Something happens to a scheduler.
+/// An input to the scheduler's state machine.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// Its process starts.
+    /// The process starts.
     Start,
-    /// The apiserver says something.
+    /// A message from the apiserver.
     Message(ToClient),
-    /// The connection broke.
+    /// The connection to the apiserver was lost.
     Disconnected,
-    /// What it waited for has come.
+    /// A timer fired.
     Timer(Timer),
-    /// It is told to end.
+    /// A request to shut down gracefully; the scheduler releases its Lease.
     Terminate,
 }
 
-/// What a scheduler waits for.
+/// A timer token.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Timer {
-    /// The life of the process that waits: a later one is not woken by it.
+    /// The incarnation that set the timer; later incarnations ignore it.
     life: u32,
-    /// What for.
+    /// The purpose of the timer.
     pub wake: Wake,
 }
 
-/// What the scheduler waits for.
+/// The purpose of a [`Timer`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Wake {
-    /// To try to lead, or to go on leading.
+    /// Acquire or renew the Lease.
     Elect,
-    /// The cycle has taken its time.
+    /// The simulated duration of the scheduling cycle has elapsed.
     CycleDone,
-    /// Pods have waited out their failures.
+    /// Activate the pods whose backoff has expired.
     Flush,
-    /// Pods may have waited too long.
+    /// Retry the pods that have been unschedulable for too long.
     Sweep,
-    /// A cache may try again.
+    /// Restart an informer after its backoff.
     Relist(Watched),
-    /// The process may start again.
+    /// Restart the process.
     Restart,
 }
 
-/// What a request was for.
+/// The purpose of a request, used to route its response.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Token {
-    /// A cache.
+    /// The list or watch of an informer.
     Watch(Watched),
-    /// Binding a pod.
+    /// A PreBind or Bind request for a pod.
     Bind(Uid),
-    /// Something whose outcome changes nothing.
+    /// A request whose response is ignored.
     Aside,
 }
 
 type Out = Outbox<ToServer, Timer, Record>;
 
-/// A kube-scheduler.
+/// A kube-scheduler process.
 #[derive(Clone, Debug)]
 pub struct Scheduler {
     config: Arc<Config>,
-    /// How often its process has been started again.
+    /// The number of times the process has restarted.
     life: u32,
     rng: Rng,
-    /// Who it is among schedulers.
+    /// The `holderIdentity` for leader election.
     holder: Str,
-    /// The first of the spaces from which its clients number their requests.
+    /// The first of the request ID spaces of the three clients.
     space: u8,
     api: Client<Token>,
     events: Client<()>,
@@ -169,18 +171,18 @@ pub struct Scheduler {
     recorder: Recorder,
     elector: Elector,
     caches: Caches,
-    /// What the leader works on; none while standing by.
+    /// The leader's scheduling state; `None` on a standby.
     work: Option<Work>,
 }
 
 impl Default for Costs {
     fn default() -> Self {
-        // kube-scheduler's own benchmark asks for 810 pods a second on 5,000 nodes, of which it
-        // looks at 500 a pod (test/integration/scheduler_perf/misc SchedulingBasic): 1.2 ms a pod.
+        // kube-scheduler's own benchmark expects 810 pods per second on 5,000 nodes, evaluating 500
+        // nodes per pod (test/integration/scheduler_perf/misc SchedulingBasic): 1.2 ms per pod.
         Self {
             cycle: Duration::from_micros(200),
             per_node: Duration::from_micros(2),
-            // A static pod's container that has ended is started again by the next kubelet sync.
+            // The next kubelet sync restarts the exited container of a static pod.
             restart: Duration::from_secs(1),
             // Models apis/config/v1/defaults.go ClientConnection.
             rate: (50, 100),
@@ -189,7 +191,7 @@ impl Default for Costs {
 }
 
 impl Config {
-    /// The defaults for a scheduler on `host`.
+    /// Returns the default configuration for a scheduler on `host`.
     pub fn on(host: impl Into<Str>) -> Self {
         Self {
             host: host.into(),
@@ -201,12 +203,12 @@ impl Config {
 }
 
 impl Scheduler {
-    /// A scheduler that talks to `server` and has not been started.
+    /// Creates a scheduler that connects to `server` once it is started.
     pub fn new(config: Config, server: Address, rng: Rng) -> Self {
         Self::in_life(0, config.into(), server, rng)
     }
 
-    /// Handles what happens at `now`.
+    /// Handles one input at time `now`.
     pub fn handle(&mut self, now: Time, input: Input, out: &mut Out) {
         debug_assert_eq!(now, out.now());
         match input {
@@ -223,28 +225,29 @@ impl Scheduler {
         }
     }
 
-    /// How often it has ended because it had lost its lease.
+    /// Returns how many times the process has exited after losing its Lease.
     pub fn life(&self) -> u32 {
         self.life
     }
 
-    /// Whether it leads.
+    /// Returns whether this scheduler holds the Lease.
     pub fn is_leading(&self) -> bool {
         self.elector.is_leading()
     }
 
-    /// Who it is among schedulers.
+    /// Returns the `holderIdentity` used for leader election.
     pub fn identity(&self) -> &Str {
         &self.holder
     }
 
-    /// What it works on while it leads.
+    /// Returns the scheduling state; `None` unless this is the leader.
     pub fn work(&self) -> Option<&Work> {
         self.work.as_ref()
     }
 
     fn in_life(life: u32, config: Arc<Config>, server: Address, mut rng: Rng) -> Self {
-        // Answers to the requests of an earlier life carry numbers that nobody asks with now.
+        // Each incarnation has its own request IDs, so late responses to an earlier one are
+        // ignored.
         let space = (life % LIVES_APART) as u8 * CLIENTS;
         let (identity, rate) = (Identity::component("kube-scheduler"), config.costs.rate);
         let holder = format!("{}_{}", config.host, Uid::random(rng.next_u64(), rng.next_u64()));
@@ -397,7 +400,7 @@ impl Scheduler {
         }
     }
 
-    /// Starts to work once it leads and its caches have held the whole truth.
+    /// Starts scheduling once this is the leader and all informers have synced.
     fn begin_if_ready(&mut self, out: &mut Out) {
         if self.work.is_some() || !self.is_leading() || !self.caches.are_synced() {
             return;
@@ -407,8 +410,8 @@ impl Scheduler {
         self.while_leading(out, |work, desk| work.schedule(desk));
     }
 
-    /// The process ends, as it does when it has lost its lease: whatever it was doing, another
-    /// may be doing by now. Models cmd/kube-scheduler/app/server.go OnStoppedLeading.
+    /// Exits the process after losing the Lease, because another scheduler may have taken over.
+    /// Models cmd/kube-scheduler/app/server.go OnStoppedLeading.
     fn end(&mut self, out: &mut Out) {
         self.api.abandon(out, |_| true);
         self.events.abandon(out, |()| true);
@@ -423,7 +426,7 @@ impl Scheduler {
         out.timer(after, Timer { life: self.life, wake });
     }
 
-    /// Works, if it leads.
+    /// Runs `action` on the scheduling state, if this is the leader.
     fn while_leading(&mut self, out: &mut Out, what: impl FnOnce(&mut Work, &mut Desk<'_>)) {
         let Some(work) = &mut self.work else { return };
         let mut desk = Desk {

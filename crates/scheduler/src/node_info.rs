@@ -1,8 +1,9 @@
-//! A node as the scheduler sees it: what it has, what is taken, and by whom.
+//! NodeInfo: a node's allocatable resources, its pods and their aggregated usage.
 //!
-//! Models pkg/scheduler/framework/types.go NodeInfo. The invariant is that everything that is
-//! summed up here is the sum over `pods`, kept as pods come and go, so that no filter or score
-//! has to walk over the pods of a node unless it asks about their rules.
+//! Models pkg/scheduler/framework/types.go NodeInfo.
+//!
+//! Invariant: every aggregate is the sum over `pods`, updated incrementally, so that plugins
+//! iterate over a node's pods only for their affinity terms.
 
 use orrery_api::codec::{List, StrMap};
 use orrery_api::types::{Node, Taint};
@@ -12,73 +13,71 @@ use super::pod::{HostPort, LabelSetId, Placed};
 use super::resources::{CpuMemory, Resources};
 use orrery_sim::SharedSort;
 
-/// The label that tells every node from every other.
+/// The well-known host name label.
 pub const HOSTNAME: &str = "kubernetes.io/hostname";
-/// The label that says which zone a node is in.
+/// The well-known zone label.
 pub const ZONE: &str = "topology.kubernetes.io/zone";
-/// The label that says which region a node is in.
+/// The well-known region label.
 const REGION: &str = "topology.kubernetes.io/region";
 
-/// A node and what is on it. What every cycle reads of hundreds of nodes stands together at the
-/// start, so that it takes few lines of the processor's cache.
+/// A node and its pods. The fields that every cycle reads on hundreds of nodes come first, so that
+/// they span few CPU cache lines.
 #[derive(Clone, Debug)]
 #[repr(C)]
 pub struct NodeInfo {
     is_unschedulable: bool,
     taints: List<Taint>,
-    /// How many pods may be on it.
+    /// The allocatable number of pods.
     pub pods_max: i64,
-    /// What the pods on it are taken to use when nodes are scored.
+    /// The sum of requests used for scoring, with defaults for containers that have none.
     pub used: CpuMemory,
-    /// What may be taken.
     pub allocatable: Resources,
-    /// What the pods on it ask for together.
+    /// The sum of the pods' requests.
     pub requested: Resources,
-    /// The pods on it, by identity.
+    /// The pods, sorted by UID.
     pods: Vec<Placed>,
-    /// How many pods there are of every set of labels.
+    /// The number of pods per label set.
     by_labels: Vec<LabelCount>,
-    /// Ports that are taken, each as often as it is.
+    /// The host ports in use, one entry per use.
     host_ports: Vec<HostPort>,
-    /// How many of the pods have rules about other pods.
+    /// The number of pods with inter-pod affinity or anti-affinity terms.
     with_affinity: u32,
-    /// How many of the pods keep others away.
+    /// The number of pods with required anti-affinity.
     with_anti_affinity: u32,
-    /// Its two usual labels, so that they are not looked up in the node.
+    /// The two common topology labels, cached to avoid map lookups.
     hostname: Option<Str>,
     zone: Option<Str>,
-    /// The images on it, sorted.
+    /// The names of the node's images, sorted.
     images: Vec<Str>,
-    /// Its name.
     pub name: Str,
-    /// The node itself; `None` while pods are known to be on it and it is not.
+    /// The Node; `None` while pods are assigned to a node that is not in the cache.
     node: Option<Typed<Node>>,
 }
 
-/// How many pods on a node have one set of labels.
+/// The number of pods on a node that have one label set.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LabelCount {
-    /// Which labels, in which namespace.
+    /// The namespace and labels.
     pub labels: LabelSetId,
-    /// How many pods.
+    /// The number of pods, including terminating ones.
     pub pods: u32,
-    /// How many of them are not on their way out.
+    /// The number of pods that are not terminating.
     pub staying: u32,
 }
 
-/// A label of nodes by which they are grouped, with a short way to the two usual ones.
+/// A `topologyKey`, with fast paths for the two common labels.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TopologyKey {
-    /// Every node by itself.
+    /// `kubernetes.io/hostname`.
     Hostname,
-    /// By zone.
+    /// `topology.kubernetes.io/zone`.
     Zone,
-    /// By any other label.
+    /// Any other label.
     Other(Str),
 }
 
 impl NodeInfo {
-    /// A node of which only the name is known.
+    /// Creates an empty entry without a Node.
     pub fn new(name: Str) -> Self {
         Self {
             name,
@@ -100,7 +99,7 @@ impl NodeInfo {
         }
     }
 
-    /// Takes over what `node` says of itself; `None` when the node is gone.
+    /// Updates the Node and the fields derived from it; `None` if it was deleted.
     pub fn set_node(&mut self, node: Option<Typed<Node>>) {
         let unchanged = match (&self.node, &node) {
             (Some(a), Some(b)) => a.object().same(b.object()),
@@ -127,8 +126,8 @@ impl NodeInfo {
         (self.hostname, self.zone) = (label(HOSTNAME), label(ZONE));
     }
 
-    /// Has the processor fetch what filters and scores read. In a loop that does nothing else, it
-    /// fetches many nodes at once instead of waiting for each.
+    /// Prefetches the fields that filters and scores read. In a tight loop, the CPU overlaps the
+    /// cache misses of many nodes.
     pub fn warm(&self) {
         std::hint::black_box((
             self.pods_max,
@@ -138,71 +137,69 @@ impl NodeInfo {
         ));
     }
 
-    /// The node itself.
     pub fn node(&self) -> Option<&Typed<Node>> {
         self.node.as_ref()
     }
 
-    /// Its labels.
     pub fn labels(&self) -> Option<&StrMap> {
         self.node.as_ref().map(|node| &node.meta().labels)
     }
 
-    /// The value of a label.
+    /// Returns the value of the label `key`.
     pub fn label(&self, key: &str) -> Option<&str> {
         self.labels()?.get(key).map(Str::as_str)
     }
 
-    /// Its taints.
     pub fn taints(&self) -> &[Taint] {
         &self.taints
     }
 
-    /// Whether it was cordoned.
+    /// Returns whether the node is cordoned.
     pub fn is_unschedulable(&self) -> bool {
         self.is_unschedulable
     }
 
-    /// The images on it, sorted by name.
+    /// Returns the names of the node's images, sorted.
     pub fn images(&self) -> &[Str] {
         &self.images
     }
 
-    /// The zone it is in, so that nodes can be looked at zone by zone; empty when it says none.
-    /// Models component-helpers/node/topology/helpers.go GetZoneKey.
+    /// Returns the region and zone, for grouping nodes; empty for missing labels. Models
+    /// component-helpers/node/topology/helpers.go GetZoneKey.
     pub fn zone_key(&self) -> (&str, &str) {
         (self.label(REGION).unwrap_or_default(), self.zone.as_deref().unwrap_or_default())
     }
 
-    /// The pods on it.
     pub fn pods(&self) -> &[Placed] {
         &self.pods
     }
 
-    /// How many pods there are of every set of labels.
+    /// Returns the number of pods per label set.
     pub fn by_labels(&self) -> &[LabelCount] {
         &self.by_labels
     }
 
-    /// How many pods that are not on their way out have one of these sets of labels (sorted).
+    /// Counts the non-terminating pods that have one of the sorted label sets `labels`.
     pub fn count_staying(&self, labels: &[LabelSetId]) -> i64 {
         let meant =
             self.by_labels.iter().filter(|count| labels.binary_search(&count.labels).is_ok());
         meant.map(|count| i64::from(count.staying)).sum()
     }
 
-    /// The pods on it that have rules about other pods.
+    /// Returns the pods with inter-pod affinity or anti-affinity terms.
     pub fn pods_with_affinity(&self) -> impl Iterator<Item = &Placed> {
         let any = self.with_affinity > 0;
         self.pods.iter().filter(move |pod| any && pod.needs.affinity.is_some())
     }
 
-    /// How many pods on it have rules about other pods, and how many of these keep others away.
+    /// Returns the number of pods with inter-pod affinity terms, and of those with required
+    /// anti-affinity.
     pub fn affinity_counts(&self) -> (u32, u32) {
         (self.with_affinity, self.with_anti_affinity)
     }
 
-    /// Whether `port` is taken. Models pkg/scheduler/framework/types.go HostPortInfo.
+    /// Returns whether `port` conflicts with a host port in use. Models
+    /// pkg/scheduler/framework/types.go HostPortInfo.
     pub fn is_taken(&self, port: &HostPort) -> bool {
         const ANY: &str = "0.0.0.0";
         self.host_ports.iter().any(|taken| {
@@ -211,8 +208,7 @@ impl NodeInfo {
         })
     }
 
-    /// Puts a pod on it, or takes over what has changed of one that is there. Returns the pod as
-    /// it was before.
+    /// Adds or replaces a pod, and returns the replaced entry.
     pub fn put(&mut self, pod: Placed) -> Option<Placed> {
         match self.pods.binary_search_by_key(&pod.uid, |known| known.uid) {
             Ok(at) => {
@@ -223,7 +219,7 @@ impl NodeInfo {
             }
             Err(at) => {
                 self.count(&pod);
-                // Doubling would leave a third of the room in all nodes unused.
+                // Doubling would leave a third of the capacity unused across all nodes.
                 self.pods.reserve_exact(1);
                 self.pods.insert(at, pod);
                 None
@@ -231,7 +227,7 @@ impl NodeInfo {
         }
     }
 
-    /// Takes the pod `uid` off it.
+    /// Removes the pod `uid`.
     pub fn take(&mut self, uid: Uid) -> Option<Placed> {
         let at = self.pods.binary_search_by_key(&uid, |known| known.uid).ok()?;
         let pod = self.pods.remove(at);
@@ -239,7 +235,7 @@ impl NodeInfo {
         Some(pod)
     }
 
-    /// The pod `uid`, if it is on it.
+    /// Returns the pod `uid`, if it is on this node.
     pub fn pod(&self, uid: Uid) -> Option<&Placed> {
         let at = self.pods.binary_search_by_key(&uid, |known| known.uid).ok()?;
         Some(&self.pods[at])
@@ -274,7 +270,7 @@ impl NodeInfo {
             }
         }
         let at = self.by_labels.binary_search_by_key(&needs.labels, |count| count.labels);
-        let at = at.expect("what is discounted was counted");
+        let at = at.expect("the pod was counted when it was added");
         self.by_labels[at].pods -= 1;
         self.by_labels[at].staying -= u32::from(!pod.terminating);
         if self.by_labels[at].pods == 0 {
@@ -288,7 +284,7 @@ impl NodeInfo {
 }
 
 impl TopologyKey {
-    /// The label `key`.
+    /// Creates the topology key for the label `key`.
     pub fn new(key: &str) -> Self {
         match key {
             HOSTNAME => Self::Hostname,
@@ -297,7 +293,7 @@ impl TopologyKey {
         }
     }
 
-    /// The value that `node` has for it.
+    /// Returns the value of this label on `node`.
     pub fn value<'a>(&self, node: &'a NodeInfo) -> Option<&'a str> {
         match self {
             Self::Hostname => node.hostname.as_deref(),
@@ -335,7 +331,7 @@ mod tests {
         let before = node.put(Placed { terminating: true, ..a.clone() });
         assert_eq!((before, node.count_staying(&[a.needs.labels])), (Some(a.clone()), 0));
         assert!(node.take(a.uid).is_some());
-        assert!(node.is_taken(&b.needs.host_ports[0]), "the other pod still takes it");
+        assert!(node.is_taken(&b.needs.host_ports[0]), "the other pod still uses it");
         assert!(node.take(b.uid).is_some() && node.take(b.uid).is_none());
         assert_eq!(format!("{node:?}"), empty);
     }

@@ -1,4 +1,4 @@
-//! Pods that wait for room that is being made for them on a node.
+//! The pod nominator: tracks pods that are nominated to a node while their victims terminate.
 //!
 //! Models pkg/scheduler/backend/queue/nominator.go.
 
@@ -7,7 +7,7 @@ use orrery_sim::Map;
 
 use super::pod::{Placed, PodInfo};
 
-/// Pods that wait for room on a node, by node.
+/// Nominated pods, indexed by node and by pod.
 #[derive(Clone, Debug, Default)]
 pub struct Nominations {
     by_node: Map<Str, Map<Key, Placed>>,
@@ -15,14 +15,14 @@ pub struct Nominations {
 }
 
 impl Nominations {
-    /// `pod` waits for room on `node`, and no longer on any other.
+    /// Nominates `pod` to `node`, replacing any earlier nomination.
     pub fn add(&mut self, pod: &PodInfo, node: Str) {
         self.remove(&pod.key);
         self.by_node.entry_or(node.clone(), Map::new).insert(pod.key.clone(), pod.placed());
         self.nodes.insert(pod.key.clone(), node);
     }
 
-    /// The pod waits for room no longer. Returns where it did.
+    /// Removes the pod's nomination and returns its node.
     pub fn remove(&mut self, pod: &Key) -> Option<Str> {
         let node = self.nodes.remove(pod)?;
         let waiting = self.by_node.get_mut(&node)?;
@@ -33,17 +33,16 @@ impl Nominations {
         Some(node)
     }
 
-    /// Whether no pod waits for room.
     pub fn is_empty(&self) -> bool {
         self.nodes.is_empty()
     }
 
-    /// The node on which the pod waits for room.
+    /// Returns the node that the pod is nominated to.
     pub fn node_of(&self, pod: &Key) -> Option<&Str> {
         self.nodes.get(pod)
     }
 
-    /// The pods that wait for room on `node`, other than `pod`.
+    /// Returns the pods nominated to `node`, except `pod`.
     pub fn others_on(&self, node: &str, pod: &Key) -> impl Iterator<Item = &Placed> {
         let waiting = self.by_node.get(node).into_iter().flat_map(|waiting| waiting.values());
         waiting.filter(move |other| other.key != *pod)

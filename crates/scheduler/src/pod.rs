@@ -1,7 +1,9 @@
-//! A pod as the scheduler sees it: what filters and scores ask of it, worked out once.
+//! PodInfo: a pod with its precomputed scheduling requirements.
 //!
-//! Models pkg/scheduler/framework/types.go PodInfo. The invariant is that everything in [`Needs`]
-//! follows from the pod's labels and spec alone, so that a change of status costs nothing.
+//! Models pkg/scheduler/framework/types.go PodInfo.
+//!
+//! Invariant: [`Needs`] depends only on the pod's labels and spec, so a status update recomputes
+//! nothing.
 
 use std::sync::Arc;
 
@@ -13,81 +15,73 @@ use orrery_sim::Fingerprint;
 
 use super::resources::{CpuMemory, Resources};
 
-/// A pod that waits to be scheduled.
+/// A pending pod.
 #[derive(Clone, Debug)]
 pub struct PodInfo {
     object: Typed<Pod>,
-    /// Its key, made once.
+    /// The cached namespace and name.
     pub key: Key,
-    /// What it asks of nodes.
     pub needs: Arc<Needs>,
 }
 
-/// A pod on a node: just enough of it to count it there, so that what has been scheduled takes
-/// little room.
+/// An assigned pod, reduced to what the cache must account for, to save memory.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Placed {
-    /// Its identity.
     pub uid: Uid,
-    /// Its key.
     pub key: Key,
-    /// How important it is.
     pub priority: i32,
-    /// Whether it is on its way out.
+    /// Whether the pod has a `deletionTimestamp`.
     pub terminating: bool,
-    /// What it takes.
     pub needs: Arc<Needs>,
 }
 
-/// What a pod asks of nodes.
+/// The scheduling requirements of a pod.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Needs {
-    /// The namespace and labels it is known by.
+    /// The ID of the pod's namespace and labels.
     pub labels: LabelSetId,
-    /// The labels themselves.
+    /// The labels.
     pub label_values: StrMap,
-    /// What it asks for.
+    /// The effective resource requests.
     pub requests: Resources,
-    /// What it is taken to use when nodes are scored.
+    /// The requests used for scoring, with defaults for containers that have none.
     pub used: CpuMemory,
-    /// The ports of the node that it takes.
     pub host_ports: Vec<HostPort>,
-    /// Its rules about other pods, if it has any.
+    /// The inter-pod affinity and anti-affinity terms; `None` if there are none.
     pub affinity: Option<Box<Affinities>>,
 }
 
-/// A namespace and a set of labels, as a number: pods of one template have one.
+/// A hash of a namespace and a label set, equal for pods of one template.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct LabelSetId(pub u64);
 
-/// A port of a node.
+/// A `hostPort` with its protocol and `hostIP`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct HostPort {
-    /// Its number.
     pub port: i32,
     /// `TCP`, `UDP` or `SCTP`.
     pub protocol: Str,
-    /// The address it is taken on; `0.0.0.0` for all.
+    /// The host IP; `0.0.0.0` for all addresses.
     pub ip: Str,
 }
 
-/// The rules of a pod about other pods.
+/// The inter-pod affinity and anti-affinity terms of a pod.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Affinities {
-    /// Pods that must be near.
+    /// Required affinity terms.
     pub required: Vec<AffinityTerm>,
-    /// Pods that must not be near.
+    /// Required anti-affinity terms.
     pub required_anti: Vec<AffinityTerm>,
-    /// Pods it would rather be near, with the weight of each wish.
+    /// Preferred affinity terms, with their weights.
     pub preferred: Vec<(i64, AffinityTerm)>,
-    /// Pods it would rather not be near, with the weight of each wish.
+    /// Preferred anti-affinity terms, with their weights.
     pub preferred_anti: Vec<(i64, AffinityTerm)>,
 }
 
-/// One rule about other pods. Models pkg/scheduler/framework/types.go AffinityTerm.
+/// A parsed inter-pod affinity term. Models pkg/scheduler/framework/types.go AffinityTerm.
 #[derive(Clone, PartialEq, Debug)]
 pub struct AffinityTerm {
-    /// The label of nodes that says what counts as near.
+    /// The node label that defines the topology domain.
     pub topology_key: Str,
     selector: Selector,
     namespaces: List<Str>,
@@ -95,14 +89,14 @@ pub struct AffinityTerm {
 }
 
 impl PodInfo {
-    /// What the scheduler has to know of `object`.
+    /// Computes the scheduling requirements of `object`.
     pub fn new(object: Typed<Pod>) -> Self {
         let needs = Arc::new(Needs::of(object.meta(), &object));
         Self { key: object.key(), needs, object }
     }
 
-    /// The same pod after it changed. What it asks of nodes is worked out anew only if it may
-    /// have changed.
+    /// Returns the info for a newer version of the pod, recomputing [`Needs`] only if it may have
+    /// changed.
     #[must_use]
     pub fn updated(&self, object: Typed<Pod>) -> Self {
         if asks_the_same(&self.object, &object) {
@@ -111,37 +105,34 @@ impl PodInfo {
         Self::new(object)
     }
 
-    /// The pod itself.
     pub fn pod(&self) -> &Pod {
         &self.object
     }
 
-    /// The pod itself, to be sent.
+    /// Returns the pod with its metadata, for API requests.
     pub fn object(&self) -> &Typed<Pod> {
         &self.object
     }
 
-    /// What is wanted of it.
     pub fn spec(&self) -> &PodSpec {
         &self.object.spec
     }
 
-    /// Its metadata.
     pub fn meta(&self) -> &ObjectMeta {
         self.object.meta()
     }
 
-    /// Its identity.
     pub fn uid(&self) -> Uid {
         self.object.uid()
     }
 
-    /// How important it is. Models component-helpers/scheduling/corev1/helpers.go PodPriority.
+    /// Returns `spec.priority`, or 0. Models component-helpers/scheduling/corev1/helpers.go
+    /// PodPriority.
     pub fn priority(&self) -> i32 {
         self.spec().priority.unwrap_or_default()
     }
 
-    /// The same pod as it is counted on a node.
+    /// Returns the compact form stored on a node.
     pub fn placed(&self) -> Placed {
         Placed {
             uid: self.uid(),
@@ -154,7 +145,7 @@ impl PodInfo {
 }
 
 impl Needs {
-    /// What a pod of this metadata and content asks of nodes.
+    /// Computes the requirements from a pod's metadata and spec.
     pub fn of(meta: &ObjectMeta, pod: &Pod) -> Self {
         Self {
             labels: LabelSetId::of(&meta.namespace, &meta.labels),
@@ -167,7 +158,8 @@ impl Needs {
     }
 }
 
-/// Whether `before` and `after` ask the same of nodes. Parts that are shared are not looked into.
+/// Returns whether `before` and `after` have the same [`Needs`]. Shared parts are compared by
+/// pointer.
 pub fn asks_the_same(before: &Typed<Pod>, after: &Typed<Pod>) -> bool {
     let same_labels = before.meta().labels.same(&after.meta().labels)
         || before.meta().labels == after.meta().labels;
@@ -187,7 +179,7 @@ pub fn asks_the_same(before: &Typed<Pod>, after: &Typed<Pod>) -> bool {
 }
 
 impl LabelSetId {
-    /// The number of these labels in this namespace.
+    /// Hashes a namespace and its pod labels.
     pub fn of(namespace: &str, labels: &StrMap) -> Self {
         let mut hash = Fingerprint::new();
         hash.str(namespace);
@@ -216,15 +208,16 @@ impl Affinities {
 }
 
 impl AffinityTerm {
-    /// Whether a pod with these labels, in a namespace that has these labels itself, is meant.
+    /// Returns whether the term selects a pod with `labels` in `namespace`, which has
+    /// `namespace_labels`.
     pub fn matches(&self, labels: &StrMap, namespace: &str, of_namespace: &StrMap) -> bool {
         let in_scope = self.namespaces.iter().any(|name| name == namespace)
             || self.namespace_selector.matches(of_namespace);
         in_scope && self.selector.matches(labels)
     }
 
-    /// Whether a pod with these labels is meant if its namespace is, which is not looked up when
-    /// a selector says so.
+    /// Returns whether the term may select a pod with `labels`, assuming that any namespace
+    /// selector matches.
     pub fn may_match(&self, labels: &StrMap, namespace: &str) -> bool {
         let in_scope = self.namespaces.iter().any(|name| name == namespace)
             || self.namespace_selector != Selector::nothing();
@@ -255,8 +248,8 @@ impl AffinityTerm {
     }
 }
 
-/// The ports of the node that the containers and sidecars take.
-/// Models pkg/scheduler/util/utils.go GetHostPorts.
+/// Returns the host ports of the containers and sidecars. Models pkg/scheduler/util/utils.go
+/// GetHostPorts.
 fn host_ports(spec: &PodSpec) -> Vec<HostPort> {
     let is_sidecar = |restart: &Option<Str>| restart.as_deref() == Some("Always");
     let sidecars = spec.init_containers.iter().filter(|c| is_sidecar(&c.restart_policy));

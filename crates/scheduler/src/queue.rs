@@ -1,9 +1,9 @@
-//! Pods that wait to be scheduled: those whose turn may come, those that wait a while after a
-//! failure, and those that wait for something to happen.
+//! The scheduling queue: activeQ, backoffQ and the unschedulable pods.
 //!
-//! Models pkg/scheduler/backend/queue: scheduling_queue.go, active_queue.go, backoff_queue.go.
-//! The invariant is that a pod is in one place, and that place agrees with the indexes. Nothing
-//! here asks to be woken when nothing is due.
+//! Models pkg/scheduler/backend/queue: scheduling_queue.go, active_queue.go, backoff_queue.go. The
+//! queue needs no timer while nothing is due.
+//!
+//! Invariant: each pod is in exactly one sub-queue, and the indexes agree with it.
 
 use super::framework::{Event, Framework, PluginSet};
 use super::pod::PodInfo;
@@ -11,48 +11,46 @@ use orrery_api::types::Pod;
 use orrery_api::{Key, Typed};
 use orrery_sim::{Duration, Map, RecordId, Set, Time, VecSet};
 
-/// How long a pod waits after its first failure; it doubles with each.
-/// Models scheduling_queue.go DefaultPodInitialBackoffDuration.
+/// The backoff after the first failure; it doubles with each further one. Models
+/// scheduling_queue.go DefaultPodInitialBackoffDuration.
 const FIRST_BACKOFF: Duration = Duration::from_secs(1);
 
-/// The longest a pod waits after failures.
 const LAST_BACKOFF: Duration = Duration::from_secs(10);
 
-/// Backoffs end at whole seconds, so that pods of one second leave in the order of importance.
+/// The granularity of backoff expiry, so that pods due in the same second are ordered by priority.
 /// Models backoff_queue.go backoffQOrderingWindowDuration.
 const WINDOW: Duration = Duration::from_secs(1);
 
-/// After this long a pod is tried again though nothing seems to have happened: it may have been
-/// missed. Models scheduling_queue.go DefaultPodMaxInUnschedulablePodsDuration.
+/// The time after which an unschedulable pod is retried anyway, in case an event was missed. Models
+/// scheduling_queue.go DefaultPodMaxInUnschedulablePodsDuration.
 const PATIENCE: Duration = Duration::from_secs(5 * 60);
 
-/// How often it is looked for pods that have waited that long.
+/// The interval between checks for pods past [`MAX_IN_UNSCHEDULABLE`].
 const SWEEP_PERIOD: Duration = Duration::from_secs(30);
 
-/// Pods that wait to be scheduled.
+/// The priority queue of pending pods.
 #[derive(Clone, Debug)]
 pub struct Queue {
     framework: Framework,
     pods: Map<Key, Queued>,
     active: Map<Turn, Key>,
     backoff: Map<(Time, Turn), Key>,
-    /// Apart from the others, because these do not get their turn early.
+    /// Pods backing off after an error. Kept separately because they are never popped early.
     error_backoff: Map<(Time, Turn), Key>,
     unschedulable: Set<(Time, Key)>,
-    /// The same pods by the plugins that refused them.
+    /// The unschedulable pods, indexed by the plugins that rejected them.
     refused: Set<(u8, Key)>,
     in_flight: Option<InFlight>,
     entered: u64,
 }
 
-/// A pod in the queue, or taken out of it to be scheduled.
+/// A pod in the queue, or popped from it for scheduling.
 #[derive(Clone, Debug)]
 pub struct Queued {
-    /// The pod.
     pub pod: PodInfo,
-    /// How often it has been tried.
+    /// The number of scheduling attempts.
     pub attempts: u32,
-    /// What put it where it is.
+    /// The record that caused the pod's last move.
     pub reason: RecordId,
     since: Time,
     entered: u64,
@@ -62,35 +60,34 @@ pub struct Queued {
     place: Place,
 }
 
-/// Where a pod waits.
+/// The sub-queue that a pod is in.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Place {
-    /// With those whose turn it is.
+    /// Ready to be scheduled.
     Active,
-    /// Until a moment, after it was refused.
+    /// Backing off until the given time, after a plugin rejected it.
     Backoff(Time),
-    /// Until a moment, after something went wrong.
+    /// Backing off until the given time, after an error.
     ErrorBackoff(Time),
-    /// For something to happen.
+    /// Waiting for a cluster event.
     Unschedulable,
-    /// For its gates to be removed.
+    /// Waiting for its scheduling gates to be removed.
     Gated,
 }
 
-/// Whose turn comes first: by the rank of the QueueSort plugin, then by entry.
+/// The queue order: the QueueSort plugin's rank, then the insertion sequence number.
 type Turn = (i64, Time, u64);
 
-/// A pod that is being scheduled.
+/// The pod in the current scheduling cycle.
 #[derive(Clone, Debug)]
 struct InFlight {
     pod: PodInfo,
     rejectors: PluginSet,
-    /// Whether something happened meanwhile that may let it fit.
+    /// Whether an event during the cycle may have made the pod schedulable.
     may_fit_now: bool,
 }
 
 impl Queue {
-    /// A queue with nothing in it.
     pub fn new(framework: Framework) -> Self {
         Self {
             framework,
@@ -105,7 +102,7 @@ impl Queue {
         }
     }
 
-    /// A pod is new.
+    /// Adds a new pod.
     pub fn add(&mut self, pod: PodInfo, now: Time, reason: RecordId) {
         self.entered += 1;
         self.put(Queued {
@@ -121,7 +118,7 @@ impl Queue {
         });
     }
 
-    /// A pod that waits has changed. Returns where it is now if it moved.
+    /// Updates a pending pod. Returns its new sub-queue if it moved.
     pub fn update(
         &mut self,
         before: &Typed<Pod>,
@@ -154,7 +151,7 @@ impl Queue {
         (place != was).then_some(place)
     }
 
-    /// Takes a pod out that is gone or has been bound.
+    /// Removes a pod that was deleted or bound.
     pub fn remove(&mut self, key: &Key) -> Option<Queued> {
         let queued = self.pods.remove(key)?;
         let turn = self.turn(&queued);
@@ -173,8 +170,8 @@ impl Queue {
         Some(queued)
     }
 
-    /// Takes out the pod whose turn it is. If nobody's is, the first of those that wait after a
-    /// refusal need not wait any longer. Models active_queue.go unlockedPop.
+    /// Pops the next active pod or, if there is none, the first pod backing off after a rejection.
+    /// Models active_queue.go unlockedPop.
     pub fn pop(&mut self) -> Option<Queued> {
         let active = self.active.first().map(|(_, key)| key);
         let key = active.or(self.backoff.first().map(|(_, key)| key))?.clone();
@@ -189,21 +186,21 @@ impl Queue {
         Some(queued)
     }
 
-    /// The pod that was taken out last will be refused by these plugins: from now on, what happens
-    /// is seen in that light.
+    /// Sets the plugins that reject the in-flight pod, so that their queueing hints apply to events
+    /// during the rest of the cycle.
     pub fn foresee(&mut self, rejectors: PluginSet) {
         if let Some(flying) = &mut self.in_flight {
             flying.rejectors = rejectors;
         }
     }
 
-    /// The pod that was taken out last needs nobody's attention any longer.
+    /// Stops tracking the in-flight pod.
     pub fn done(&mut self) {
         self.in_flight = None;
     }
 
-    /// Puts a pod back that could not be scheduled: refused by plugins, or, when there are none,
-    /// for another reason. Models AddUnschedulableIfNotPresent.
+    /// Requeues a pod after a failed attempt; empty `rejectors` means an error. Models
+    /// AddUnschedulableIfNotPresent.
     pub fn retry(&mut self, mut queued: Queued, rejectors: PluginSet, now: Time, why: RecordId) {
         let flying = self.in_flight.take_if(|flying| flying.pod.key == queued.pod.key);
         queued.since = now;
@@ -223,8 +220,8 @@ impl Queue {
         self.put(queued);
     }
 
-    /// Something happened in the cluster. Returns the pods that may fit now, with their places.
-    /// Models MoveAllToActiveOrBackoffQueue.
+    /// Requeues the pods that `event` may have made schedulable, and returns them with their new
+    /// sub-queues. Models MoveAllToActiveOrBackoffQueue.
     pub fn on_event(
         &mut self,
         event: &Event<'_>,
@@ -239,14 +236,13 @@ impl Queue {
         }
         let framework = self.framework;
         concerned.retain(|key| {
-            let queued = &self.pods.get(key).expect("what is refused waits");
+            let queued = &self.pods.get(key).expect("a rejected pod is queued");
             framework.is_worth_queueing(queued.rejectors, &queued.pod, event)
         });
         self.wake(concerned, now, reason)
     }
 
-    /// Those that have waited out their time after a failure get their turn.
-    /// Models flushBackoffQCompleted.
+    /// Activates the pods whose backoff has expired. Models flushBackoffQCompleted.
     pub fn flush(&mut self, now: Time) {
         for at_error in [false, true] {
             loop {
@@ -260,8 +256,8 @@ impl Queue {
         }
     }
 
-    /// Those that have waited too long for something to happen are tried all the same.
-    /// Models flushUnschedulablePodsLeftover.
+    /// Requeues the pods that have been unschedulable for too long. Models
+    /// flushUnschedulablePodsLeftover.
     pub fn sweep(&mut self, now: Time, reason: RecordId) -> Vec<(Key, Place)> {
         let before = now - PATIENCE;
         let stale = self.unschedulable.keys().take_while(|(since, _)| *since < before);
@@ -269,34 +265,31 @@ impl Queue {
         self.wake(stale, now, reason)
     }
 
-    /// When [`Queue::flush`] has something to do next.
+    /// Returns when [`Queue::flush`] is next due.
     pub fn next_flush(&self) -> Option<Time> {
         let first = |queue: &Map<(Time, Turn), Key>| queue.first().map(|((until, _), _)| *until);
         first(&self.backoff).into_iter().chain(first(&self.error_backoff)).min()
     }
 
-    /// When [`Queue::sweep`] has something to do next.
+    /// Returns when [`Queue::sweep`] is next due.
     pub fn next_sweep(&self) -> Option<Time> {
         let ((since, _), ()) = self.unschedulable.first()?;
         Some((*since + PATIENCE + Duration::from_micros(1)).round_up(SWEEP_PERIOD))
     }
 
-    /// A pod that waits.
     pub fn get(&self, key: &Key) -> Option<&Queued> {
         self.pods.get(key)
     }
 
-    /// All pods that wait, in the order of their keys.
+    /// Iterates over all queued pods in key order.
     pub fn iter(&self) -> impl Iterator<Item = &Queued> {
         self.pods.values()
     }
 
-    /// How many pods wait.
     pub fn len(&self) -> usize {
         self.pods.len()
     }
 
-    /// Whether none does.
     pub fn is_empty(&self) -> bool {
         self.pods.is_empty()
     }
@@ -304,7 +297,7 @@ impl Queue {
     fn wake(&mut self, keys: VecSet<Key>, now: Time, reason: RecordId) -> Vec<(Key, Place)> {
         let mut moved = Vec::new();
         for key in keys {
-            let mut queued = self.remove(&key).expect("only those that wait are woken");
+            let mut queued = self.remove(&key).expect("only queued pods are requeued");
             queued.place = queued.place_after_backoff(now);
             queued.reason = reason;
             moved.push((key, self.put(queued)));
@@ -319,7 +312,7 @@ impl Queue {
         }
     }
 
-    /// Puts a pod where it says, or with the gated ones if a plugin keeps it out.
+    /// Inserts a pod into its sub-queue, or gates it if a PreEnqueue plugin rejects it.
     fn put(&mut self, mut queued: Queued) -> Place {
         if matches!(queued.place, Place::Active | Place::Backoff(_) | Place::Gated) {
             queued.place = match self.framework.pre_enqueue(&queued.pod) {
@@ -356,22 +349,21 @@ impl Queue {
 }
 
 impl Queued {
-    /// Where it waits.
     pub fn place(&self) -> Place {
         self.place
     }
 
-    /// The plugins that refused it last.
+    /// Returns the plugins that rejected the pod in its last attempt.
     pub fn rejectors(&self) -> PluginSet {
         self.rejectors
     }
 
-    /// When it came to where it is, or was tried last.
+    /// Returns when the pod was added or last failed.
     pub fn since(&self) -> Time {
         self.since
     }
 
-    /// With those whose turn it is, unless it has to wait a while because it failed.
+    /// Returns the active queue, or a backoff queue if the pod's backoff has not expired.
     fn place_after_backoff(&self, now: Time) -> Place {
         let until = self.backoff_until();
         if until <= now {
@@ -390,7 +382,7 @@ impl Queued {
 }
 
 impl Place {
-    /// The name of the queue, as the log writes it.
+    /// Returns the name used in logs.
     pub fn name(self) -> &'static str {
         match self {
             Self::Active => "Active",
@@ -447,18 +439,17 @@ mod tests {
         assert_eq!(queue.pop().map(|queued| queued.attempts), Some(1));
     }
 
-    /// Fails the pod again and again, and says how long after each failure it has to wait if the
-    /// reason goes away at once.
+    /// Fails a pod repeatedly, requeues it at once, and returns each backoff in milliseconds.
     fn waits(rejectors: PluginSet) -> Vec<u64> {
         let mut queue = Queue::new(DEFAULT);
         queue.add(info("p", ""), at(300), WHY);
         let mut now = at(300);
         let mut waits = Vec::new();
         for _ in 0..6 {
-            let queued = queue.pop().expect("it waited long enough");
+            let queued = queue.pop().expect("the backoff has expired");
             queue.retry(queued, rejectors, now, WHY);
             queue.on_event(&Event::NodeAdded(&plain_node("n", "")), now, WHY);
-            let until = queue.next_flush().expect("it has to wait");
+            let until = queue.next_flush().expect("the pod is backing off");
             waits.push(until.since(now).as_millis() as u64);
             now = until;
             queue.flush(now);
@@ -509,8 +500,8 @@ mod tests {
         check("NodeAffinity", "", &gone, false);
         check("NodeAffinity", "nodeSelector: {a: b}", &added, false);
         check("TaintToleration", "", &added, true);
-        // Closing a node helps nobody. One that opens is as good as new, but to those who know
-        // better.
+        // Cordoning requeues nothing. Uncordoning counts as NodeAdd, except for plugins that handle
+        // taint changes themselves.
         let closed = plain_node("n", "spec: {unschedulable: true}");
         let closes = Event::NodeUpdated { before: &node, after: &closed };
         let opens = Event::NodeUpdated { before: &closed, after: &node };
@@ -519,7 +510,7 @@ mod tests {
         check("NodeAffinity", "nodeSelector: {a: b}", &opens, true);
         check("NodeUnschedulable", "", &opens, true);
         check("TaintToleration", "", &opens, false);
-        // Of labels those matter by which places are told apart.
+        // A label change matters only if the label is a topology key.
         let rules = "requiredDuringSchedulingIgnoredDuringExecution: [{labelSelector: {}, \
                      topologyKey: KEY}]";
         let near = format!("affinity: {{podAffinity: {{{rules}}}}}");

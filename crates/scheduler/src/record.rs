@@ -1,4 +1,4 @@
-//! What the scheduler has to tell.
+//! The records that the scheduler emits, and their log lines.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,49 +7,46 @@ use super::explain::Decision;
 use orrery_api::{Key, Resource, Str};
 use orrery_sim::Fingerprint;
 
-/// One thing the scheduler did or noticed.
+/// An action or state change of the scheduler.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Record {
-    /// It decided about a pod.
+    /// A scheduling cycle finished.
     Decided(Arc<Decision>),
-    /// A pod was bound to the node that was chosen for it.
+    /// A pod was bound to its selected node.
     Bound(Arc<Binding>),
-    /// A pod could not be bound, and will be tried again.
+    /// A binding failed; the pod will be retried.
     BindingFailed(Arc<Binding>),
-    /// Something happened that may let a pod fit that did not.
+    /// An event requeued an unschedulable pod.
     Moved(Arc<Move>),
-    /// It was elected to lead, and starts to work.
+    /// The scheduler with this identity acquired the Lease.
     Leading(Str),
-    /// It does not lead any longer; its process ends.
+    /// The scheduler with this identity lost the Lease and exits.
     Lost(Str),
-    /// Its process was started again.
+    /// The process restarted.
     Restarted,
 }
 
-/// A pod and the node it was to go to.
+/// A completed or failed binding.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Binding {
-    /// The pod.
     pub pod: Key,
-    /// The node.
     pub node: Str,
-    /// What went wrong, if something did.
+    /// The error message; empty on success.
     pub error: Str,
 }
 
-/// A pod that leaves those that wait for something to happen.
+/// The move of an unschedulable pod to another sub-queue.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Move {
-    /// The pod.
     pub pod: Key,
-    /// What happened.
+    /// The name of the cluster event that caused the move.
     pub event: &'static str,
-    /// The queue it is in now: `Active` or `Backoff`.
+    /// The destination: `Active` or `Backoff`.
     pub queue: &'static str,
 }
 
 impl Record {
-    /// Adds it to the record hash.
+    /// Adds the record to the record hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         match self {
             Self::Decided(decision) => {
@@ -80,12 +77,12 @@ impl Record {
         }
     }
 
-    /// Whether it counts when stepping from one action of a component to the next.
+    /// Returns whether stepping by component action stops at this record.
     pub fn is_action(&self) -> bool {
         matches!(self, Self::Decided(_))
     }
 
-    /// What it is about.
+    /// Returns the object that the record is about.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         let pod = match self {
             Self::Decided(decision) => &decision.pod,
@@ -99,7 +96,7 @@ impl Record {
     }
 }
 
-/// In the words of kube-scheduler's log.
+/// Formats the record as a kube-scheduler log line.
 impl fmt::Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

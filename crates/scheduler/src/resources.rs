@@ -1,44 +1,41 @@
-//! Amounts of resources: what a pod asks for and what a node has.
+//! Resource accounting: pod requests and node allocatable.
 //!
-//! Models pkg/scheduler/framework/types.go Resource and
-//! component-helpers/resource/helpers.go PodRequests. Whole numbers only: thousandths of a cpu,
-//! bytes, and units of everything else.
+//! Models pkg/scheduler/framework/types.go Resource and component-helpers/resource/helpers.go
+//! PodRequests. All amounts are integers: millicores, bytes, or units.
 
 use orrery_api::resources::is_pod_level_resource;
 use orrery_api::types::{Container, PodSpec, ResourceList};
 use orrery_api::{Quantity, Str};
 
-/// What a container without a cpu request is taken to use when nodes are scored, in thousandths.
-/// Models pkg/scheduler/util/pod_resources.go DefaultMilliCPURequest.
+/// The CPU request assumed in scoring for a container without one, in millicores. Models
+/// pkg/scheduler/util/pod_resources.go DefaultMilliCPURequest.
 const DEFAULT_MILLI_CPU: i64 = 100;
 
-/// What a container without a memory request is taken to use when nodes are scored, in bytes.
+/// The memory request assumed in scoring for a container without one, in bytes.
 const DEFAULT_MEMORY: i64 = 200 * 1024 * 1024;
 
 /// Amounts of resources.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Resources {
-    /// Thousandths of a cpu.
     pub milli_cpu: i64,
-    /// Bytes of memory.
+    /// Memory in bytes.
     pub memory: i64,
-    /// Bytes of local storage.
+    /// Ephemeral storage in bytes.
     pub ephemeral_storage: i64,
-    /// Everything else that is counted, sorted by name.
+    /// Scalar resources, such as extended resources and huge pages, sorted by name.
     scalars: Vec<(Str, i64)>,
 }
 
-/// The amounts that scoring looks at.
+/// The two resources that scoring uses.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct CpuMemory {
-    /// Thousandths of a cpu.
     pub milli_cpu: i64,
-    /// Bytes of memory.
+    /// Memory in bytes.
     pub memory: i64,
 }
 
 impl Resources {
-    /// The amounts in `list` that the scheduler counts.
+    /// Extracts the resources that the scheduler tracks from `list`.
     pub fn of(list: &ResourceList) -> Self {
         let mut resources = Self::default();
         for (name, quantity) in list.iter() {
@@ -47,45 +44,43 @@ impl Resources {
         resources
     }
 
-    /// What the containers of a pod ask for together: the sum of those that run side by side, or
-    /// the most that init containers need on the way there if that is more.
+    /// Computes a pod's effective requests: the sum over its long-running containers, or the peak
+    /// during initialization if that is higher.
     pub fn requested_by(spec: &PodSpec) -> Self {
         total(spec, |container| Self::of(&container.resources.requests))
     }
 
-    /// The amount of a resource other than cpu, memory and ephemeral storage.
+    /// Returns the amount of a scalar resource, or 0.
     pub fn scalar(&self, name: &str) -> i64 {
         let at = self.scalars.binary_search_by(|(known, _)| known.as_str().cmp(name));
         at.map_or(0, |at| self.scalars[at].1)
     }
 
-    /// All resources other than cpu, memory and ephemeral storage, in the order of their names.
+    /// Returns all scalar resources, sorted by name.
     pub fn scalars(&self) -> &[(Str, i64)] {
         &self.scalars
     }
 
-    /// Whether there is nothing of anything.
+    /// Returns whether CPU, memory and ephemeral storage are zero and no scalar is listed.
     pub fn is_zero(&self) -> bool {
         (self.milli_cpu, self.memory, self.ephemeral_storage) == (0, 0, 0)
             && self.scalars.is_empty()
     }
 
-    /// Cpu and memory alone.
     pub fn cpu_memory(&self) -> CpuMemory {
         CpuMemory { milli_cpu: self.milli_cpu, memory: self.memory }
     }
 
-    /// Adds `other`.
     pub fn add(&mut self, other: &Self) {
         self.combine(other, i64::saturating_add);
     }
 
-    /// Takes `other` away, which was added before.
+    /// Subtracts `other`, which must have been added before.
     pub fn subtract(&mut self, other: &Self) {
         self.combine(other, i64::saturating_sub);
     }
 
-    /// Raises every amount to that of `other` where that is more.
+    /// Sets each amount to the maximum of itself and `other`.
     pub fn raise(&mut self, other: &Self) {
         self.combine(other, i64::max);
     }
@@ -120,8 +115,8 @@ impl Resources {
 }
 
 impl CpuMemory {
-    /// What a pod is taken to use when nodes are scored: what it asks for, and a little for
-    /// containers that do not ask. Models pkg/scheduler/util/pod_resources.go.
+    /// Computes a pod's requests for scoring, with defaults for containers that have none. Models
+    /// pkg/scheduler/util/pod_resources.go.
     pub fn used_by(spec: &PodSpec) -> Self {
         let with_defaults = |container: &Container| {
             let requests = &container.resources.requests;
@@ -137,13 +132,12 @@ impl CpuMemory {
         total(spec, with_defaults).cpu_memory()
     }
 
-    /// Adds `other`.
     pub fn add(&mut self, other: Self) {
         self.milli_cpu = self.milli_cpu.saturating_add(other.milli_cpu);
         self.memory = self.memory.saturating_add(other.memory);
     }
 
-    /// Takes `other` away, which was added before.
+    /// Subtracts `other`, which must have been added before.
     pub fn subtract(&mut self, other: Self) {
         self.milli_cpu = self.milli_cpu.saturating_sub(other.milli_cpu);
         self.memory = self.memory.saturating_sub(other.memory);

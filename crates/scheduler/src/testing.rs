@@ -1,4 +1,4 @@
-//! Objects for tests, written as people write them.
+//! Test fixtures, built from YAML.
 
 use crate::cache::Cache;
 use crate::framework::{Ctx, Listers};
@@ -7,14 +7,13 @@ use orrery_api::types::{Node, Pod};
 use orrery_api::{Object, Resource, Typed, Uid, Value};
 use orrery_sim::Fingerprint;
 
-/// The value that `text` means, in YAML.
+/// Parses YAML into a value.
 pub fn yaml(text: &str) -> Value {
     let document: serde_yaml::Value = serde_yaml::from_str(text).expect("well-formed YAML");
     convert(&document)
 }
 
-/// A pod of `text`, in namespace `default` unless it says otherwise. Its identity comes from its
-/// name, so that tests need not give one.
+/// Parses a pod. The namespace defaults to `default`, and the UID to one derived from the name.
 pub fn pod(text: &str) -> Typed<Pod> {
     let object = Object::load(Resource::PODS, &yaml(text)).with_meta(|meta| {
         if meta.namespace.is_empty() {
@@ -28,17 +27,17 @@ pub fn pod(text: &str) -> Typed<Pod> {
     object.typed().expect("it was loaded as a pod")
 }
 
-/// A node of `text`.
+/// Parses a node.
 pub fn node(text: &str) -> Typed<Node> {
     Object::load(Resource::NODES, &yaml(text)).typed().expect("it was loaded as a node")
 }
 
-/// An object of any kind.
+/// Parses an object of any resource.
 pub fn object(resource: Resource, text: &str) -> Object {
     Object::load(resource, &yaml(text))
 }
 
-/// A node called `name` with 4 cpus, 8 GiB and room for 110 pods; `more` are further fields.
+/// Builds a node with 4 CPUs, 8 GiB and a limit of 110 pods; `more` holds extra YAML fields.
 pub fn plain_node(name: &str, more: &str) -> Typed<Node> {
     node(&format!(
         "{{metadata: {{name: {name}, labels: {{kubernetes.io/hostname: {name}}}}},
@@ -46,7 +45,7 @@ pub fn plain_node(name: &str, more: &str) -> Typed<Node> {
     ))
 }
 
-/// A cache of nodes and of pods that are on them.
+/// Builds a cache from nodes and assigned pods.
 pub fn cache(nodes: &[Typed<Node>], pods: &[Typed<Pod>]) -> Cache {
     let mut cache = Cache::default();
     nodes.iter().for_each(|node| cache.set_node(node.clone()));
@@ -55,7 +54,7 @@ pub fn cache(nodes: &[Typed<Node>], pods: &[Typed<Pod>]) -> Cache {
     cache
 }
 
-/// Runs `look` as a plugin sees `pod` among `cache` when there is nothing else in the cluster.
+/// Calls `run` with a plugin context for `pod` and `cache`, with empty listers.
 pub fn with_ctx<R>(pod: &Typed<Pod>, cache: &Cache, look: impl FnOnce(&Ctx<'_>) -> R) -> R {
     let nothing = orrery_api::Collection::default();
     let listers = Listers::of(&nothing);

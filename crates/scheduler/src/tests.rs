@@ -1,4 +1,4 @@
-//! The scheduler as a whole, in a small cluster.
+//! End-to-end tests of the scheduler against a fake apiserver.
 
 use super::fake::World;
 use super::testing::{plain_node, pod};
@@ -8,7 +8,7 @@ use orrery_sim::Duration;
 
 const SECOND: Duration = Duration::from_secs(1);
 
-/// A pod of this scheduler with these fields in its spec.
+/// Builds a pod for the default scheduler with the given spec fields.
 fn ours(name: &str, spec: &str) -> orrery_api::Typed<orrery_api::types::Pod> {
     let spec = format!("schedulerName: default-scheduler, {spec}");
     pod(&format!("{{metadata: {{name: {name}, generation: 1}}, spec: {{{spec}}}}}"))
@@ -18,7 +18,7 @@ fn cpu(name: &str, cpu: u32) -> orrery_api::Typed<orrery_api::types::Pod> {
     ours(name, &format!("containers: [{{resources: {{requests: {{cpu: '{cpu}'}}}}}}]"))
 }
 
-/// A cluster with one scheduler that leads, and nodes with 4 cpus each.
+/// Starts a cluster with one elected scheduler and nodes of 4 CPUs each.
 fn cluster(nodes: &[&str]) -> World {
     let mut world = World::new(1);
     nodes.iter().for_each(|name| world.put(plain_node(name, "")));
@@ -61,7 +61,7 @@ fn says_why_not_and_tries_again_when_something_happens() {
     assert_eq!(message(&world, "p"), expected);
     assert_eq!(world.events("p"), [("FailedScheduling".into(), expected.into())]);
     let revision = world.pod("p").unwrap().object().revision;
-    // A node that does not help does not lead to another try.
+    // A node that does not match triggers no retry.
     world.put(plain_node("m", ""));
     world.run(10 * SECOND);
     assert_eq!(world.pod("p").unwrap().object().revision, revision);
@@ -80,7 +80,7 @@ fn without_nodes_it_tries_less_and_less_often() {
     assert_eq!(message(&world, "p"), "no nodes available to schedule pods");
     let tries = world.records.iter().filter(|(.., record)| record.is_action()).count();
     assert_eq!(tries, 6, "at 0, 1, 3, 7, 15 and 25 seconds");
-    // Writing the condition makes another version of the pod, and that another event.
+    // Writing the condition creates a new version of the pod, which gets its own event.
     let told = ("FailedScheduling".into(), "no nodes available to schedule pods".into());
     assert_eq!(world.events("p"), [told.clone(), told]);
 }
@@ -118,7 +118,7 @@ fn one_pod_is_decided_about_at_a_time_while_others_are_being_bound() {
     assert_eq!((decided.len(), bound.len()), (30, 30));
     let cycle = Duration::from_micros(200 + 3 * 2);
     assert!(decided.windows(2).all(|pair| pair[1].since(pair[0]) == cycle));
-    assert!(bound[0].since(decided[0]) > 5 * cycle, "several are on their way at once");
+    assert!(bound[0].since(decided[0]) > 5 * cycle, "several bindings are in flight");
     let counts = ["a", "b", "c"]
         .map(|node| (0..30).filter(|n| world.node_of(&format!("p{n:02}")) == node).count());
     assert_eq!(counts, [10, 10, 10], "{counts:?}");
@@ -183,7 +183,7 @@ fn makes_room_for_the_important() {
 fn a_lost_connection_loses_no_pod() {
     let mut world = cluster(&["n"]);
     world.put(cpu("p", 1));
-    // The binding is on its way back when the connection breaks.
+    // The connection drops while the binding's response is in flight.
     world.run(Duration::from_micros(3300));
     assert_eq!(world.node_of("p"), "n");
     world.disconnect(0);
@@ -202,11 +202,11 @@ fn one_leads_and_another_takes_over() {
     world.run(5 * SECOND);
     let leader = |world: &World| {
         let leading: Vec<_> = (0..3).filter(|n| world.schedulers[*n].is_leading()).collect();
-        leading.try_into().map(|[n]: [usize; 1]| n).expect("exactly one leads")
+        leading.try_into().map(|[n]: [usize; 1]| n).expect("exactly one leader")
     };
     let first = leader(&world);
     for n in (0..3).filter(|n| *n != first) {
-        assert!(world.schedulers[n].work().is_none(), "standing by counts nothing");
+        assert!(world.schedulers[n].work().is_none(), "a standby builds no cache");
     }
     world.put(cpu("p", 1));
     world.run(SECOND);
@@ -224,7 +224,7 @@ fn one_leads_and_another_takes_over() {
     assert_eq!(end[end.len() - 2..], ["Leaderelection lost", "Starting Kubernetes Scheduler"]);
     world.cut_off.clear();
     world.run(60 * SECOND);
-    assert_eq!(leader(&world), second, "who comes back stands by");
+    assert_eq!(leader(&world), second, "the old leader returns as a standby");
     assert!(world.schedulers[first].work().is_none());
 }
 

@@ -1,8 +1,10 @@
-//! What the leader does: one pod after the other is decided about, and bound while the next is.
+//! The leader's scheduling loop: scheduling cycles run one at a time, and binding cycles overlap
+//! with them.
 //!
-//! Models pkg/scheduler/schedule_one.go ScheduleOne, schedulingCycle and bindingCycle. The
-//! invariant is that at most one pod is being decided about, and that a pod that is being bound is
-//! counted on its node in the cache.
+//! Models pkg/scheduler/schedule_one.go ScheduleOne, schedulingCycle and bindingCycle.
+//!
+//! Invariant: at most one pod is in a scheduling cycle, and a pod in a binding cycle is assumed on
+//! its node in the cache.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -25,27 +27,24 @@ use orrery_api::{Key, Str, Typed, Uid};
 use orrery_client::{Client, Recorder};
 use orrery_sim::{Causes, Map, RecordId, Rng, Time};
 
-/// What the leader works on.
+/// The scheduling state of the leader.
 #[derive(Clone, Debug)]
 pub struct Work {
-    /// Nodes and the pods on them.
     pub cache: Cache,
-    /// Pods that wait.
     pub queue: Queue,
-    /// Pods for which room is being made.
     pub nominations: Nominations,
-    /// What has come of the pods that were tried.
+    /// The metrics of scheduling attempts.
     pub counts: Counts,
     algorithm: Algorithm,
     recent: Recent,
     cycle: Option<Cycle>,
-    /// Pods that are being bound.
+    /// The pods in a binding cycle.
     bindings: Map<Uid, Pending>,
     flush_armed: Option<Time>,
     sweep_armed: Option<Time>,
 }
 
-/// What the leader needs at hand.
+/// The parts of the scheduler that [`Work`] borrows while handling an input.
 pub struct Desk<'a> {
     pub(super) api: &'a mut Client<Token>,
     pub(super) events: &'a mut Client<()>,
@@ -57,7 +56,7 @@ pub struct Desk<'a> {
     pub(super) out: &'a mut Out,
 }
 
-/// A cycle that has been decided and takes its time.
+/// A scheduling cycle that is decided but whose simulated duration has not elapsed.
 #[derive(Clone, Debug)]
 struct Cycle {
     queued: Queued,
@@ -65,29 +64,29 @@ struct Cycle {
     decision: Arc<Decision>,
 }
 
-/// What is done at the end of a cycle.
+/// The action to take at the end of a scheduling cycle.
 #[derive(Clone, Debug)]
 enum Plan {
     Bind(Str),
     Refuse(Box<Failure>, Option<Preemption>),
 }
 
-/// A pod that is being bound.
+/// The state of one pod's binding cycle.
 #[derive(Clone, Debug)]
 struct Pending {
     queued: Queued,
     node: Str,
-    /// The plugin whose request is being answered.
+    /// The plugin whose request is in flight.
     plugin: &'static str,
-    /// Whether something has to happen before the next request.
+    /// Whether the Bind request is blocked on a PreBind plugin.
     waits: bool,
-    /// Requests that are still to be made.
+    /// The requests still to send.
     left: VecDeque<(&'static str, Call)>,
     decided: RecordId,
 }
 
 impl Work {
-    /// What there is to do according to `caches`, for a scheduler that was just elected.
+    /// Builds the cache and the queue from `informers`, for a newly elected leader.
     pub(super) fn new(caches: &Caches, percentage: u8, out: &Out) -> Self {
         let mut work = Self {
             cache: Cache::default(),
@@ -110,22 +109,22 @@ impl Work {
         work
     }
 
-    /// The pod that is being decided about.
+    /// Returns the pod in the current scheduling cycle.
     pub fn current(&self) -> Option<&PodInfo> {
         self.cycle.as_ref().map(|cycle| &cycle.queued.pod)
     }
 
-    /// The pods that are being bound, with their nodes.
+    /// Returns the pods in a binding cycle, with their nodes.
     pub fn binding(&self) -> impl Iterator<Item = (&PodInfo, &Str)> {
         self.bindings.values().map(|pending| (&pending.queued.pod, &pending.node))
     }
 
-    /// The pods that wait, and where each does.
+    /// Returns the queued pods.
     pub fn waiting(&self) -> impl Iterator<Item = &Queued> {
         self.queue.iter()
     }
 
-    /// Decides about the next pod, unless one is being decided about.
+    /// Starts a scheduling cycle for the next pod, unless one is running.
     pub(super) fn schedule(&mut self, desk: &mut Desk<'_>) {
         while self.cycle.is_none() {
             let Some(queued) = self.queue.pop() else { return };
@@ -141,7 +140,7 @@ impl Work {
         }
     }
 
-    /// Decides. Others learn of it when the cycle has taken its time.
+    /// Computes the decision, which takes effect when the cycle's simulated duration has elapsed.
     fn begin_cycle(&mut self, queued: Queued, desk: &mut Desk<'_>) {
         self.cache.arrange();
         let listers = desk.caches.listers();
@@ -161,7 +160,7 @@ impl Work {
                     Verdict::Unfit(None) if outcome.diagnosis.keeps_nomination => Nomination::Keep,
                     _ => Nomination::Clear,
                 };
-                let message = message.expect("a pod that is not scheduled is told why");
+                let message = message.expect("an unschedulable pod has a message");
                 let reason = "Unschedulable";
                 let failure = Failure { message, reason, rejectors, nomination };
                 let preemption = if let Verdict::Unfit(help) = verdict { help } else { None };
@@ -173,7 +172,7 @@ impl Work {
         self.cycle = Some(Cycle { queued, plan, decision: decision.into() });
     }
 
-    /// The cycle has taken its time: what was decided is done.
+    /// Records and applies the decision, then starts the next cycle.
     pub(super) fn finish_cycle(&mut self, desk: &mut Desk<'_>) {
         let Some(Cycle { queued, plan, decision }) = self.cycle.take() else { return };
         let causes = Causes::with(queued.reason, &[desk.out.current()]);
@@ -201,7 +200,7 @@ impl Work {
             Some(info) => {
                 framework.reserve_and_permit(&ctx, info).map(|()| framework.binding(&ctx, info))
             }
-            // It went while the cycle took its time.
+            // The node was deleted during the cycle.
             None => Err(Status::error(format!("nodeinfo not found for node name \"{node}\""))),
         };
         let uid = queued.pod.uid();
@@ -222,7 +221,7 @@ impl Work {
         }
     }
 
-    /// A plugin objects to the node that was chosen.
+    /// Converts a Reserve or Permit status into a failure.
     fn refused_at_last(&self, status: Status) -> Failure {
         if !status.is_rejection() {
             return Failure::error(status.message());
@@ -237,10 +236,10 @@ impl Work {
         }
     }
 
-    /// Makes the next request on the way to binding a pod, or notes that it is bound.
+    /// Sends the next request of a binding cycle, or records the pod as bound if none is left.
     fn bind_on(&mut self, uid: Uid, desk: &mut Desk<'_>) {
         let Some(pending) = self.bindings.get_mut(&uid) else { return };
-        // The last request binds the pod.
+        // The last request is the binding itself, which must wait for the PreBind plugins.
         pending.waits = pending.left.len() == 1
             && self.cache.assumed(uid).is_some()
             && self.algorithm.framework.waits(&pending.queued.pod, desk.caches.listers());
@@ -265,14 +264,14 @@ impl Work {
         desk.out.resume(before);
     }
 
-    /// Something changed that pods may have waited for on the way to being bound.
+    /// Rechecks the binding cycles that are blocked on a PreBind plugin.
     pub(super) fn go_on_binding(&mut self, desk: &mut Desk<'_>) {
         let waiting = self.bindings.iter().filter(|(_, pending)| pending.waits);
         let waiting: Vec<Uid> = waiting.map(|(uid, _)| *uid).collect();
         waiting.into_iter().for_each(|uid| self.bind_on(uid, desk));
     }
 
-    /// An answer came on the way to binding a pod. Models handleBindingCycleError.
+    /// Handles the response to a PreBind or Bind request. Models handleBindingCycleError.
     pub(super) fn on_binding(&mut self, uid: Uid, result: Result<(), Str>, desk: &mut Desk<'_>) {
         let Err(error) = result else { return self.bind_on(uid, desk) };
         let Some(Pending { queued, node, plugin, decided, .. }) = self.bindings.remove(&uid) else {
@@ -290,7 +289,7 @@ impl Work {
         self.schedule(desk);
     }
 
-    /// Something happened that may let pods fit that did not.
+    /// Requeues the pods that a cluster event may have made schedulable.
     pub(super) fn on_event(&mut self, event: &Event<'_>, desk: &mut Desk<'_>) {
         let moved = self.queue.on_event(event, desk.out.now(), desk.out.current());
         desk.tell_of_moves(moved, event.kind().name());
@@ -309,7 +308,7 @@ impl Work {
         self.schedule(desk);
     }
 
-    /// Sees to it that it is woken when something in the queue is due, and not otherwise.
+    /// Sets timers for the queue's next flush and sweep, if any are due.
     pub(super) fn arm(&mut self, out: &mut Out, timer: impl Fn(Wake) -> Timer) {
         for (next, armed, wake) in [
             (self.queue.next_flush(), &mut self.flush_armed, Wake::Flush),
@@ -324,13 +323,13 @@ impl Work {
 }
 
 impl Desk<'_> {
-    /// The pod as the cache has it, if it is still the same one.
+    /// Returns the informer's version of the pod, if it has the same UID.
     pub(super) fn cached(&self, pod: &PodInfo) -> Option<Typed<Pod>> {
         let object = self.caches.objects(Watched::Pods).get(&pod.key)?;
         object.typed().filter(|cached: &Typed<Pod>| cached.uid() == pod.uid())
     }
 
-    /// Tells an event about a pod.
+    /// Emits an event about a pod; `event` is its type, reason and action.
     pub(super) fn tell(
         &mut self,
         pod: &PodInfo,
@@ -341,7 +340,7 @@ impl Desk<'_> {
         self.recorder.action(self.events, self.out, &about, what, words, ());
     }
 
-    /// Records that a pod does not wait any longer for something to happen.
+    /// Records that a pod moved to another sub-queue.
     pub(super) fn tell_of_move(&mut self, pod: Key, place: Place, event: &'static str) {
         let moved = Move { pod, event, queue: place.name() };
         self.out.record(Record::Moved(moved.into()));
@@ -352,7 +351,7 @@ impl Desk<'_> {
     }
 }
 
-/// Why the pod is not scheduled, if it is not.
+/// Returns the unschedulable message; `None` if a node was selected.
 fn message(outcome: &Outcome<'_>) -> Option<Str> {
     match outcome.verdict {
         Verdict::Chosen(_) => None,

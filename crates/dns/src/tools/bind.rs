@@ -1,10 +1,10 @@
-//! `nslookup`, `host` and `dig` of BIND, as images for looking at networks have them.
+//! BIND's `nslookup`, `host` and `dig`, as shipped in network debugging images.
 
 use super::{Ask, Call, Printed, plain, unreachable};
 use crate::message::{Answer, Code, Data, Kind, Question, reverse};
 
-/// Asks for the names that `name` may stand for until one has something; the last answer counts.
-/// `None` when nobody answers.
+/// Queries the search list candidates until one returns NOERROR. Returns the last name and response
+/// (`None` on timeout), and the number of responses.
 fn search(call: Call, name: &str, kind: Kind, ask: Ask) -> (Option<(String, Answer)>, usize) {
     let (mut last, mut asked) = (None, 0);
     for candidate in call.resolver.candidates(name) {
@@ -24,7 +24,7 @@ pub fn nslookup(call: Call, ask: Ask) -> Printed {
     let mut names = call.plain();
     let Some(name) = names.next() else { return (String::new(), 0) };
     let server = call.server(names.next());
-    // What a server says that answers for a cluster alone.
+    // BIND prints this warning because CoreDNS does not set the recursion-available flag.
     let warning = format!(";; Got recursion not available from {server}\n");
     if let Ok(ip) = name.parse() {
         let reversed = reverse(ip);
@@ -91,7 +91,7 @@ pub fn host(call: Call, ask: Ask) -> Printed {
     }
 }
 
-/// Runs `dig`: `[@SERVER] NAME [KIND] [+search] [+short]`, or `-x ADDRESS`.
+/// Runs `dig`: `[@SERVER] NAME [TYPE] [+search] [+short]`, or `-x ADDRESS`.
 pub fn dig(call: Call, ask: Ask) -> Printed {
     let has = |flag: &str| call.args.contains(&flag);
     let mut words = call.plain().filter(|word| !word.starts_with('@'));
@@ -114,7 +114,7 @@ pub fn dig(call: Call, ask: Ask) -> Printed {
     (shown(&Question::new(&name, kind), &answer), 0)
 }
 
-/// An answer as `dig` prints it.
+/// Formats a response as `dig` prints it.
 pub fn shown(question: &Question, answer: &Answer) -> String {
     let Answer { code, answer, authority, additional } = answer;
     let counts = [answer.len(), authority.len(), additional.len()];

@@ -1,14 +1,14 @@
-//! `nslookup` of busybox: the one of today, which asks for itself, and that of 1.28, which asks as
-//! any program does.
+//! BusyBox `nslookup`: the current version, which sends its own queries, and that of 1.28, which
+//! uses the libc resolver.
 //!
-//! Models networking/nslookup.c, with FEATURE_NSLOOKUP_BIG and without.
+//! Models networking/nslookup.c, with and without FEATURE_NSLOOKUP_BIG.
 
 use super::{Ask, Call, Printed, plain};
 use crate::message::{Answer, Code, Data, Kind, Question, reverse};
 use crate::{Found, Resolver};
 
-/// Runs `nslookup` of busybox 1.29 and later. It asks for every name of the search list at once,
-/// unless the name has a dot, and tells each answer.
+/// Runs `nslookup` of BusyBox 1.29 and later. Unless the name has a dot, it queries all search
+/// domains at once and prints every response.
 pub fn nslookup(call: Call, ask: Ask) -> Printed {
     let kinds = call.args.iter().filter_map(|arg| {
         let arg = arg.trim_start_matches('-');
@@ -20,7 +20,7 @@ pub fn nslookup(call: Call, ask: Ask) -> Printed {
     let Some(name) = names.next() else { return (usage(), 1) };
     let named = names.next();
     let server = call.server(named);
-    // A server that is named has no search list.
+    // An explicit server disables the search list.
     let search = if named.is_some() { &[][..] } else { &call.resolver.search[..] };
     let mut questions = Vec::new();
     match name.parse() {
@@ -84,8 +84,8 @@ fn told(name: &str, data: &Data) -> String {
     }
 }
 
-/// Runs `nslookup` of busybox 1.28 and earlier: the search list counts, and each address is told
-/// with its name.
+/// Runs `nslookup` of BusyBox 1.28 and earlier, which honors the search list and prints each
+/// address with its PTR name.
 pub fn old_nslookup(call: Call, ask: Ask) -> Printed {
     let mut names = call.plain();
     let Some(name) = names.next() else { return (usage(), 1) };

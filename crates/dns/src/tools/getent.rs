@@ -1,4 +1,4 @@
-//! `getent hosts` and `getent ahosts`, which ask as any program of glibc does.
+//! `getent hosts` and `getent ahosts`, which use the glibc resolver.
 
 use super::{Ask, Call, Printed};
 use crate::Found;

@@ -1,7 +1,7 @@
-//! What people look names up with: `nslookup` in its three forms, `host`, `getent` and `dig`.
+//! DNS lookup tools: three variants of `nslookup`, `host`, `getent` and `dig`.
 //!
-//! Each is a function of its arguments, of `/etc/resolv.conf` and of a server that is asked, to
-//! what it prints and its exit code.
+//! Each is a function from its arguments, `/etc/resolv.conf` and a query callback to its output and
+//! exit code.
 
 mod bind;
 mod busybox;
@@ -13,25 +13,25 @@ pub use bind::{dig, host, nslookup as nslookup_of_bind, shown};
 pub use busybox::{nslookup as nslookup_of_busybox, old_nslookup as nslookup_of_old_busybox};
 pub use getent::getent;
 
-/// What a program printed, and its exit code.
+/// The output and exit code of a tool.
 pub type Printed = (String, i32);
 
-/// A program as it is called: with these arguments, in a place with this `/etc/resolv.conf`.
+/// An invocation of a tool.
 #[derive(Clone, Copy, Debug)]
 pub struct Call<'a> {
-    /// Its arguments, without its own name.
+    /// The arguments, without the program name.
     pub args: &'a [&'a str],
-    /// What `/etc/resolv.conf` says.
+    /// The caller's `/etc/resolv.conf`.
     pub resolver: &'a Resolver,
 }
 
 impl Call<'_> {
-    /// The arguments that are no flags.
+    /// Returns the arguments that are not flags.
     fn plain(&self) -> impl Iterator<Item = &str> {
         self.args.iter().copied().filter(|arg| !arg.starts_with(['-', '+']))
     }
 
-    /// The server that is asked: one that is named, or the first of the file.
+    /// Returns the server to query: `explicit` if given, or else the first `nameserver`.
     fn server(&self, named: Option<&str>) -> String {
         let first =
             || self.resolver.servers.first().map_or("127.0.0.1".into(), |ip| ip.to_string());
@@ -39,12 +39,12 @@ impl Call<'_> {
     }
 }
 
-/// A text for when nobody answers.
+/// Returns the error message for a timeout.
 fn unreachable(server: &str) -> String {
     format!(";; connection timed out; no servers could be reached at {server}\n")
 }
 
-/// A name without its last dot.
+/// Strips the trailing dot from a name.
 fn plain(name: &str) -> &str {
     name.strip_suffix('.').unwrap_or(name)
 }

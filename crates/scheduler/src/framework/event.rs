@@ -1,4 +1,4 @@
-//! What happens in the cluster that may make room for a pod.
+//! Cluster events and queueing hints: changes that may make a pod schedulable.
 //!
 //! Models pkg/scheduler/framework/events.go and the queueing hints of
 //! staging/src/k8s.io/kube-scheduler/framework/types.go.
@@ -6,74 +6,57 @@
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Object, Typed};
 
-/// Something that happened in the cluster.
+/// A cluster event, with the objects involved.
 #[derive(Clone, Copy, Debug)]
 pub enum Event<'a> {
-    /// A node came.
     NodeAdded(&'a Typed<Node>),
-    /// A node changed in a way that scheduling reads.
+    /// A node changed in a way that affects scheduling.
     NodeUpdated {
-        /// As it was.
         before: &'a Typed<Node>,
-        /// As it is.
         after: &'a Typed<Node>,
     },
-    /// A node went.
     NodeDeleted(&'a Typed<Node>),
-    /// A pod was seen on a node.
+    /// A pod was observed on a node.
     AssignedPodAdded(&'a Typed<Pod>),
-    /// A pod on a node changed in a way that scheduling reads.
+    /// An assigned pod changed in a way that affects scheduling.
     AssignedPodUpdated {
-        /// As it was.
         before: &'a Typed<Pod>,
-        /// As it is.
         after: &'a Typed<Pod>,
     },
-    /// A pod left its node, or the node it was about to be bound to.
+    /// A pod no longer occupies the node that it was bound, assumed or nominated to.
     AssignedPodDeleted(&'a Typed<Pod>),
-    /// A claim, a volume or a class of volumes came or changed.
+    /// A PersistentVolumeClaim, PersistentVolume, StorageClass or CSINode was added or updated.
     StorageChanged(&'a Object),
-    /// The waiting pod itself changed in a way that scheduling reads.
+    /// The pending pod itself was updated.
     PodUpdated {
-        /// As it was.
         before: &'a Typed<Pod>,
-        /// As it is.
         after: &'a Typed<Pod>,
     },
 }
 
-/// What an event means for a pod that a plugin refused before.
+/// A queueing hint: the effect of an event on a pod that a plugin rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Hint {
-    /// It may fit now.
+    /// The pod may be schedulable now.
     Queue,
-    /// Nothing has changed for it.
+    /// The event is irrelevant to the pod.
     Skip,
 }
 
-/// What kind of thing happened, without what it happened to.
+/// The type of an [`Event`], without its objects.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum EventKind {
-    /// [`Event::NodeAdded`].
     NodeAdded,
-    /// [`Event::NodeUpdated`].
     NodeUpdated,
-    /// [`Event::NodeDeleted`].
     NodeDeleted,
-    /// [`Event::AssignedPodAdded`].
     AssignedPodAdded,
-    /// [`Event::AssignedPodUpdated`].
     AssignedPodUpdated,
-    /// [`Event::AssignedPodDeleted`].
     AssignedPodDeleted,
-    /// [`Event::StorageChanged`].
     StorageChanged,
-    /// [`Event::PodUpdated`].
     PodUpdated,
 }
 
 impl Event<'_> {
-    /// What kind of thing happened.
     pub fn kind(&self) -> EventKind {
         match self {
             Self::NodeAdded(_) => EventKind::NodeAdded,
@@ -87,8 +70,8 @@ impl Event<'_> {
         }
     }
 
-    /// Whether a node was opened or tainted otherwise. That one is closed helps nobody.
-    /// Models extractNodeSpecUnschedulableChange and extractNodeTaintsChange.
+    /// Returns whether a node was uncordoned or its taints changed. Cordoning alone makes no pod
+    /// schedulable. Models extractNodeSpecUnschedulableChange and extractNodeTaintsChange.
     pub fn changes_taints(&self) -> bool {
         let Self::NodeUpdated { before, after } = self else { return false };
         (before.spec.unschedulable && !after.spec.unschedulable)
@@ -97,7 +80,7 @@ impl Event<'_> {
 }
 
 impl EventKind {
-    /// Its name, as the scheduler's metrics and logs write it.
+    /// Returns the name used in the scheduler's metrics and logs.
     pub fn name(&self) -> &'static str {
         match self {
             Self::NodeAdded => "NodeAdd",
@@ -113,7 +96,7 @@ impl EventKind {
 }
 
 impl Hint {
-    /// To queue if `maybe`.
+    /// Returns `Queue` if `condition` holds, and `Skip` otherwise.
     pub fn queue_if(maybe: bool) -> Self {
         if maybe { Self::Queue } else { Self::Skip }
     }

@@ -1,13 +1,12 @@
-//! The scheduling framework: one small trait for each point at which plugins take part.
+//! The scheduling framework: one trait per extension point.
 //!
 //! Models staging/src/k8s.io/kube-scheduler/framework/interface.go and
-//! pkg/scheduler/framework/runtime/framework.go. A plugin is a unit struct that says which points
-//! it takes part in; what it works out for one pod is the value that PreFilter or PreScore gives
-//! back, and that value is asked about each node. So a cycle keeps no table of states, and a
-//! filter cannot be asked before it was prepared.
+//! pkg/scheduler/framework/runtime/framework.go. A plugin is a unit struct that declares its
+//! extension points. PreFilter and PreScore return the per-pod state as a value that then filters
+//! or scores each node, so there is no CycleState, and Filter cannot run before PreFilter.
 //!
-//! Invariant: plugins only look. They get the pod, the cache and the listers by reference and
-//! change nothing; what a cycle decides is carried out by the scheduler.
+//! Invariant: plugins are read-only. They borrow the pod, the cache and the listers; the scheduler
+//! applies the decision.
 
 mod event;
 mod runtime;
@@ -29,47 +28,45 @@ use super::cycle::Search;
 use super::node_info::NodeInfo;
 use super::pod::PodInfo;
 
-/// The highest score a plugin may give a node. Models interface.go MaxNodeScore.
+/// The maximum normalized score. Models interface.go MaxNodeScore.
 pub const SCORE_MAX: i64 = 100;
 
-/// What plugins see in one cycle.
+/// The input of plugins in one scheduling cycle.
 #[derive(Clone, Copy, Debug)]
 pub struct Ctx<'a> {
-    /// The pod to be scheduled.
+    /// The pod being scheduled.
     pub pod: &'a PodInfo,
-    /// All nodes and the pods on them.
     pub cache: &'a Cache,
-    /// Other objects of the cluster.
     pub listers: Listers<'a>,
 }
 
-/// Objects beside nodes and pods that plugins read.
+/// The informer caches that plugins read in addition to the scheduler cache.
 #[derive(Clone, Copy, Debug)]
 pub struct Listers<'a> {
     /// Namespaces, for their labels.
     pub namespaces: &'a Collection,
-    /// Services, which select pods that ought to be spread.
+    /// Services, whose selectors feed the default topology spread constraints.
     pub services: &'a Collection,
-    /// Replication controllers, likewise.
+    /// ReplicationControllers, for the same purpose.
     pub replication_controllers: &'a Collection,
-    /// Replica sets, likewise.
+    /// ReplicaSets, for the same purpose.
     pub replica_sets: &'a Collection,
-    /// Pods, for what is not counted on nodes, such as when they started.
+    /// Full pods, for fields that the scheduler cache omits, such as the start time.
     pub pods: &'a Collection,
-    /// Claims on volumes.
+    /// PersistentVolumeClaims.
     pub claims: &'a Collection,
-    /// Volumes.
+    /// PersistentVolumes.
     pub volumes: &'a Collection,
-    /// Classes of volumes.
+    /// StorageClasses.
     pub classes: &'a Collection,
-    /// Which storage drivers nodes have, and how many disks of each they take.
+    /// CSINodes: each node's drivers and their volume limits.
     pub drivers: &'a Collection,
-    /// How many pods may be disrupted.
+    /// PodDisruptionBudgets.
     pub budgets: &'a [Budget],
 }
 
 impl<'a> Listers<'a> {
-    /// Where there is nothing in the cluster, as `nothing` says.
+    /// Creates listers that all read the collection `empty`.
     pub fn of(nothing: &'a Collection) -> Self {
         Self {
             namespaces: nothing,
@@ -86,206 +83,204 @@ impl<'a> Listers<'a> {
     }
 }
 
-/// How many of the pods it selects may be disrupted: a PodDisruptionBudget as preemption reads it.
+/// The fields of a PodDisruptionBudget that preemption reads.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Budget {
-    /// The namespace it is in.
     pub namespace: Str,
-    /// The pods it is about.
     pub selector: Selector,
-    /// How many of them may be disrupted now.
+    /// `status.disruptionsAllowed`.
     pub allowed: i64,
-    /// Pods that are being disrupted and counted already, by name.
+    /// The names in `status.disruptedPods`, which are already counted.
     pub disrupted: BTreeSet<Str>,
 }
 
-/// A plugin: its name, and the points at which it takes part.
+/// A scheduler plugin: its name and extension points.
 pub trait Plugin: Sync {
-    /// Its name, as configurations and explanations write it.
+    /// Returns the name used in configurations and decisions.
     fn name(&self) -> &'static str;
 
-    /// As one that keeps pods out of the queue, if it does.
+    /// Returns the PreEnqueue extension, if implemented.
     fn as_pre_enqueue(&self) -> Option<&dyn PreEnqueue> {
         None
     }
 
-    /// As the one that orders the queue, if it is.
+    /// Returns the QueueSort extension, if implemented.
     fn as_queue_sort(&self) -> Option<&dyn QueueSort> {
         None
     }
 
-    /// As one that refuses nodes, if it does.
+    /// Returns the PreFilter extension, if implemented.
     fn as_pre_filter(&self) -> Option<&dyn PreFilter> {
         None
     }
 
-    /// As one that helps pods that fit nowhere, if it does.
+    /// Returns the PostFilter extension, if implemented.
     fn as_post_filter(&self) -> Option<&dyn PostFilter> {
         None
     }
 
-    /// As one that scores nodes, if it does.
+    /// Returns the PreScore extension, if implemented.
     fn as_pre_score(&self) -> Option<&dyn PreScore> {
         None
     }
 
-    /// As one that sets something of a node aside for a pod, if it does.
+    /// Returns the Reserve extension, if implemented.
     fn as_reserve(&self) -> Option<&dyn Reserve> {
         None
     }
 
-    /// As one that has a last word before a pod is bound, if it has.
+    /// Returns the Permit extension, if implemented.
     fn as_permit(&self) -> Option<&dyn Permit> {
         None
     }
 
-    /// As one that has something stored before a pod is bound, if it does.
+    /// Returns the PreBind extension, if implemented.
     fn as_pre_bind(&self) -> Option<&dyn PreBind> {
         None
     }
 
-    /// As the one that binds pods, if it is.
+    /// Returns the Bind extension, if implemented.
     fn as_bind(&self) -> Option<&dyn Bind> {
         None
     }
 
-    /// The events that may make a pod fit that it refused before.
+    /// Returns the cluster events that may make a pod rejected by this plugin schedulable.
     fn listens_to(&self) -> &'static [EventKind] {
         &[]
     }
 
-    /// Whether it knows what a change of a node's taints means for the pods that it refused. For
-    /// one that does not and listens to new nodes, a node with other taints is a new one: it may
-    /// have been closed when it came. Models buildQueueingHintMap.
+    /// Returns whether the plugin's queueing hint handles node taint changes. If not, and the
+    /// plugin registers NodeAdd, a taint change counts as NodeAdd, because the node may have been
+    /// unschedulable when it was added. Models buildQueueingHintMap.
     fn judges_taints(&self) -> bool {
         false
     }
 
-    /// Whether `event`, which it listens to, may make `pod` fit that it refused before.
+    /// Returns the queueing hint: whether a registered `event` may make the rejected `pod`
+    /// schedulable.
     fn hint(&self, _pod: &PodInfo, _event: &Event<'_>) -> Hint {
         Hint::Skip
     }
 }
 
-/// Decides whether a pod may enter the queue at all.
+/// The extension point that decides whether a pod may enter the active queue.
 pub trait PreEnqueue {
-    /// Refuses a pod that is not ready to be scheduled.
+    /// Rejects a pod that is not ready to be scheduled.
     fn pre_enqueue(&self, pod: &PodInfo) -> Result<(), Status>;
 }
 
-/// Orders the pods that wait.
+/// The extension point that orders the queue.
 pub trait QueueSort {
-    /// What decides which pod goes first: the least goes first. `since` is when it entered.
+    /// Returns the sort key, lowest first. `since` is when the pod was queued.
     fn rank(&self, pod: &PodInfo, since: Time) -> (i64, Time);
 }
 
-/// Looks at the pod and the whole cluster once, before nodes are asked about.
+/// The extension point that runs once per cycle, before nodes are filtered.
 pub trait PreFilter {
     /// Prepares the filter for this cycle.
     fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a>;
 }
 
-/// What a plugin found out before nodes are asked about.
+/// The result of PreFilter.
 pub enum PreFiltered<'a> {
-    /// It has nothing to say about this pod.
+    /// The plugin does not apply to this pod.
     Skip,
-    /// Ask this about each node.
+    /// The filter to run on each node.
     Filter(Box<dyn Filter + 'a>),
-    /// Ask this about the nodes of these names; all others are out.
+    /// The filter to run on the named nodes; all other nodes are rejected.
     Only(Box<dyn Filter + 'a>, BTreeSet<Str>),
-    /// The pod fits nowhere.
+    /// The pod is rejected on all nodes.
     Refused(Status),
 }
 
-/// Refuses nodes for the pod it was prepared for.
+/// A node filter prepared for one pod.
 pub trait Filter {
-    /// Refuses `node`, or lets it pass.
+    /// Returns an error status if the pod does not fit on `node`.
     fn filter(&self, node: &NodeInfo) -> Result<(), Status>;
 }
 
-/// Helps a pod that fits nowhere, mostly by making room.
+/// The extension point that runs when no node is feasible, typically to preempt.
 pub trait PostFilter {
-    /// Tries to help, knowing why each node was refused.
+    /// Tries to make the pod schedulable, given the status of each node.
     fn post_filter(&self, help: &mut Help<'_>) -> PostFiltered;
 }
 
-/// What a plugin gets to help a pod that fits nowhere.
+/// The input of a PostFilter plugin.
 #[derive(Debug)]
 pub struct Help<'a> {
-    /// The cycle that failed.
+    /// The context of the failed cycle.
     pub ctx: Ctx<'a>,
-    /// For trying out what would be.
+    /// The filter runner, for dry runs.
     pub search: &'a Search<'a>,
-    /// Why each node was refused.
+    /// The rejection status of each node.
     pub diagnosis: &'a Diagnosis,
-    /// Luck.
     pub rng: &'a mut Rng,
 }
 
-/// What came of trying to help.
+/// The result of PostFilter.
 #[derive(Clone, PartialEq, Debug)]
 pub enum PostFiltered {
-    /// It cannot help, and why.
+    /// The pod stays unschedulable, for this reason.
     Refused(Str),
-    /// It cannot help, and why; nor is there any use in waiting for room on a node any longer.
+    /// The pod stays unschedulable, for this reason, and loses its nominated node.
     Hopeless(Str),
-    /// It failed, and why. Nobody else is asked.
+    /// An error; the remaining PostFilter plugins are skipped.
     Failed(Str),
-    /// There will be room once some pods are gone.
+    /// The pod will fit once the victims are gone.
     Nominated(Preemption),
 }
 
-/// Room that is to be made on a node.
+/// A preemption to carry out.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Preemption {
-    /// The node.
+    /// The nominated node.
     pub node: Str,
-    /// The pods that have to go, the most important first.
+    /// The pods to delete, highest priority first.
     pub victims: Vec<Key>,
 }
 
-/// Looks at the pod and the nodes that passed once, before nodes are scored.
+/// The extension point that runs once per cycle on the feasible nodes, before they are scored.
 pub trait PreScore {
-    /// Prepares the score for this cycle; `None` when the plugin has nothing to say.
+    /// Prepares the scorer for this cycle; `None` skips the plugin.
     fn pre_score<'a>(&self, ctx: &Ctx<'a>, nodes: &[&'a NodeInfo]) -> Option<Box<dyn Score + 'a>>;
 }
 
-/// Scores nodes for the pod it was prepared for.
+/// A node scorer prepared for one pod.
 pub trait Score {
-    /// How good `node` is, in a measure of its own.
+    /// Returns the raw score of `node`.
     fn score(&self, node: &NodeInfo) -> i64;
 
-    /// Turns its own measure into 0 … [`SCORE_MAX`], the more the better. `scores` go with
+    /// Maps raw scores to 0..=[`SCORE_MAX`], where higher is better. `scores` is parallel to
     /// `nodes`.
     fn normalize(&self, _nodes: &[&NodeInfo], _scores: &mut [i64]) {}
 }
 
-/// Sets something of a chosen node aside. The cpu, memory and ports of the pod are set aside by the
-/// cache itself; this is for what a plugin counts on its own.
+/// The extension point that reserves plugin-specific resources on the selected node. The cache
+/// itself reserves CPU, memory and ports.
 pub trait Reserve {
-    /// Refuses `node` if what the pod needs of it is not there any more.
+    /// Rejects `node` if what the pod needs is no longer available.
     fn reserve(&self, ctx: &Ctx<'_>, node: &NodeInfo) -> Result<(), Status>;
 }
 
-/// Has a last word when a node has been chosen.
+/// The extension point that approves or denies the selected node.
 pub trait Permit {
-    /// Refuses the choice of `node`, or lets it pass.
+    /// Returns an error status to deny `node`.
     fn permit(&self, ctx: &Ctx<'_>, node: &NodeInfo) -> Result<(), Status>;
 }
 
-/// Knows what has to be stored before a pod may be bound, such as a claim on a volume.
+/// The extension point for writes that must precede the binding, such as binding a PVC.
 pub trait PreBind {
-    /// The requests to be made, one after the other, before the pod is bound to `node`.
+    /// Returns the requests to send, in order, before the pod is bound to `node`.
     fn pre_bind(&self, ctx: &Ctx<'_>, node: &NodeInfo) -> Vec<Call>;
 
-    /// Whether something else has to be there, once these are answered, before `pod` is bound.
+    /// Returns whether the binding of `pod` must still wait after those requests have succeeded.
     fn waits(&self, _pod: &PodInfo, _listers: Listers<'_>) -> bool {
         false
     }
 }
 
-/// Binds pods to nodes.
+/// The extension point that binds a pod to a node.
 pub trait Bind {
-    /// The request that binds `pod` to `node`.
+    /// Returns the request that binds `pod` to `node`.
     fn bind(&self, pod: &PodInfo, node: &Str) -> Call;
 }

@@ -1,4 +1,4 @@
-//! Runs the plugins, point by point.
+//! The framework runtime: runs the plugins at each extension point.
 //!
 //! Models pkg/scheduler/framework/runtime/framework.go.
 
@@ -14,49 +14,49 @@ use orrery_api::Str;
 use orrery_api::rpc::Call;
 use orrery_sim::{SharedSort, Time};
 
-/// The plugins of a scheduler in their order, with the weights of those that score.
+/// A scheduler profile: its plugins in order, with their score weights.
 #[derive(Clone, Copy)]
 pub struct Framework {
     plugins: &'static [(&'static dyn Plugin, i64)],
 }
 
-/// Some of the plugins of a framework.
+/// A bit set of a framework's plugins.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct PluginSet(u32);
 
-/// The filters that have something to say about one pod.
+/// The filters that apply to one pod.
 pub struct Filters<'a> {
     filters: Vec<(&'static str, Box<dyn Filter + 'a>)>,
-    /// The names of the only nodes that can pass, if the pod can run on few.
+    /// The node names that PreFilter restricted the search to; `None` for all nodes.
     pub only: Option<BTreeSet<Str>>,
 }
 
-/// What the plugins gave the nodes that passed.
+/// The scores of the feasible nodes.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Scores {
-    /// The plugins that had something to say, with their weights.
+    /// The plugins that were not skipped, with their weights.
     pub plugins: Vec<(&'static str, i64)>,
-    /// In each plugin's own measure: the scores of all nodes by the first, then by the second …
+    /// The raw scores, indexed by `plugin * nodes + node`.
     pub raw: Vec<i64>,
-    /// The same from 0 to [`SCORE_MAX`].
+    /// The same scores normalized to 0..=[`SCORE_MAX`].
     pub normalized: Vec<i64>,
     /// The weighted sum for each node.
     pub totals: Vec<i64>,
 }
 
 impl Framework {
-    /// A scheduler with these plugins.
+    /// Creates a framework from at most 32 plugins.
     pub const fn new(plugins: &'static [(&'static dyn Plugin, i64)]) -> Self {
-        assert!(plugins.len() <= 32, "a PluginSet has 32 places");
+        assert!(plugins.len() <= 32, "a PluginSet has 32 bits");
         Self { plugins }
     }
 
-    /// All plugins in their order.
+    /// Iterates over the plugins in order.
     pub fn plugins(&self) -> impl Iterator<Item = &'static dyn Plugin> {
         self.plugins.iter().map(|(plugin, _)| *plugin)
     }
 
-    /// Whether `pod` may enter the queue.
+    /// Runs the PreEnqueue plugins.
     pub fn pre_enqueue(&self, pod: &PodInfo) -> Result<(), Status> {
         for plugin in self.plugins() {
             if let Some(point) = plugin.as_pre_enqueue() {
@@ -66,13 +66,14 @@ impl Framework {
         Ok(())
     }
 
-    /// The place of `pod` in the queue: the least goes first.
+    /// Returns the queue sort key of `pod`, lowest first.
     pub fn rank(&self, pod: &PodInfo, since: Time) -> (i64, Time) {
         let sort = self.plugins().find_map(|plugin| plugin.as_queue_sort());
         sort.map_or((0, since), |sort| sort.rank(pod, since))
     }
 
-    /// Prepares the filters for a pod; `None`, and the reason in `diagnosis`, when it fits nowhere.
+    /// Runs the PreFilter plugins. Returns `None`, with the reason in `diagnosis`, if they reject
+    /// all nodes.
     pub fn pre_filter<'a>(&self, ctx: &Ctx<'a>, diagnosis: &mut Diagnosis) -> Option<Filters<'a>> {
         let mut filters = Filters { filters: Vec::new(), only: None };
         let mut narrowing = Vec::new();
@@ -109,8 +110,8 @@ impl Framework {
         Some(filters)
     }
 
-    /// Asks the plugins in turn to help a pod that fits nowhere. If none can: what they say, and
-    /// whether the pod goes on waiting for room where it did. Models RunPostFilterPlugins.
+    /// Runs the PostFilter plugins until one nominates a node. If none does, returns their messages
+    /// and whether the pod keeps its nominated node. Models RunPostFilterPlugins.
     pub fn post_filter(&self, mut help: Help<'_>) -> Result<Preemption, (Str, bool)> {
         let mut words: Vec<Str> = Vec::new();
         let mut keeps_nomination = true;
@@ -129,7 +130,7 @@ impl Framework {
         Err((words.join(", ").into(), keeps_nomination))
     }
 
-    /// Scores `nodes` by all plugins that have something to say about the pod.
+    /// Runs PreScore, Score and normalization on `nodes`.
     pub fn score<'a>(&self, ctx: &Ctx<'a>, nodes: &[&'a NodeInfo]) -> Scores {
         let mut scores = Scores { totals: vec![0; nodes.len()], ..Scores::default() };
         for (plugin, weight) in self.plugins {
@@ -148,7 +149,7 @@ impl Framework {
         scores
     }
 
-    /// Whether the plugins have no objection to `node` now that it has been chosen.
+    /// Runs the Reserve and Permit plugins on the selected node.
     pub fn reserve_and_permit(&self, ctx: &Ctx<'_>, node: &NodeInfo) -> Result<(), Status> {
         for plugin in self.plugins() {
             if let Some(point) = plugin.as_reserve() {
@@ -163,8 +164,8 @@ impl Framework {
         Ok(())
     }
 
-    /// The requests that bind the pod to `node`, to be made one after the other, each with the
-    /// plugin it is for.
+    /// Returns the PreBind and Bind requests in the order to send them, each with its plugin's
+    /// name.
     pub fn binding(&self, ctx: &Ctx<'_>, node: &NodeInfo) -> Vec<(&'static str, Call)> {
         let mut calls = Vec::new();
         for plugin in self.plugins() {
@@ -178,12 +179,12 @@ impl Framework {
         calls
     }
 
-    /// Whether a plugin has `pod` wait before it is bound.
+    /// Returns whether a PreBind plugin blocks the binding of `pod`.
     pub fn waits(&self, pod: &PodInfo, listers: Listers<'_>) -> bool {
         self.plugins().filter_map(|plugin| plugin.as_pre_bind()).any(|p| p.waits(pod, listers))
     }
 
-    /// Whether one of `rejectors` thinks that `event` may have made room for `pod`.
+    /// Returns whether any of `rejectors` hints that `event` may make `pod` schedulable.
     pub fn is_worth_queueing(
         &self,
         rejectors: PluginSet,
@@ -198,7 +199,7 @@ impl Framework {
         })
     }
 
-    /// The plugins that want to hear of an event.
+    /// Returns the plugins registered for `event`.
     pub fn listeners(&self, event: &Event<'_>) -> PluginSet {
         let listens = |plugin: &dyn Plugin| {
             is_as_new(plugin, event) || plugin.listens_to().contains(&event.kind())
@@ -208,7 +209,7 @@ impl Framework {
         PluginSet(listening.fold(0, |set, (at, _)| set | 1 << at))
     }
 
-    /// The plugins with these names.
+    /// Returns the set of the plugins with these names.
     pub fn set_of(&self, names: &BTreeSet<&'static str>) -> PluginSet {
         let places = self.plugins().enumerate();
         let named = places.filter(|(_, plugin)| names.contains(plugin.name()));
@@ -216,7 +217,7 @@ impl Framework {
     }
 }
 
-/// Whether a node that changed is as good as a new one to a plugin.
+/// Returns whether a node update counts as NodeAdd for `plugin`.
 fn is_as_new(plugin: &dyn Plugin, event: &Event<'_>) -> bool {
     event.changes_taints()
         && !plugin.judges_taints()
@@ -230,19 +231,18 @@ impl std::fmt::Debug for Framework {
 }
 
 impl PluginSet {
-    /// Whether there is none in it.
     pub fn is_empty(self) -> bool {
         self.0 == 0
     }
 
-    /// Their places in the framework.
+    /// Iterates over the plugins' indexes in the framework.
     pub fn iter(self) -> impl Iterator<Item = u8> {
         (0..32).filter(move |at| self.0 >> at & 1 == 1)
     }
 }
 
 impl Filters<'_> {
-    /// Asks the filters about `node` in their order, until one refuses it.
+    /// Runs the filters on `node` in order, stopping at the first rejection.
     pub fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
         for (plugin, filter) in &self.filters {
             filter.filter(node).map_err(|status| status.by(plugin))?;
@@ -251,7 +251,8 @@ impl Filters<'_> {
     }
 }
 
-/// Notes that the pod fits nowhere. Models Scheduler.findNodesThatFitPod after RunPreFilterPlugins.
+/// Records a PreFilter rejection of all nodes. Models Scheduler.findNodesThatFitPod after
+/// RunPreFilterPlugins.
 fn refuse_everywhere(diagnosis: &mut Diagnosis, status: Status) {
     diagnosis.pre_filter = Some(status.message());
     if !status.plugin.is_empty() {
@@ -260,7 +261,7 @@ fn refuse_everywhere(diagnosis: &mut Diagnosis, status: Status) {
     diagnosis.absent = Some(status);
 }
 
-/// What is said when plugins agree on no node.
+/// Returns the message for PreFilter node sets with an empty intersection.
 fn nothing_left(plugins: &[&'static str]) -> String {
     match plugins {
         [plugin] => format!("node(s) didn't satisfy plugin {plugin}"),
@@ -274,7 +275,7 @@ mod tests {
     use crate::framework::{PreFilter, PreScore, Reserve, Score};
     use crate::testing::{cache, plain_node, pod, with_ctx};
 
-    /// Lets only the node pass whose name it has, and scores it.
+    /// A plugin that allows only node `a`, and scores it.
     struct OnlyA;
     struct OnlyB;
     struct Nothing;

@@ -1,97 +1,94 @@
-//! What a plugin answers when it refuses, and the sentence made of all refusals.
+//! Plugin statuses, and the "0/N nodes are available" message built from them.
 //!
 //! Models staging/src/k8s.io/kube-scheduler/framework/interface.go Status and
-//! pkg/scheduler/framework/types.go FitError. A refusal is data: a code, the plugin's own words
-//! and its name; text for people is made from it in one place.
+//! pkg/scheduler/framework/types.go FitError. A status is data (a code, reasons and the plugin's
+//! name); the user-facing message is formatted in one place.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use orrery_api::Str;
 use orrery_sim::SharedSort;
 
-/// How a plugin refuses.
+/// The code of a non-success status.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Code {
-    /// Something went wrong that has nothing to do with the pod.
+    /// An internal error that is not caused by the pod.
     Error,
-    /// The pod does not fit; evicting others might help.
+    /// The pod does not fit; preemption might help.
     Unschedulable,
-    /// The pod does not fit, and evicting others would not help.
+    /// The pod does not fit, and preemption would not help.
     UnschedulableAndUnresolvable,
 }
 
-/// A refusal. It names at least one reason, and mostly exactly one, which then takes no
-/// allocation: refusals are made for many nodes in every cycle.
+/// A plugin's rejection or error. It has at least one reason. The usual single reason needs no
+/// allocation, because every cycle creates statuses for many nodes.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Status {
-    /// How it refuses.
     pub code: Code,
-    /// The plugin that refuses; empty until the framework writes it in.
+    /// The plugin's name; empty until the framework sets it.
     pub plugin: &'static str,
     first: Str,
     more: Vec<Str>,
 }
 
-/// The nodes a pod was refused on and why: what a failed cycle leaves behind.
+/// The reasons that nodes were rejected in a cycle.
 #[derive(Clone, Debug, Default)]
 pub struct Diagnosis {
-    /// How many nodes there are.
+    /// The number of nodes in the cluster.
     pub nodes: usize,
-    /// Refusals by the place of the node in the cache.
+    /// The status of each rejected node, with its cache slot.
     pub refused: Vec<(u32, Status)>,
-    /// What holds of all nodes that are not in `refused`.
+    /// The status of all nodes that are not in `refused`.
     pub absent: Option<Status>,
-    /// The words of the plugin that refused before any node was looked at.
+    /// The PreFilter message, if PreFilter rejected all nodes.
     pub pre_filter: Option<Str>,
-    /// The plugins that refused, in the order of their names.
+    /// The names of the plugins that rejected the pod.
     pub plugins: BTreeSet<&'static str>,
-    /// What the plugins of the PostFilter point had to say.
+    /// The message of the PostFilter plugins.
     pub post_filter: Str,
-    /// Whether the pod goes on waiting for room on the node where it did, if it did.
+    /// Whether the pod keeps its nominated node, if it has one.
     pub keeps_nomination: bool,
 }
 
 impl Status {
-    /// A refusal that evicting others might resolve.
+    /// Creates a rejection that preemption might resolve.
     pub fn unschedulable(reason: impl Into<Str>) -> Self {
         Self::new(Code::Unschedulable, reason)
     }
 
-    /// A refusal that evicting others cannot resolve.
+    /// Creates a rejection that preemption cannot resolve.
     pub fn unresolvable(reason: impl Into<Str>) -> Self {
         Self::new(Code::UnschedulableAndUnresolvable, reason)
     }
 
-    /// A failure that has nothing to do with the pod.
+    /// Creates an internal error.
     pub fn error(reason: impl Into<Str>) -> Self {
         Self::new(Code::Error, reason)
     }
 
-    /// A refusal of any kind.
     pub fn new(code: Code, reason: impl Into<Str>) -> Self {
         Self { code, plugin: "", first: reason.into(), more: Vec::new() }
     }
 
-    /// The same refusal with one more reason.
+    /// Appends a reason.
     #[must_use]
     pub fn and(mut self, reason: impl Into<Str>) -> Self {
         self.more.push(reason.into());
         self
     }
 
-    /// The same refusal in the name of `plugin`.
+    /// Sets the plugin's name.
     #[must_use]
     pub fn by(mut self, plugin: &'static str) -> Self {
         self.plugin = plugin;
         self
     }
 
-    /// Its reasons, in the plugin's own words.
     pub fn reasons(&self) -> impl Iterator<Item = &Str> {
         std::iter::once(&self.first).chain(&self.more)
     }
 
-    /// Its reasons as one text. Models Status.Message.
+    /// Joins the reasons with commas. Models Status.Message.
     pub fn message(&self) -> Str {
         if self.more.is_empty() {
             return self.first.clone();
@@ -99,31 +96,31 @@ impl Status {
         self.reasons().map(Str::as_str).collect::<Vec<_>>().join(", ").into()
     }
 
-    /// Whether the pod was found not to fit, and nothing went wrong.
+    /// Returns whether this is a rejection rather than an error.
     pub fn is_rejection(&self) -> bool {
         self.code != Code::Error
     }
 }
 
 impl Diagnosis {
-    /// The diagnosis of a cycle over `nodes` nodes that has not refused any yet.
+    /// Creates an empty diagnosis for a cluster of `nodes` nodes.
     pub fn of(nodes: usize) -> Self {
         Self { nodes, ..Self::default() }
     }
 
-    /// Notes that the node at `slot` is refused.
+    /// Records the rejection of the node at `slot`.
     pub fn refuse(&mut self, slot: u32, status: Status) {
         self.plugins.insert(status.plugin);
         self.refused.push((slot, status));
     }
 
-    /// How the node at `slot` is refused.
+    /// Returns the status of the node at `slot`.
     pub fn status(&self, slot: u32) -> Option<&Status> {
         let found = self.refused.iter().find(|(refused, _)| *refused == slot);
         found.map(|(_, status)| status).or(self.absent.as_ref())
     }
 
-    /// How many nodes each reason was given for, in the order of the reasons.
+    /// Counts the rejected nodes by reason.
     pub fn histogram(&self) -> BTreeMap<&str, usize> {
         let mut counts = BTreeMap::new();
         for reason in self.refused.iter().flat_map(|(_, status)| status.reasons()) {
@@ -136,14 +133,14 @@ impl Diagnosis {
         counts
     }
 
-    /// Why the pod fits nowhere, as the pod's condition and events say it.
-    /// Models pkg/scheduler/framework/types.go FitError.Error.
+    /// Formats the message for the pod's condition and events. Models
+    /// pkg/scheduler/framework/types.go FitError.Error.
     pub fn message(&self) -> String {
         let mut text = format!("0/{} nodes are available:", self.nodes);
         if let Some(words) = &self.pre_filter {
             text.push_str(&format!(" {words}."));
         } else {
-            // Upstream sorts the finished texts, so that 10 comes before 2.
+            // Upstream sorts the formatted strings, so 10 comes before 2.
             let counts = self.histogram();
             let mut parts: Vec<_> = counts.iter().map(|(why, n)| format!("{n} {why}")).collect();
             parts.shared_sort();

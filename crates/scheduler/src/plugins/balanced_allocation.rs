@@ -1,13 +1,13 @@
-//! Prefers nodes on which the pod evens out how much of the cpu and of the memory is taken.
+//! NodeResourcesBalancedAllocation: prefers nodes where the pod evens out CPU and memory
+//! utilization.
 //!
 //! Models pkg/scheduler/framework/plugins/noderesources/balanced_allocation.go as of 1.36, which
-//! compares the node with the pod on it to the node without.
+//! compares the node's balance with and without the pod.
 
 use crate::framework::{Ctx, Plugin, PreScore, SCORE_MAX, Score};
 use crate::node_info::NodeInfo;
 use crate::resources::{CpuMemory, Resources};
 
-/// See the module.
 pub struct BalancedAllocation;
 
 struct PreferEven(CpuMemory);
@@ -24,7 +24,7 @@ impl Plugin for BalancedAllocation {
 
 impl PreScore for BalancedAllocation {
     fn pre_score<'a>(&self, ctx: &Ctx<'a>, _: &[&'a NodeInfo]) -> Option<Box<dyn Score + 'a>> {
-        // A pod that asks for nothing is left to the other scores, or many would go to one node.
+        // Pods without requests skip this score, or many of them would land on one node.
         let pod = ctx.pod.needs.requests.cpu_memory();
         (pod != CpuMemory::default()).then(|| Box::new(PreferEven(pod)) as Box<dyn Score + 'a>)
     }
@@ -40,10 +40,10 @@ impl Score for PreferEven {
     }
 }
 
-/// 100 when the same part of both resources is taken, less the more the parts differ.
+/// Returns 100 when the requested fractions of CPU and memory are equal, and less as they diverge.
 ///
-/// The last digit depends on how upstream rounds on the way, so this is floating point as there;
-/// additions, divisions and comparisons give the same result on every machine.
+/// Uses floating point like upstream, because the last digit depends on its rounding. Addition,
+/// division and comparison are deterministic across machines.
 fn evenness(taken: CpuMemory, has: &Resources) -> i64 {
     let part = |taken: i64, has: i64| (taken as f64 / has as f64).min(1.0);
     let deviation = if has.milli_cpu == 0 || has.memory == 0 {
@@ -69,7 +69,7 @@ mod tests {
             let scores = expected.map(|scores| (scores, scores));
             score_among(&BalancedAllocation, pod, &["a", "b"], &old, scores);
         };
-        // On the empty node b evenness falls from 100 to 93; on a it rises from 75 to 81.
+        // On the empty node b the balance falls from 100 to 93; on a it rises from 75 to 81.
         check(&asks("cpu: '1', memory: 1Gi"), Some(&[78, 71]));
         check(&asks("cpu: '2'"), Some(&[87, 62]));
         check("", None);

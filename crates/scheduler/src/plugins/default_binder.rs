@@ -1,4 +1,4 @@
-//! Binds a pod by asking the apiserver to.
+//! DefaultBinder: binds a pod through the apiserver's `binding` subresource.
 //!
 //! Models pkg/scheduler/framework/plugins/defaultbinder/default_binder.go.
 
@@ -7,7 +7,6 @@ use crate::pod::PodInfo;
 use orrery_api::Str;
 use orrery_api::rpc::Call;
 
-/// See the module.
 pub struct DefaultBinder;
 
 impl Plugin for DefaultBinder {

@@ -1,8 +1,8 @@
-//! Makes room for a pod that fits nowhere by evicting less important ones.
+//! DefaultPreemption: selects lower-priority victims for a pod that has no feasible node.
 //!
 //! Models pkg/scheduler/framework/preemption/preemption.go and
-//! plugins/defaultpreemption/default_preemption.go. The plugin decides who would have to go where;
-//! the scheduler sees to it that they do.
+//! plugins/defaultpreemption/default_preemption.go. The plugin picks the node and the victims; the
+//! scheduler deletes them.
 
 use std::cmp::Reverse;
 
@@ -17,28 +17,27 @@ use orrery_api::types::{LabelSelector, Pod};
 use orrery_api::{Codec, Fields, Object, Str, Timestamp};
 use orrery_sim::SharedSort;
 
-/// The least number of candidates that are looked for, and the least share of nodes in percent.
-/// Models apis/config/v1/defaults.go DefaultPreemptionArgs.
+/// The minimum number of candidates to find, absolute and as a percentage of nodes. Models
+/// apis/config/v1/defaults.go DefaultPreemptionArgs.
 const CANDIDATES_MIN: usize = 100;
 const CANDIDATES_PERCENTAGE: usize = 10;
 
-/// See the module.
 pub struct DefaultPreemption;
 
-/// A node, and who would have to leave it.
+/// A node and the victims to preempt on it.
 struct Candidate {
     node: Str,
-    /// The most important first.
+    /// The victims, highest priority first.
     victims: Vec<Victim>,
-    /// How many of them must not be disrupted according to a budget.
+    /// The number of victims whose eviction violates a PodDisruptionBudget.
     violations: usize,
 }
 
-/// A pod that may have to go.
+/// A potential victim.
 #[derive(Clone)]
 struct Victim {
     pod: Placed,
-    /// When it started; what has not started yet counts as starting now.
+    /// The pod's start time; a pod that has not started counts as the most recent.
     started: Timestamp,
 }
 
@@ -68,7 +67,7 @@ impl PostFilter for DefaultPreemption {
     }
 }
 
-/// Why the pod may not evict others. Models PodEligibleToPreemptOthers.
+/// Returns why the pod may not preempt; `None` if it may. Models PodEligibleToPreemptOthers.
 fn not_eligible(ctx: &Ctx<'_>, diagnosis: &Diagnosis) -> Option<&'static str> {
     let pod = ctx.pod.pod();
     if pod.spec.preemption_policy.as_deref() == Some("Never") {
@@ -91,8 +90,8 @@ fn not_eligible(ctx: &Ctx<'_>, diagnosis: &Diagnosis) -> Option<&'static str> {
     any.map(|_| "not eligible due to a terminating pod on the nominated node.")
 }
 
-/// Tries out nodes from a random one on until enough would do, and says why the others would not.
-/// Models findCandidates and DryRunPreemption.
+/// Dry-runs preemption from a random offset until there are enough candidates. Also returns why the
+/// other nodes failed. Models findCandidates and DryRunPreemption.
 fn candidates(help: &mut Help<'_>) -> (Vec<Candidate>, Diagnosis) {
     let ctx = help.ctx;
     let mut refused = Diagnosis::of(ctx.cache.len());
@@ -120,10 +119,10 @@ fn candidates(help: &mut Help<'_>) -> (Vec<Candidate>, Diagnosis) {
     (harmless, refused)
 }
 
-/// Who would have to leave `node`: everyone less important, but for those that can be let back in,
-/// the more important before the less. Models SelectVictimsOnNode.
+/// Removes all lower-priority pods from `node`, then reprieves as many as possible, highest
+/// priority first. Models SelectVictimsOnNode.
 fn select_victims(search: &Search<'_>, ctx: &Ctx<'_>, node: &Str) -> Result<Candidate, Status> {
-    let info = ctx.cache.node(node).expect("it was just looked at");
+    let info = ctx.cache.node(node).expect("the node comes from the cache");
     let lesser = info.pods().iter().filter(|pod| pod.priority < ctx.pod.priority());
     let mut lesser: Vec<Victim> = lesser.map(|pod| Victim::of(ctx, pod)).collect();
     if lesser.is_empty() {
@@ -149,13 +148,13 @@ fn select_victims(search: &Search<'_>, ctx: &Ctx<'_>, node: &Str) -> Result<Cand
     Ok(candidate)
 }
 
-/// Whether the pod would fit on `node` if the cluster were as in `cache`.
+/// Checks whether the pod fits on `node` in the hypothetical `cache`.
 fn fits(search: &Search<'_>, ctx: &Ctx<'_>, cache: &Cache, node: &Str) -> Result<(), Status> {
     search.would_pass(&Ctx { cache, ..*ctx }, node)
 }
 
-/// Splits pods into those whose disruption a budget forbids and the others, keeping their order.
-/// Models filterPodsWithPDBViolation.
+/// Partitions pods, in order, into those whose eviction violates a PodDisruptionBudget and the
+/// rest. Models filterPodsWithPDBViolation.
 fn by_budget(pods: Vec<Victim>, budgets: &[Budget]) -> (Vec<Victim>, Vec<Victim>) {
     let mut left: Vec<i64> = budgets.iter().map(|budget| budget.allowed).collect();
     pods.into_iter().partition(|victim| {
@@ -170,9 +169,9 @@ fn by_budget(pods: Vec<Victim>, budgets: &[Budget]) -> (Vec<Victim>, Vec<Victim>
     })
 }
 
-/// The candidate that hurts least; of equals the first. Models pickOneNodeForPreemption.
+/// Picks the least disruptive candidate; the first wins a tie. Models pickOneNodeForPreemption.
 fn pick(candidates: Vec<Candidate>) -> Option<Candidate> {
-    // min_by_key keeps the first of equals.
+    // `min_by_key` returns the first minimum.
     candidates.into_iter().min_by_key(|candidate| {
         let victims = &candidate.victims;
         let highest = victims.first().map_or(i32::MIN, |victim| victim.pod.priority);
@@ -191,14 +190,15 @@ impl Victim {
         Self { pod: pod.clone(), started: started.unwrap_or(Timestamp(i64::MAX)) }
     }
 
-    /// The least is the most important. Models pkg/scheduler/util/utils.go MoreImportantPod.
+    /// Returns a sort key that puts the most important pod first. Models
+    /// pkg/scheduler/util/utils.go MoreImportantPod.
     fn importance(&self) -> (Reverse<i32>, Timestamp) {
         (Reverse(self.pod.priority), self.started)
     }
 }
 
 impl Budget {
-    /// What a PodDisruptionBudget says.
+    /// Parses a PodDisruptionBudget.
     pub fn of(budget: &Object) -> Self {
         let value = budget.to_value();
         let selector = LabelSelector::load(value.at_path(&["spec", "selector"]));
@@ -233,7 +233,7 @@ mod tests {
     use orrery_api::{Collection, Typed};
     use orrery_sim::Rng;
 
-    /// A pod that takes cpus on a node, or wants them if there is none.
+    /// Builds a pod that requests `cpu` CPUs; it is pending if `node` is empty.
     fn asks(name: &str, node: &str, cpu: u32, priority: i32) -> Typed<Pod> {
         pod(&format!(
             "{{metadata: {{name: {name}, labels: {{app: {name}}}}}, spec: {{nodeName: {node},
@@ -249,8 +249,8 @@ mod tests {
         })
     }
 
-    /// What becomes of `pod` among `there` on nodes a and b with 4 cpus each: who has to leave
-    /// which node, or why nobody does.
+    /// Schedules `pod` on nodes a and b, which have 4 CPUs each and run `existing`. Returns the
+    /// node and its victims, or the preemption failure message.
     fn preempt(
         pod: &Typed<Pod>,
         there: &[Typed<Pod>],
@@ -279,16 +279,17 @@ mod tests {
             let victims = preempt(&asks("p", "''", 3, 100), there, &[]);
             assert_eq!(victims.as_deref(), Ok(expected));
         };
-        // The less important victim, whatever the number.
+        // The node with the lower-priority victim wins, whatever the victim count.
         let (low, high) = (asks("low", "b", 4, 1), asks("high", "a", 4, 9));
         check(&[high, low], "b: low");
-        // The more important ones are let back in first.
+        // Higher-priority pods are reprieved first.
         let three = [asks("x", "a", 2, 1), asks("y", "a", 1, 5), asks("z", "a", 1, 7)];
         check(&[&three[..], &[asks("w", "b", 4, 100)]].concat(), "a: y x");
-        // Of equal sums the fewer, which is what sums above zero see to.
+        // Fewer victims win at equal priority, because each term of the sum is offset to be
+        // positive.
         let two = [asks("m", "a", 2, 3), asks("n", "a", 2, 3)];
         check(&[&two[..], &[asks("o", "b", 4, 3)]].concat(), "b: o");
-        // Of equals the one that started last.
+        // The pod that started last is the victim in a tie.
         let old = started(asks("old", "a", 4, 3), 10);
         check(&[old, started(asks("young", "b", 4, 3), 20)], "b: young");
     }

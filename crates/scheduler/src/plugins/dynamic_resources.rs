@@ -1,5 +1,5 @@
-//! Devices that pods claim. No pod of the simulation claims any, so all that is left of the
-//! plugin is what it says about pods without claims.
+//! DynamicResources: dynamic resource allocation. No simulated pod has resource claims, so only the
+//! plugin's behavior for pods without claims is implemented.
 //!
 //! Models pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go.
 
@@ -7,7 +7,6 @@ use crate::framework::{Ctx, Help, Plugin, PostFilter, PostFiltered, PreScore, Sc
 use crate::node_info::NodeInfo;
 use orrery_api::Str;
 
-/// See the module.
 pub struct DynamicResources;
 
 struct NoPreference;
@@ -28,8 +27,8 @@ impl Plugin for DynamicResources {
 
 impl PostFilter for DynamicResources {
     fn post_filter(&self, help: &mut Help<'_>) -> PostFiltered {
-        // What upstream looks for was to be written by its PreFilter, which is not asked when an
-        // earlier plugin has refused the pod by then.
+        // Upstream reads state written by this plugin's PreFilter, which does not run if an earlier
+        // PreFilter rejected the pod.
         if help.diagnosis.pre_filter.is_some() {
             return PostFiltered::Failed(Str::new_static("not found"));
         }

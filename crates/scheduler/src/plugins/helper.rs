@@ -1,4 +1,4 @@
-//! What several plugins share: tolerations and the usual way to bring scores to one scale.
+//! Plugin helpers: taint matching and default score normalization.
 //!
 //! Models pkg/scheduler/framework/plugins/helper and component-helpers/scheduling/corev1.
 
@@ -6,20 +6,20 @@ use crate::framework::SCORE_MAX;
 use orrery_api::Typed;
 use orrery_api::types::{Node, Taint, Toleration};
 
-/// Whether one of `taints` keeps away, for good or at first, whoever has only these tolerations.
-/// Models component-helpers/scheduling/corev1/helpers.go FindMatchingUntoleratedTaint.
+/// Returns whether `tolerations` leave a NoSchedule or NoExecute taint untolerated. Models
+/// component-helpers/scheduling/corev1/helpers.go FindMatchingUntoleratedTaint.
 pub fn keeps_away(taints: &[Taint], tolerations: &[Toleration]) -> bool {
     let mut strict = taints.iter().filter(|t| t.effect == "NoSchedule" || t.effect == "NoExecute");
     strict.any(|taint| !tolerations.iter().any(|toleration| toleration.tolerates(taint)))
 }
 
-/// Whether a node that changed is somewhere else by its label `key`.
+/// Returns whether a node update changed the label `key`.
 pub fn moves(before: &Typed<Node>, after: &Typed<Node>, key: &str) -> bool {
     before.meta().labels.get(key) != after.meta().labels.get(key)
 }
 
-/// Brings scores to 0 … 100, the greatest to 100; turned round, the greatest to 0.
-/// Models pkg/scheduler/framework/plugins/helper/normalize_score.go DefaultNormalizeScore.
+/// Scales scores to 0..=100. The highest becomes 100, or 0 with `reverse`. Models
+/// pkg/scheduler/framework/plugins/helper/normalize_score.go DefaultNormalizeScore.
 pub fn normalize(scores: &mut [i64], turned_round: bool) {
     let most = scores.iter().copied().max().unwrap_or(0);
     for score in scores {

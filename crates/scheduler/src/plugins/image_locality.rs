@@ -1,4 +1,5 @@
-//! Prefers nodes that have the pod's images already, the more so the fewer others have them.
+//! ImageLocality: prefers nodes that already have the pod's images. Each image's size is scaled by
+//! the fraction of nodes that have it.
 //!
 //! Models pkg/scheduler/framework/plugins/imagelocality/image_locality.go.
 
@@ -6,16 +7,16 @@ use crate::framework::{Ctx, Plugin, PreScore, SCORE_MAX, Score};
 use crate::node_info::NodeInfo;
 use orrery_api::Str;
 
-/// Images below this many bytes together do not count.
+/// The total scaled size, in bytes, at or below which the score is 0.
 const LEAST: i64 = 23 << 20;
 
-/// Images above this many bytes a container count no more.
+/// The scaled size per container, in bytes, at which the score saturates.
 const MOST_PER_CONTAINER: i64 = 1000 << 20;
 
-/// See the module.
 pub struct ImageLocality;
 
-/// The images that any node has, each with what having it is worth, and where worth ends.
+/// The pod's images that some node has, with their scaled sizes, and the total at which the score
+/// saturates.
 struct PreferPresent {
     images: Vec<(Str, i64)>,
     most: i64,
@@ -63,8 +64,8 @@ impl Score for PreferPresent {
     }
 }
 
-/// The name of an image as nodes list it: one without a tag means `latest`.
-/// Models image_locality.go normalizedImageName.
+/// Appends `:latest` to an untagged image, to match the names that nodes report. Models
+/// image_locality.go normalizedImageName.
 fn with_tag(image: &str) -> Str {
     if image.rfind(':') > image.rfind('/') {
         return image.into();
@@ -91,7 +92,7 @@ mod tests {
         };
         check("containers: [{image: big:1}]", &[23, 0, 0, 0]);
         check("containers: [{image: big:2}]", &[0, 0, 0, 0]);
-        // 40 MiB on half of the nodes are 20 MiB: too little to count.
+        // 40 MiB on half of the nodes scales to 20 MiB, which is below the threshold.
         check("containers: [{image: r/s}]", &[0, 0, 0, 0]);
         check("containers: [{image: big:1}, {image: r/s}]", &[12, 0, 0, 0]);
         check("containers: [{image: big:1}], initContainers: [{image: big:1}]", &[24, 0, 0, 0]);

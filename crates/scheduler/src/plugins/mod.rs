@@ -1,9 +1,8 @@
-//! The plugins, listed once, in the order in which they are asked.
+//! The default plugins, in execution order.
 //!
-//! Models pkg/scheduler/apis/config/v1/default_plugins.go. A plugin is a file; what takes part at
-//! which point is said in the file, not here. Of the defaults these are absent, because in the
-//! simulation volumes have no zones but those of their node affinity, and nodes declare no
-//! features: VolumeZone, NodeDeclaredFeatures.
+//! Models pkg/scheduler/apis/config/v1/default_plugins.go. Each plugin's module declares its
+//! extension points. VolumeZone and NodeDeclaredFeatures are omitted, because simulated volumes
+//! have zones only through node affinity and simulated nodes declare no features.
 
 mod balanced_allocation;
 mod default_binder;
@@ -29,7 +28,7 @@ mod volume_restrictions;
 
 use super::framework::{Framework, Plugin};
 
-/// The default profile: every plugin with the weight of its scores.
+/// The default profile: every plugin with its score weight.
 pub const DEFAULT: Framework = Framework::new(&PLUGINS);
 
 static PLUGINS: [(&dyn Plugin, i64); 18] = [

@@ -1,5 +1,5 @@
-//! Refuses nodes that a pod's node selector or node affinity rules out, and prefers those it
-//! would rather have.
+//! NodeAffinity: filters by `nodeSelector` and required node affinity, and scores by preferred node
+//! affinity.
 //!
 //! Models pkg/scheduler/framework/plugins/nodeaffinity/node_affinity.go and
 //! component-helpers/scheduling/corev1/nodeaffinity/nodeaffinity.go.
@@ -19,17 +19,16 @@ use orrery_api::types::{
     Node, NodeAffinity as Affinity, NodeSelector, PodSpec, PreferredSchedulingTerm,
 };
 
-/// See the module.
 pub struct NodeAffinity;
 
-/// What a pod requires of its node. Models nodeaffinity.go RequiredNodeAffinity.
+/// A pod's `nodeSelector` and required node affinity. Models nodeaffinity.go RequiredNodeAffinity.
 #[derive(Clone, Copy)]
 pub struct Required<'a> {
     spec: &'a PodSpec,
     affinity: Option<&'a NodeSelector>,
 }
 
-/// The terms of a pod's wishes.
+/// A pod's preferred node affinity terms.
 struct Preferred<'a>(&'a [PreferredSchedulingTerm]);
 
 impl Plugin for NodeAffinity {
@@ -104,18 +103,17 @@ impl Score for Preferred<'_> {
 }
 
 impl<'a> Required<'a> {
-    /// What a pod requires.
     pub fn by(spec: &'a PodSpec) -> Self {
         let affinity = affinity_of(spec).and_then(|affinity| affinity.required.as_ref());
         Self { spec, affinity }
     }
 
-    /// Whether the pod may run on `node`.
+    /// Returns whether the pod may run on `node`.
     pub fn matches_node(&self, node: &NodeInfo) -> bool {
         self.is_nothing() || node.labels().is_some_and(|labels| self.matches(&node.name, labels))
     }
 
-    /// Whether the pod may run on a node of this name with these labels.
+    /// Returns whether the pod may run on a node with this name and these labels.
     pub fn matches(&self, name: &str, labels: &StrMap) -> bool {
         self.spec.selects_node(name, labels)
     }
@@ -124,7 +122,7 @@ impl<'a> Required<'a> {
         self.spec.node_selector.is_empty() && self.affinity.is_none()
     }
 
-    /// The names of the only nodes that can match, if every term names some.
+    /// Returns the only node names that can match, if every term restricts `metadata.name`.
     fn only_names(&self) -> Option<BTreeSet<Str>> {
         let terms = &self.affinity?.node_selector_terms;
         if terms.is_empty() {

@@ -1,7 +1,7 @@
-//! Refuses all nodes but the one a pod names.
+//! NodeName: rejects all nodes except `spec.nodeName`.
 //!
-//! Models pkg/scheduler/framework/plugins/nodename/node_name.go. A pod that names its node is
-//! never queued; the filter is there for those who ask the framework what would be.
+//! Models pkg/scheduler/framework/plugins/nodename/node_name.go. A pod with a node name is never
+//! queued; the filter exists for callers that use the framework for dry runs.
 
 use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, Status,
@@ -10,7 +10,6 @@ use crate::node_info::NodeInfo;
 use crate::pod::PodInfo;
 use orrery_api::Str;
 
-/// See the module.
 pub struct NodeName;
 
 struct Named<'a>(&'a Str);

@@ -1,4 +1,4 @@
-//! Refuses nodes where a port of the node that the pod wants is taken.
+//! NodePorts: rejects nodes where one of the pod's host ports is in use.
 //!
 //! Models pkg/scheduler/framework/plugins/nodeports/node_ports.go.
 
@@ -9,7 +9,6 @@ use crate::node_info::NodeInfo;
 use crate::pod::{HostPort, Needs, PodInfo};
 use orrery_api::Str;
 
-/// See the module.
 pub struct NodePorts;
 
 struct FreePorts<'a>(&'a [HostPort]);

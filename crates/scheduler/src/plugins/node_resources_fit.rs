@@ -1,4 +1,5 @@
-//! Refuses nodes without room for what the pod asks for, and prefers those with most room left.
+//! NodeResourcesFit: rejects nodes with insufficient resources, and prefers the least allocated
+//! ones.
 //!
 //! Models pkg/scheduler/framework/plugins/noderesources/fit.go and least_allocated.go.
 
@@ -12,18 +13,18 @@ use crate::resources::{CpuMemory, Resources};
 use orrery_api::types::Node;
 use orrery_api::{Str, Typed};
 
-/// See the module.
+/// The NodeResourcesFit plugin.
 pub struct NodeResourcesFit;
 
-/// A resource of which a node has less left than a pod asks for.
+/// A resource that is insufficient on a node.
 pub struct Shortage<'a> {
-    /// Its name.
+    /// The resource name.
     pub resource: &'a str,
-    /// What the pod asks for: thousandths of a cpu, bytes, or units.
+    /// The pod's request, in millicores, bytes or units.
     pub wanted: i64,
-    /// What the node has.
+    /// The node's allocatable amount.
     pub has: i64,
-    /// What is left of that.
+    /// The allocatable amount minus existing requests.
     pub free: i64,
 }
 
@@ -83,7 +84,7 @@ impl PreFilter for NodeResourcesFit {
 }
 
 impl Filter for Fit<'_> {
-    /// Models fit.go fitsRequest. All that is lacking is named, not only the first.
+    /// Models fit.go fitsRequest. Reports every insufficient resource, not only the first.
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
         let mut lacking = None;
         if node.pods().len() as i64 + 1 > node.pods_max {
@@ -101,7 +102,7 @@ impl Filter for Fit<'_> {
     }
 }
 
-/// What `node` has too little of for a pod that asks for `wanted`.
+/// Returns the resources that `node` has too little of for the requests `wanted`.
 pub fn shortages<'a>(
     wanted: &'a Resources,
     node: &'a NodeInfo,
@@ -144,8 +145,8 @@ impl Score for LeastAllocated {
     }
 }
 
-/// What part of 100 stays free; `None` when there is none of it at all.
-/// Models least_allocated.go leastRequestedScore.
+/// Returns the free percentage; `None` if the node has none of the resource. Models
+/// least_allocated.go leastRequestedScore.
 fn free_share(used: i64, has: i64) -> Option<i64> {
     match has {
         0 => None,
@@ -154,8 +155,8 @@ fn free_share(used: i64, has: i64) -> Option<i64> {
     }
 }
 
-/// Adds a reason to a refusal. If the node could not hold the pod even when it is empty, evicting
-/// others does not help.
+/// Adds a reason to a rejection. It is `unresolvable` by preemption if the pod would not fit even
+/// on the empty node.
 fn add(lacking: &mut Option<Status>, reason: Str, hopeless: bool) {
     let mut status = match lacking.take() {
         Some(status) => status.and(reason),
@@ -167,15 +168,15 @@ fn add(lacking: &mut Option<Status>, reason: Str, hopeless: bool) {
     *lacking = Some(status);
 }
 
-/// Whether an empty node would have room. Models fit.go isFit.
+/// Returns whether the pod would fit on the node if it were empty. Models fit.go isFit.
 fn could_fit(wanted: &Resources, node: &Typed<Node>) -> bool {
     let mut empty = NodeInfo::new(node.meta().name.clone());
     empty.set_node(Some(node.clone()));
     Fit(wanted).filter(&empty).is_ok()
 }
 
-/// Whether there is more of anything `wanted` in `more` than in `less`.
-/// Models fit.go haveAnyRequestedResourcesIncreased.
+/// Returns whether `more` exceeds `less` in any resource in `requests`. Models fit.go
+/// haveAnyRequestedResourcesIncreased.
 fn any_more(wanted: &Resources, more: &Resources, less: &Resources) -> bool {
     (wanted.milli_cpu > 0 && more.milli_cpu > less.milli_cpu)
         || (wanted.memory > 0 && more.memory > less.memory)
@@ -192,7 +193,7 @@ mod tests {
         format!("containers: [{{resources: {{requests: {{{requests}}}}}}}]")
     }
 
-    /// Nodes have 4 cpus, 8 GiB and room for 110 pods; 3 cpus are taken.
+    /// Filters a node with 4 CPUs, 8 GiB and a limit of 110 pods, where 3 CPUs are requested.
     fn check(requests: &str, expected: Result<(), (&str, Code)>) {
         let old = bound("old", "n", &asks("cpu: '3'"));
         let message = expected.err().map(|(message, _)| message);
@@ -224,7 +225,7 @@ mod tests {
 
     #[test]
     fn most_room_left_is_best() {
-        // (4 − 1)/4 of the cpus and (8192 − 200)/8192 of the memory stay free.
+        // (4 − 1)/4 of the CPU and (8192 − 200)/8192 of the memory stay free.
         let check = |pod: &str, taken: &str, expected: &[i64]| {
             let old = bound("old", "a", taken);
             let scores = Some((expected, expected));

@@ -1,4 +1,4 @@
-//! Refuses nodes that were cordoned.
+//! NodeUnschedulable: rejects cordoned nodes.
 //!
 //! Models pkg/scheduler/framework/plugins/nodeunschedulable/node_unschedulable.go.
 
@@ -10,7 +10,6 @@ use crate::pod::PodInfo;
 use orrery_api::Str;
 use orrery_api::types::Taint;
 
-/// See the module.
 pub struct NodeUnschedulable;
 
 struct RefuseCordoned;

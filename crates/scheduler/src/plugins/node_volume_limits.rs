@@ -1,4 +1,4 @@
-//! Refuses nodes that have as many disks of a driver as they take.
+//! NodeVolumeLimits: rejects nodes where the pod would exceed a CSI driver's volume limit.
 //!
 //! Models pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
 
@@ -12,13 +12,12 @@ use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Str, Value, volumes};
 use orrery_sim::{VecMap, VecSet};
 
-/// See the module.
 pub struct NodeVolumeLimits;
 
-/// Disks, by their drivers.
+/// Volume handles, by CSI driver.
 type Disks = VecMap<Str, VecSet<Str>>;
 
-/// The disks that a pod needs.
+/// The filter for the volumes of one pod.
 struct Needs<'a> {
     listers: Listers<'a>,
     disks: Disks,
@@ -62,7 +61,8 @@ impl PreFilter for NodeVolumeLimits {
     }
 }
 
-/// The disks that the volumes of a pod are on, or will be on.
+/// Returns the CSI volumes of a pod's claims. An unbound claim counts as one volume of its
+/// provisioner.
 fn disks_of(pod: &str, namespace: &str, all: &[Value], listers: Listers<'_>) -> Disks {
     let mut disks = Disks::new();
     for volume in all {

@@ -1,4 +1,4 @@
-//! Orders the queue: the more important pod first, then the one that entered first.
+//! PrioritySort: orders the queue by descending priority, then by queueing time.
 //!
 //! Models pkg/scheduler/framework/plugins/queuesort/priority_sort.go.
 
@@ -6,7 +6,6 @@ use crate::framework::{Plugin, QueueSort};
 use crate::pod::PodInfo;
 use orrery_sim::Time;
 
-/// See the module.
 pub struct PrioritySort;
 
 impl Plugin for PrioritySort {

@@ -1,12 +1,11 @@
-//! Keeps pods out of the queue while they have scheduling gates.
+//! SchedulingGates: keeps pods out of the active queue while they have scheduling gates.
 //!
-//! Models pkg/scheduler/framework/plugins/schedulinggates/scheduling_gates.go. That the pod waits
-//! is written into its conditions by the apiserver, and no event tells of it.
+//! Models pkg/scheduler/framework/plugins/schedulinggates/scheduling_gates.go. The apiserver sets
+//! the gated pod's condition, and no event is emitted.
 
 use crate::framework::{Event, EventKind, Hint, Plugin, PreEnqueue, Status};
 use crate::pod::PodInfo;
 
-/// See the module.
 pub struct SchedulingGates;
 
 impl Plugin for SchedulingGates {

@@ -1,5 +1,5 @@
-//! Refuses nodes with taints the pod does not tolerate, and prefers those with fewer that would
-//! rather not have it.
+//! TaintToleration: rejects nodes with untolerated NoSchedule or NoExecute taints, and prefers
+//! those with fewer untolerated PreferNoSchedule taints.
 //!
 //! Models pkg/scheduler/framework/plugins/tainttoleration/taint_toleration.go.
 
@@ -12,12 +12,11 @@ use crate::pod::PodInfo;
 use orrery_api::Str;
 use orrery_api::types::{Node, Toleration};
 
-/// See the module.
 pub struct TaintToleration;
 
 struct Tolerate<'a>(&'a [Toleration]);
 
-/// The tolerations that have to do with taints that are mere wishes.
+/// The pod's tolerations that can match PreferNoSchedule taints.
 struct PreferTolerated<'a>(Vec<&'a Toleration>);
 
 impl Plugin for TaintToleration {

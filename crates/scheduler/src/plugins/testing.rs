@@ -1,4 +1,4 @@
-//! One pod against a few nodes: how the tests of plugins look.
+//! Plugin test helpers: run one plugin for one pod on a few nodes.
 
 use crate::cache::Cache;
 use crate::framework::{Plugin, PreFiltered, Status};
@@ -7,22 +7,21 @@ use crate::testing::{cache, plain_node, pod, with_ctx};
 use orrery_api::Typed;
 use orrery_api::types::{Node, Pod};
 
-/// What a plugin is expected to score: in its own measure and from 0 to 100; `None` when it has
-/// nothing to say.
+/// The expected raw and normalized scores; `None` if the plugin is skipped.
 pub type Expected<'a> = Option<(&'a [i64], &'a [i64])>;
 
-/// A pod on `node`; `spec` are further fields of its spec.
+/// Builds a pod assigned to `node`, with extra `spec` fields.
 pub fn bound(name: &str, node: &str, spec: &str) -> Typed<Pod> {
     pod(&format!("{{metadata: {{name: {name}}}, spec: {{nodeName: {node}, {spec}}}}}"))
 }
 
-/// A pod with these fields in its spec against one node called `n` with these in its own.
+/// Checks the filter result on one node `n`. `pod` and `node` are spec fields.
 pub fn filter(plugin: &dyn Plugin, pod: &str, node: &str, expected: Option<&str>) {
     let cache = cache(&[spec_node("n", node)], &[]);
     check_filter(plugin, &pending(pod), &cache, &[expected]);
 }
 
-/// A pod with these fields in its spec against plain nodes with pods on them.
+/// Checks the filter results on plain nodes that run `pods`. `pod` is spec fields.
 pub fn filter_among(
     plugin: &dyn Plugin,
     pod: &str,
@@ -34,7 +33,7 @@ pub fn filter_among(
     check_filter(plugin, &pending(pod), &cache(&nodes, pods), expected)
 }
 
-/// `pod` against the nodes of `cache` in their order.
+/// Checks the filter results for `pod` on the nodes of `cache`, in order.
 pub fn check_filter(
     plugin: &dyn Plugin,
     pod: &Typed<Pod>,
@@ -42,7 +41,7 @@ pub fn check_filter(
     expected: &[Option<&str>],
 ) -> Vec<Option<Status>> {
     let statuses: Vec<Option<Status>> = with_ctx(pod, cache, |ctx| {
-        let filter = match plugin.as_pre_filter().expect("it filters").pre_filter(ctx) {
+        let filter = match plugin.as_pre_filter().expect("a PreFilter plugin").pre_filter(ctx) {
             PreFiltered::Skip => return vec![None; cache.len()],
             PreFiltered::Refused(status) => return vec![Some(status); cache.len()],
             PreFiltered::Filter(filter) | PreFiltered::Only(filter, _) => filter,
@@ -55,14 +54,14 @@ pub fn check_filter(
     statuses
 }
 
-/// A pod with these fields in its spec scored on nodes `n0`, `n1` … with these in theirs.
+/// Checks the scores on nodes `n0`, `n1` and so on. `pod` and `nodes` are spec fields.
 pub fn score(plugin: &dyn Plugin, pod: &str, nodes: &[&str], expected: Expected<'_>) {
     let named = nodes.iter().enumerate();
     let nodes: Vec<_> = named.map(|(at, node)| spec_node(&format!("n{at}"), node)).collect();
     check_score(plugin, &pending(pod), &cache(&nodes, &[]), expected);
 }
 
-/// A pod with these fields in its spec scored on plain nodes with pods on them.
+/// Checks the scores on plain nodes that run `pods`. `pod` is spec fields.
 pub fn score_among(
     plugin: &dyn Plugin,
     pod: &str,
@@ -74,11 +73,11 @@ pub fn score_among(
     check_score(plugin, &pending(pod), &cache(&nodes, pods), expected);
 }
 
-/// `pod` scored on the nodes of `cache` in their order.
+/// Checks the scores for `pod` on the nodes of `cache`, in order.
 pub fn check_score(plugin: &dyn Plugin, pod: &Typed<Pod>, cache: &Cache, expected: Expected<'_>) {
     let nodes: Vec<&NodeInfo> = cache.iter().collect();
     let scores = with_ctx(pod, cache, |ctx| {
-        let score = plugin.as_pre_score().expect("it scores").pre_score(ctx, &nodes)?;
+        let score = plugin.as_pre_score().expect("a PreScore plugin").pre_score(ctx, &nodes)?;
         let raw: Vec<_> = nodes.iter().map(|node| score.score(node)).collect();
         let mut normalized = raw.clone();
         score.normalize(&nodes, &mut normalized);
@@ -92,7 +91,7 @@ fn pending(spec: &str) -> Typed<Pod> {
     pod(&format!("{{metadata: {{name: p}}, spec: {{{spec}}}}}"))
 }
 
-/// A node called `name` with these fields in its spec.
+/// Builds a node with the given spec fields.
 fn spec_node(name: &str, spec: &str) -> Typed<Node> {
     let node = crate::testing::node(&format!("{{spec: {{{spec}}}}}"));
     node.with_meta(|meta| meta.name = name.into())

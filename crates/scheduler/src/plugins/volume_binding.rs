@@ -1,7 +1,8 @@
-//! Refuses nodes on which a pod's claims cannot be met, and has those that wait for a pod bound.
+//! VolumeBinding: rejects nodes where a pod's PVCs cannot be satisfied, and binds
+//! WaitForFirstConsumer claims.
 //!
-//! Models pkg/scheduler/framework/plugins/volumebinding. A claim whose volume has to be made first
-//! keeps its pod waiting for as long as that takes, where upstream gives up after ten minutes.
+//! Models pkg/scheduler/framework/plugins/volumebinding. A pod waits indefinitely for provisioning,
+//! whereas upstream times out after ten minutes.
 
 use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Listers, Plugin, PreBind, PreFilter, PreFiltered, Status,
@@ -13,15 +14,14 @@ use orrery_api::volumes::{self, BIND_COMPLETED, SELECTED_NODE};
 use orrery_api::{Key, Object, Resource, Str, StrMap, Value};
 use orrery_sim::SharedSort;
 
-/// See the module.
 pub struct VolumeBinding;
 
-/// What the claims of a pod ask of its node.
+/// The PVCs of a pod, split into bound and delayed-binding ones.
 struct Claims<'a> {
     listers: Listers<'a>,
-    /// The volumes it has; `None` for one that is gone.
+    /// The volumes of the bound claims; `None` for a missing volume.
     bound: Vec<Option<Value>>,
-    /// The claims that get their volumes where the pod goes.
+    /// The unbound WaitForFirstConsumer claims.
     late: Vec<&'a Object>,
 }
 
@@ -53,7 +53,7 @@ impl Plugin for VolumeBinding {
     }
 }
 
-/// Whether a pod has a volume of this claim.
+/// Returns whether one of the pod's volumes refers to `claim`.
 pub(super) fn claims(pod: &PodInfo, claim: &Object) -> bool {
     let names = || pod.spec().volumes.iter().filter_map(|v| volumes::claim_of(pod.key.name(), v));
     claim.namespace() == pod.key.namespace() && names().any(|name| name == claim.name())
@@ -99,7 +99,7 @@ impl PreBind for VolumeBinding {
 }
 
 impl<'a> Claims<'a> {
-    /// The claims of a pod; else why it can go nowhere.
+    /// Classifies the claims of a pod, or returns why the pod is unschedulable on all nodes.
     fn of(pod: &PodInfo, listers: Listers<'a>) -> Result<Self, Str> {
         let mut claims = Self { listers, bound: Vec::new(), late: Vec::new() };
         let mut is_early = false;
@@ -141,7 +141,7 @@ impl<'a> Claims<'a> {
         if is_early {
             return Err(Str::new_static("pod has unbound immediate PersistentVolumeClaims"));
         }
-        // Whoever wants least chooses first.
+        // The smallest request is matched first.
         claims.late.shared_sort_by_cached_key(|claim| volumes::request(claim));
         Ok(claims)
     }
@@ -151,8 +151,8 @@ impl<'a> Claims<'a> {
         self.listers.classes.get(&Key::new("", name)).map(Object::to_value)
     }
 
-    /// What each claim without a volume would get on a node: a volume that is there, or one that is
-    /// made for it. `None` if one of them would get neither.
+    /// Matches each delayed claim on `node` to an existing volume, or to `None` for dynamic
+    /// provisioning. Returns `None` if a claim can get neither.
     fn found(&self, node: &NodeInfo) -> Option<Vec<Option<Object>>> {
         let labels = node.labels()?;
         let mut taken: Vec<Option<Object>> = Vec::new();
@@ -160,7 +160,7 @@ impl<'a> Claims<'a> {
             let is_taken =
                 |volume: &Object| taken.iter().flatten().any(|other| other.uid() == volume.uid());
             let volume = match claim.meta().annotation(SELECTED_NODE) {
-                // One is being made already.
+                // Provisioning has already started.
                 Some(selected) if selected != node.name => return None,
                 Some(_) => None,
                 None => {
@@ -176,7 +176,7 @@ impl<'a> Claims<'a> {
         Some(taken)
     }
 
-    /// Whether somebody would make a volume for a claim on a node with these labels.
+    /// Returns whether a volume can be provisioned for `claim` on a node with these labels.
     fn is_provisioned(&self, claim: &Object, labels: &StrMap) -> bool {
         self.class(&claim.to_value()).is_some_and(|class| {
             class.at("provisioner").text() != "kubernetes.io/no-provisioner"
@@ -184,8 +184,7 @@ impl<'a> Claims<'a> {
         })
     }
 
-    /// Why the volumes that the pod has already cannot be used on a node.
-    /// Models checkBoundClaims.
+    /// Returns why the bound volumes cannot be used on `node`, if so. Models checkBoundClaims.
     fn conflict(&self, node: &NodeInfo) -> Option<&'static str> {
         let labels = node.labels().cloned().unwrap_or_default();
         self.bound.iter().find_map(|volume| match volume {
@@ -254,7 +253,7 @@ mod tests {
         object(Resource::STORAGECLASSES, &text)
     }
 
-    /// What a pod with these claims is told of two nodes, `a` and `b`.
+    /// Checks the filter results on nodes `a` and `b` for a pod with these claims.
     fn check(claims: &[Object], expected: [Option<&str>; 2]) {
         let volumes = [volume("small", "10", "a"), volume("large", "50", "a")];
         let topology = "allowedTopologies: [{matchLabelExpressions:
@@ -286,7 +285,7 @@ mod tests {
         let cache = cache(&[plain_node("a", ""), plain_node("b", "")], &[]);
         let ctx = Ctx { pod: &PodInfo::new(pod), cache: &cache, listers };
         let PreFiltered::Filter(filter) = VolumeBinding.pre_filter(&ctx) else {
-            panic!("nodes are looked at")
+            panic!("expected a filter")
         };
         let told = |node| filter.filter(node).err().map(|status: Status| status.message());
         let told: Vec<Option<Str>> = cache.iter().map(told).collect();

@@ -1,5 +1,5 @@
-//! Refuses pods that name claims which are not there, so that nothing but such a claim wakes them,
-//! and those that name a claim which is for one pod only and has that.
+//! VolumeRestrictions: rejects pods whose ReadWriteOncePod claim is in use. Also rejects pods with
+//! a missing claim, so that of all storage events only that claim's requeue them.
 //!
 //! Models pkg/scheduler/framework/plugins/volumerestrictions.
 
@@ -12,7 +12,6 @@ use crate::pod::PodInfo;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Str, Value, volumes};
 
-/// See the module.
 pub struct VolumeRestrictions;
 
 impl Plugin for VolumeRestrictions {
@@ -57,7 +56,7 @@ impl PreFilter for VolumeRestrictions {
     }
 }
 
-/// A claim is for one pod only, and another has it.
+/// The filter that rejects every node because another pod uses a ReadWriteOncePod claim.
 struct Taken;
 
 impl Filter for Taken {
@@ -68,7 +67,7 @@ impl Filter for Taken {
     }
 }
 
-/// Whether a pod that has a node uses a claim of this one that is for one pod only.
+/// Returns whether an assigned or assumed pod uses one of this pod's ReadWriteOncePod claims.
 fn is_taken(ctx: &Ctx<'_>) -> bool {
     let namespace = ctx.pod.key.namespace();
     let claims = |name: &str, volumes: &[Value]| -> Vec<Str> {

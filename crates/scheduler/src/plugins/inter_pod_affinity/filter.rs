@@ -1,4 +1,4 @@
-//! Refuses nodes by the rules of the pod and of the pods that are there.
+//! The InterPodAffinity filter: checks the required terms of the incoming pod and of existing pods.
 //!
 //! Models pkg/scheduler/framework/plugins/interpodaffinity/filtering.go.
 
@@ -9,24 +9,24 @@ use crate::pod::{Affinities, AffinityTerm, PodInfo};
 use orrery_api::Str;
 use orrery_sim::VecMap;
 
-/// Who is where, as far as rules are about it.
+/// The PreFilter state: counts of matching pods by topology domain.
 pub struct Rules<'a> {
     own: Option<&'a Affinities>,
-    /// Pods that the pod has to be near: how many there are in each domain that all terms mean.
+    /// Pods that match all of the incoming pod's affinity terms.
     near: Domains<'a>,
-    /// Pods that the pod must not be near.
+    /// Pods that match one of the incoming pod's anti-affinity terms.
     apart: Domains<'a>,
-    /// Pods that must not have the pod near.
+    /// Existing pods whose anti-affinity terms match the incoming pod.
     unwelcome: Domains<'a>,
-    /// Whether the pod is one of those that it has to be near.
+    /// Whether the incoming pod matches its own affinity terms.
     means_itself: bool,
 }
 
-/// Pods by label of nodes and its value.
+/// Pod counts by topology key and value.
 type Domains<'a> = VecMap<(&'a str, &'a str), i64>;
 
 impl<'a> Rules<'a> {
-    /// Counts over all nodes; `None` when no rule is about the pod.
+    /// Counts matching pods over all nodes; `None` if no required term involves the pod.
     pub fn new(ctx: &Ctx<'a>) -> Option<Self> {
         let own = ctx.pod.needs.affinity.as_deref();
         let strict = |own: &Affinities| !own.required.is_empty() || !own.required_anti.is_empty();
@@ -49,7 +49,7 @@ impl<'a> Rules<'a> {
         Some(rules)
     }
 
-    /// A pod counts in the domains of all terms if it is meant by every one of them.
+    /// Counts each pod that matches all `terms` in the domain of every term.
     fn count_near(&mut self, ctx: &Ctx<'a>, terms: &'a [AffinityTerm]) {
         if terms.is_empty() {
             return;
@@ -68,8 +68,8 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// Models filtering.go satisfyPodAffinity. The first of pods that want to be near each other
-    /// may go anywhere.
+    /// Models filtering.go satisfyPodAffinity. The first pod of a group with affinity to itself may
+    /// go to any node that has the topology keys.
     fn is_near(&self, own: &Affinities, node: &NodeInfo) -> bool {
         let mut everywhere = true;
         for term in &own.required {
@@ -111,15 +111,15 @@ impl Filter for Rules<'_> {
     }
 }
 
-/// Adds pods to the domain that `node` is in.
+/// Adds `pods` to the count of the domain that `node` is in.
 fn add<'a>(domains: &mut Domains<'a>, node: &'a NodeInfo, key: &'a str, pods: i64) {
     if let Some(value) = node.label(key).filter(|_| pods > 0) {
         *domains.entry((key, value)).or_default() += pods;
     }
 }
 
-/// The domains of pods that must not have the cycle's pod near.
-/// Models filtering.go getExistingAntiAffinityCounts.
+/// Counts, by domain, the existing anti-affinity terms that match the incoming pod. Models
+/// filtering.go getExistingAntiAffinityCounts.
 fn unwelcome<'a>(ctx: &Ctx<'a>) -> Domains<'a> {
     let mut domains = Domains::new();
     let (_, any_keeps_away) = ctx.cache.has_affinity();
@@ -138,7 +138,7 @@ fn unwelcome<'a>(ctx: &Ctx<'a>) -> Domains<'a> {
     domains
 }
 
-/// Whether all of `terms` mean `pod`.
+/// Returns whether `terms` is non-empty and all of them match `pod`.
 fn means(ctx: &Ctx<'_>, terms: &[AffinityTerm], pod: &PodInfo) -> bool {
     let meta = pod.meta();
     let of_namespace = namespace_labels(ctx, &meta.namespace);
@@ -159,7 +159,7 @@ mod tests {
     const UNWELCOME: Option<&str> =
         Some("node(s) didn't satisfy existing pods anti-affinity rules");
 
-    /// Nodes a and b in zone x, c in y, d in none.
+    /// Builds nodes a and b in zone x, c in zone y, and d without a zone.
     fn nodes() -> Vec<Typed<Node>> {
         let zones = [("a", "zone: x"), ("b", "zone: x"), ("c", "zone: y"), ("d", "")];
         let make = |(name, zone)| {
@@ -199,7 +199,7 @@ mod tests {
         check("", &db, [None; 4]);
         check(&near(&[("zone", "db")]), &db, [None, None, NOT_NEAR, NOT_NEAR]);
         check(&near(&[("host", "db")]), &db, [None, NOT_NEAR, NOT_NEAR, NOT_NEAR]);
-        // One pod has to be meant by all terms.
+        // A single pod must match all terms.
         check(&near(&[("zone", "db"), ("zone", "web")]), &db, [NOT_NEAR; 4]);
     }
 

@@ -1,8 +1,8 @@
-//! Keeps pods near others or away from them.
+//! InterPodAffinity: pod affinity and anti-affinity.
 //!
-//! Models pkg/scheduler/framework/plugins/interpodaffinity. Rules that must hold refuse nodes
-//! ([`filter`]); wishes score them ([`score`]). Rules bind both ways: a pod that is there may
-//! keep others away, or draw them near.
+//! Models pkg/scheduler/framework/plugins/interpodaffinity. Required terms filter nodes
+//! ([`filter`]); preferred terms score them ([`score`]). Terms are symmetric: those of existing
+//! pods also repel or attract the incoming pod.
 
 mod filter;
 mod score;
@@ -18,7 +18,6 @@ use orrery_api::types::{Node, Pod};
 use orrery_api::{Key, Typed};
 use orrery_sim::SharedSort;
 
-/// See the module.
 pub struct InterPodAffinity;
 
 impl Plugin for InterPodAffinity {
@@ -86,13 +85,13 @@ impl PreScore for InterPodAffinity {
     }
 }
 
-/// The labels of a namespace, for rules that select namespaces.
+/// Returns the labels of a namespace, for terms with a `namespaceSelector`.
 fn namespace_labels<'a>(ctx: &Ctx<'a>, namespace: &str) -> StrMap {
     let object = ctx.listers.namespaces.get(&Key::parse(namespace));
     object.map(|object| object.meta().labels.clone()).unwrap_or_default()
 }
 
-/// The labels, with their namespaces, of pods on nodes that all of `terms` mean; sorted.
+/// Returns the sorted label sets of the assigned pods that match all of `terms`.
 fn meant_by(ctx: &Ctx<'_>, terms: &[&AffinityTerm]) -> Vec<LabelSetId> {
     let mut known = (orrery_api::Str::default(), StrMap::default());
     let sets = ctx.cache.label_sets().filter(|(namespace, _, labels)| {
@@ -106,7 +105,7 @@ fn meant_by(ctx: &Ctx<'_>, terms: &[&AffinityTerm]) -> Vec<LabelSetId> {
     meant
 }
 
-/// How many pods on `node` have one of these labels (sorted), whether or not they are leaving.
+/// Counts the pods on `node`, including terminating ones, that have one of the sorted label sets.
 fn count(node: &NodeInfo, labels: &[LabelSetId]) -> i64 {
     let meant = node.by_labels().iter().filter(|c| labels.binary_search(&c.labels).is_ok());
     meant.map(|c| i64::from(c.pods)).sum()

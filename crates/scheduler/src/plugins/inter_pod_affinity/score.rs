@@ -1,4 +1,4 @@
-//! Scores nodes by the wishes of the pod and of the pods that are there.
+//! The InterPodAffinity score: sums the weighted terms of the incoming pod and of existing pods.
 //!
 //! Models pkg/scheduler/framework/plugins/interpodaffinity/scoring.go.
 
@@ -8,14 +8,14 @@ use crate::node_info::NodeInfo;
 use crate::pod::{Affinities, AffinityTerm, LabelSetId};
 use orrery_sim::VecMap;
 
-/// What a pod that must have the cycle's pod near adds to its domain.
-/// Models apis/config/v1/defaults.go hardPodAffinityWeight.
+/// The weight of an existing pod's required affinity term that matches the incoming pod. Models
+/// apis/config/v1/defaults.go hardPodAffinityWeight.
 const REQUIRED_WEIGHT: i64 = 1;
 
-/// How welcome the pod is in each domain: by label of nodes, then by its value.
+/// The score of each topology domain, by topology key and then value.
 pub struct Wishes<'a>(VecMap<&'a str, VecMap<&'a str, i64>>);
 
-/// A wish of the pod, and the labels of the pods it is about.
+/// A preferred term of the incoming pod, with the label sets that it matches.
 struct Wish<'a> {
     weight: i64,
     term: &'a AffinityTerm,
@@ -23,7 +23,7 @@ struct Wish<'a> {
 }
 
 impl<'a> Wishes<'a> {
-    /// Adds up over all nodes; `None` when no wish is about the pod.
+    /// Sums the weights over all nodes; `None` if no term matches.
     pub fn new(ctx: &Ctx<'a>) -> Option<Self> {
         let own = own_wishes(ctx);
         let (any_has_rules, _) = ctx.cache.has_affinity();
@@ -69,7 +69,7 @@ impl Score for Wishes<'_> {
         let least = scores.iter().copied().min().unwrap_or(0);
         let most = scores.iter().copied().max().unwrap_or(0);
         for score in scores {
-            // The last digit depends on how upstream rounds: a quotient, then a product.
+            // The last digit depends on upstream's rounding, so divide first and then multiply.
             *score = match most - least {
                 0 => 0,
                 range => (SCORE_MAX as f64 * ((*score - least) as f64 / range as f64)) as i64,
@@ -78,7 +78,7 @@ impl Score for Wishes<'_> {
     }
 }
 
-/// What the pod itself would rather be near (above 0) or away from (below 0).
+/// Returns the incoming pod's preferred terms; anti-affinity weights are negative.
 fn own_wishes<'a>(ctx: &Ctx<'a>) -> Vec<Wish<'a>> {
     let Some(affinity) = ctx.pod.needs.affinity.as_deref() else { return Vec::new() };
     let near = affinity.preferred.iter().map(|(weight, term)| (*weight, term));
@@ -87,7 +87,7 @@ fn own_wishes<'a>(ctx: &Ctx<'a>) -> Vec<Wish<'a>> {
     near.chain(apart).map(wish).collect()
 }
 
-/// What a pod that is there wishes of others, with what it must have.
+/// Returns an existing pod's preferred terms and required affinity terms, with signed weights.
 fn weighted(affinity: &Affinities) -> impl Iterator<Item = (i64, &AffinityTerm)> {
     let must = affinity.required.iter().map(|term| (REQUIRED_WEIGHT, term));
     let near = affinity.preferred.iter().map(|(weight, term)| (*weight, term));
@@ -115,7 +115,7 @@ mod tests {
         pod(&format!("{{metadata: {{name: {name}, labels: {{app: {app}}}}}, spec: {{{spec}}}}}"))
     }
 
-    /// Nodes a in zone x, b in y, c in none.
+    /// Scores node a in zone x, b in zone y, and c without a zone.
     fn check(spec: &str, there: &[Typed<Pod>], expected: Expected<'_>) {
         let nodes = [("a", "zone: x"), ("b", "zone: y"), ("c", "")].map(|(name, label)| {
             node(&format!("{{metadata: {{name: {name}, labels: {{{label}}}}}}}"))

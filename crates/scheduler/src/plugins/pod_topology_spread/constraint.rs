@@ -1,4 +1,4 @@
-//! What a pod asks of the spread, worked out for one cycle.
+//! Topology spread constraints, resolved for one scheduling cycle.
 //!
 //! Models pkg/scheduler/framework/plugins/podtopologyspread/common.go and plugin.go.
 
@@ -13,44 +13,42 @@ use orrery_api::labels::Selector;
 use orrery_api::types::{Pod, TopologySpreadConstraint};
 use orrery_api::{Str, Typed};
 
-/// What happens when a constraint cannot be met.
+/// The `whenUnsatisfiable` action of a constraint.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum When {
-    /// The pod waits.
+    /// A hard constraint: the pod stays pending.
     DoNotSchedule,
-    /// The pod goes where it is met best.
+    /// A soft constraint: nodes that reduce the skew are preferred.
     ScheduleAnyway,
 }
 
-/// The constraints of a pod that have one consequence.
+/// The constraints of a pod that have one `whenUnsatisfiable` action.
 pub struct Constraints<'a> {
-    /// The constraints.
     pub list: Vec<Constraint>,
-    /// Whether only nodes count that have all the labels. The system's defaults do without, so
-    /// that nodes without zones are still spread over.
+    /// Whether only nodes with all topology keys count. False for the system defaults, so that pods
+    /// still spread over nodes without zones.
     pub all_keys_needed: bool,
     required: Required<'a>,
     pod: &'a PodInfo,
 }
 
-/// One constraint.
+/// One resolved constraint.
 pub struct Constraint {
-    /// By what label nodes form domains.
     pub key: TopologyKey,
-    /// How many more matching pods a domain may have than the one with fewest.
+    /// The maximum difference in matching pods between a domain and the global minimum.
     pub skew_max: i64,
-    /// The domains there have to be before the fewest count.
+    /// The number of domains below which the global minimum is treated as 0.
     pub domains_min: usize,
-    /// The labels (with namespace) of pods that are counted, sorted.
+    /// The sorted label sets of the matching pods.
     pub counted: Vec<LabelSetId>,
-    /// Whether the pod itself will be counted once it is there.
+    /// Whether the incoming pod matches its own selector.
     pub counts_itself: bool,
     honors_affinity: bool,
     honors_taints: bool,
 }
 
 impl<'a> Constraints<'a> {
-    /// The constraints of the cycle's pod with this consequence.
+    /// Resolves the constraints of `ctx.pod` that have the action `when`.
     pub fn of(ctx: &Ctx<'a>, when: When) -> Self {
         let own = &ctx.pod.spec().topology_spread_constraints;
         let list = if own.is_empty() {
@@ -67,18 +65,17 @@ impl<'a> Constraints<'a> {
         }
     }
 
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
 
-    /// Whether `node` has a label for each of them.
+    /// Returns whether `node` has the topology key of every constraint.
     pub fn has_all_keys(&self, node: &NodeInfo) -> bool {
         self.list.iter().all(|constraint| constraint.key.value(node).is_some())
     }
 
-    /// Whether the pods on `node` count for `constraint`.
-    /// Models common.go matchNodeInclusionPolicies.
+    /// Returns whether the pods on `node` count for `constraint`. Models common.go
+    /// matchNodeInclusionPolicies.
     pub fn includes(&self, constraint: &Constraint, node: &NodeInfo) -> bool {
         (!constraint.honors_affinity || self.required.matches_node(node))
             && (!constraint.honors_taints
@@ -114,21 +111,20 @@ impl When {
     }
 }
 
-/// The constraints of `pod` that nodes may be refused for.
+/// Returns the DoNotSchedule constraints of `pod`.
 pub fn strict(pod: &PodInfo) -> impl Iterator<Item = &TopologySpreadConstraint> {
     let own = pod.spec().topology_spread_constraints.iter();
     own.filter(|constraint| When::DoNotSchedule.is_meant(constraint))
 }
 
-/// Whether `other`, of the same namespace, is counted by a constraint that nodes may be refused
-/// for.
+/// Returns whether `other`, in the same namespace, matches a DoNotSchedule constraint of `pod`.
 pub fn is_counted(pod: &PodInfo, other: &Typed<Pod>) -> bool {
     let labels = &other.meta().labels;
     strict(pod).any(|constraint| selectors(pod, constraint).iter().all(|s| s.matches(labels)))
 }
 
-/// What all pods that are counted match: the selector, and the values that the pod itself has for
-/// the keys it names.
+/// Returns the selectors that a counted pod must match: `labelSelector`, and the incoming pod's
+/// values for `matchLabelKeys`.
 fn selectors(pod: &PodInfo, constraint: &TopologySpreadConstraint) -> Vec<Selector> {
     let own = &pod.meta().labels;
     let named = constraint.match_label_keys.iter();
@@ -141,15 +137,15 @@ fn selectors(pod: &PodInfo, constraint: &TopologySpreadConstraint) -> Vec<Select
     selectors
 }
 
-/// The labels in the pod's namespace that match all of `selectors`.
+/// Returns the label sets in the pod's namespace that match all of `selectors`.
 fn selected(ctx: &Ctx<'_>, selectors: &[Selector]) -> Vec<LabelSetId> {
     let sets = ctx.cache.label_sets_in(&ctx.pod.meta().namespace);
     let matching = sets.filter(|(_, labels)| selectors.iter().all(|s| s.matches(labels)));
     matching.map(|(id, _)| id).collect()
 }
 
-/// Models plugin.go systemDefaultConstraints: hosts loosely, zones more loosely, for pods that
-/// belong together.
+/// Models plugin.go systemDefaultConstraints: a soft maxSkew of 3 over hosts and 5 over zones, for
+/// pods of a Service or controller.
 fn system_defaults(ctx: &Ctx<'_>, when: When) -> Vec<Constraint> {
     if when == When::DoNotSchedule {
         return Vec::new();

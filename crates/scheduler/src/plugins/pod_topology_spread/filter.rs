@@ -1,4 +1,4 @@
-//! Refuses nodes in domains that have too many matching pods already.
+//! The PodTopologySpread filter: rejects nodes where the pod would exceed `maxSkew`.
 //!
 //! Models pkg/scheduler/framework/plugins/podtopologyspread/filtering.go.
 
@@ -8,13 +8,13 @@ use crate::node_info::NodeInfo;
 use orrery_api::Str;
 use orrery_sim::VecMap;
 
-/// The constraints, each with its domains.
+/// The hard constraints, each with its per-domain counts.
 pub struct Spread<'a>(Vec<(Constraint, Domains<'a>)>);
 
-/// How many matching pods there are in each domain.
+/// The number of matching pods in each domain.
 struct Domains<'a> {
     pods: VecMap<&'a str, i64>,
-    /// The least of them; 0 while there are too few domains.
+    /// The global minimum; 0 if there are fewer than `minDomains` domains.
     least: i64,
 }
 
@@ -91,12 +91,12 @@ mod tests {
         ))
     }
 
-    /// A constraint that must hold, with a skew of 1.
+    /// Builds a DoNotSchedule constraint with a `maxSkew` of 1.
     fn strict(rest: &str) -> String {
         format!("whenUnsatisfiable: DoNotSchedule, maxSkew: 1, {rest}")
     }
 
-    /// Two pods in zone x (both on a), one in y (on c), none on b; d has no zone.
+    /// Filters with two pods in zone x (both on a), one in y (on c) and none on b; d has no zone.
     fn check(constraint: &str, labels: &str, spec: &str, expected: [Option<&str>; 4]) {
         let plain = node("{metadata: {name: d, labels: {kubernetes.io/hostname: d}}}");
         let taint = "taints: [{key: t, effect: NoSchedule}]";
@@ -120,7 +120,7 @@ mod tests {
         check(wider, "app: web", "", [None, None, None, NO_LABEL]);
         check(wish, "app: web", "", [None; 4]);
         check(&host, "app: web", "", [REFUSED, None, REFUSED, None]);
-        // A pod that is not counted itself may go where it does not matter.
+        // A pod that does not match its own selector adds nothing to the skew.
         check(&zone, "app: db", "", [None, None, None, NO_LABEL]);
     }
 
@@ -128,7 +128,7 @@ mod tests {
     fn counts_only_where_the_policies_say_and_enough_domains_are() {
         let few = "whenUnsatisfiable: DoNotSchedule, maxSkew: 2, topologyKey: zone, minDomains: 3";
         check(few, "app: web", "", [REFUSED, REFUSED, None, NO_LABEL]);
-        // Without zone y the least is what x has.
+        // Without zone y, the global minimum is the count of x.
         let only_x = "nodeSelector: {zone: x},";
         check(&strict("topologyKey: zone"), "app: web", only_x, [None, None, None, NO_LABEL]);
         let ignoring = strict("topologyKey: zone, nodeAffinityPolicy: Ignore");

@@ -1,8 +1,8 @@
-//! Spreads pods over zones, nodes, or whatever else a label of nodes says.
+//! PodTopologySpread: spreads pods over zones, nodes or other topology domains.
 //!
-//! Models pkg/scheduler/framework/plugins/podtopologyspread. Constraints that must hold refuse
-//! nodes ([`filter`]); those that had better hold score them ([`score`]). Pods that belong
-//! together and say nothing of their own get the system's defaults.
+//! Models pkg/scheduler/framework/plugins/podtopologyspread. DoNotSchedule constraints filter nodes
+//! ([`filter`]); ScheduleAnyway constraints score them ([`score`]). Pods without constraints that
+//! belong to a Service or controller get the system defaults.
 
 mod constraint;
 mod filter;
@@ -20,7 +20,6 @@ use constraint::{Constraint, Constraints, When};
 use orrery_api::Typed;
 use orrery_api::types::{Node, Pod, TopologySpreadConstraint};
 
-/// See the module.
 pub struct PodTopologySpread;
 
 impl Plugin for PodTopologySpread {

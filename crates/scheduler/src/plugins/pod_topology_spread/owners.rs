@@ -1,15 +1,14 @@
-//! Which pods belong together, when the pod does not say: those behind the same services and of
-//! the same controller.
+//! The default selector for topology spread: pods of the same Services and the same controller.
 //!
-//! Models pkg/scheduler/framework/plugins/helper/spread.go DefaultSelector. Stateful sets join
-//! the list when the simulation has them.
+//! Models pkg/scheduler/framework/plugins/helper/spread.go DefaultSelector, except that
+//! StatefulSets are not considered.
 
 use crate::framework::Ctx;
 use orrery_api::labels::Selector;
 use orrery_api::types::{ReplicaSet, ReplicationController, Service};
 use orrery_api::{Collection, Key, Kind};
 
-/// What pods that belong together with the cycle's pod all match; empty when nobody selects it.
+/// Returns the selectors of the Services and the controller of `ctx.pod`; empty if it has none.
 pub fn selectors(ctx: &Ctx<'_>) -> Vec<Selector> {
     let meta = ctx.pod.meta();
     let services = ctx.listers.services.in_namespace(&meta.namespace);

@@ -1,4 +1,4 @@
-//! Prefers nodes in domains with fewer matching pods.
+//! The PodTopologySpread score: prefers nodes in domains with fewer matching pods.
 //!
 //! Models pkg/scheduler/framework/plugins/podtopologyspread/scoring.go.
 
@@ -8,26 +8,26 @@ use crate::framework::{Ctx, SCORE_MAX, Score};
 use crate::node_info::{NodeInfo, TopologyKey};
 use orrery_sim::VecMap;
 
-/// The constraints, each with the domains that the nodes to be scored are in.
+/// The soft constraints, each with the domains of the feasible nodes.
 pub struct PreferSpread<'a> {
     constraints: Constraints<'a>,
     domains: Vec<Domains<'a>>,
 }
 
-/// The domains of one constraint.
+/// The per-domain counts of one constraint.
 struct Domains<'a> {
-    /// How many matching pods there are in each; empty for hosts, which are counted one by one.
-    /// Nodes without the label, or with an empty one, form a domain as well.
+    /// The number of matching pods in each domain; empty for the hostname key, which is counted per
+    /// node. Nodes with a missing or empty label form one domain.
     pods: VecMap<Option<&'a str>, i64>,
-    /// Whether any of the nodes to be scored has the label: if not, nobody asks.
+    /// Whether any feasible node has the label; if not, counting is skipped.
     is_asked_for: bool,
-    /// What one pod more or less is worth: more where there are more domains, so that spreading
-    /// over few zones does not drown in spreading over many nodes.
+    /// The weight of one pod. It grows with the number of domains, to normalize between a few zones
+    /// and many nodes.
     weight: f64,
 }
 
 impl<'a> PreferSpread<'a> {
-    /// Counts matching pods in the domains of `nodes`, which are to be scored.
+    /// Counts the matching pods in the domains of the feasible `nodes`.
     pub fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>, nodes: &[&'a NodeInfo]) -> Self {
         let mut spread = Self { domains: Vec::new(), constraints };
         let scored = || nodes.iter().filter(|node| !spread.is_ignored(node));
@@ -51,7 +51,7 @@ impl<'a> PreferSpread<'a> {
         spread
     }
 
-    /// Counts over all nodes, not only those that are to be scored.
+    /// Counts the pods on all nodes, not only the feasible ones.
     fn count(&mut self, ctx: &Ctx<'a>) {
         let constraints = &self.constraints;
         let all = constraints.list.iter().zip(&mut self.domains);
@@ -75,7 +75,7 @@ impl<'a> PreferSpread<'a> {
 }
 
 impl Score for PreferSpread<'_> {
-    /// How crowded the domains of `node` are.
+    /// Returns the weighted count of matching pods in the node's domains; lower is better.
     fn score(&self, node: &NodeInfo) -> i64 {
         if self.is_ignored(node) {
             return 0;
@@ -106,12 +106,12 @@ impl Score for PreferSpread<'_> {
     }
 }
 
-/// The domain of nodes with this value of a label.
+/// Returns the domain for a label value, treating an empty value as missing.
 fn domain(value: Option<&str>) -> Option<&str> {
     value.filter(|value| !value.is_empty())
 }
 
-/// Models scoring.go scoreForCount: a larger skew allowed waters differences down.
+/// Models scoring.go scoreForCount: a larger `maxSkew` dampens the differences.
 fn crowding(pods: i64, constraint: &Constraint, weight: f64) -> f64 {
     pods as f64 * weight + (constraint.skew_max - 1) as f64
 }
@@ -154,7 +154,7 @@ mod tests {
             cache.arrange();
             check_score(&PodTopologySpread, &pod, &cache, Some((raw, normalized)));
         };
-        // In the order in which zones take turns: a, c, d, b. ln(4) = 1.39, ln(6) = 1.79.
+        // The node order interleaves zones: a, c, d, b. ln(4) = 1.39, ln(6) = 1.79.
         check("topology.kubernetes.io/zone", &[3, 1, 0, 3], &[33, 100, 0, 33]);
         check("kubernetes.io/hostname", &[4, 2, 0, 0], &[0, 50, 100, 100]);
     }

@@ -1,22 +1,21 @@
-//! The natural logarithm of small numbers, equal on every machine.
+//! The topology normalizing weight, computed with a deterministic natural logarithm.
 //!
-//! Mathematics libraries differ in the last digit from machine to machine; sums, products and
-//! quotients of floating-point numbers do not. A score is rounded to a whole number in the end, so
-//! a logarithm good to the last digit gives upstream's scores.
+//! Math libraries differ in the last digit between machines; floating-point addition,
+//! multiplication and division do not. Scores are rounded to integers, so a logarithm accurate to
+//! the last digit reproduces upstream's scores.
 
-/// ln 2.
 const LN_2: f64 = std::f64::consts::LN_2;
 
-/// What one pod is worth among `domains` domains.
-/// Models pkg/scheduler/framework/plugins/podtopologyspread/scoring.go topologyNormalizingWeight.
+/// Returns the weight of one pod when there are `domains` domains. Models
+/// pkg/scheduler/framework/plugins/podtopologyspread/scoring.go topologyNormalizingWeight.
 pub fn topology_weight(domains: usize) -> f64 {
     ln(domains as u64 + 2)
 }
 
-/// The natural logarithm of `n`, which is at least 1.
+/// Returns the natural logarithm of `n`, which must be at least 1.
 fn ln(n: u64) -> f64 {
-    // n = m · 2^k with m between 3/4 and 3/2, and ln m = 2 · artanh((m − 1) / (m + 1)), whose
-    // series gains a factor of 25 or more with every term.
+    // n = m · 2^k with m between 3/4 and 3/2, and ln m = 2 · artanh((m − 1) / (m + 1)). Each term
+    // of that series is at least 25 times smaller than the one before.
     let mut power = i64::from(63 - n.leading_zeros());
     let mut mantissa = n as f64 / (1u64 << power) as f64;
     if mantissa >= 1.5 {
