@@ -1,7 +1,7 @@
-//! What the live region says: now and then one sentence on how the pods are.
+//! Screen reader announcements: a one-sentence pod summary for the ARIA live region.
 //!
-//! Invariant: at most one sentence in a second, none that repeats the last one, and none while a
-//! person drags through time.
+//! Invariant: at most one announcement per second, never the same one twice in a row, and none
+//! while the user scrubs the timeline.
 
 use std::time::Duration;
 
@@ -9,10 +9,10 @@ use super::order;
 use super::pod::{PodLook, PodView};
 use super::words::Lang;
 
-/// The least time between two sentences.
+/// Minimum interval between announcements.
 pub const PAUSE: Duration = Duration::from_secs(1);
 
-/// How the pods are, as far as it is spoken of.
+/// Summarizes the pods: counts by status, and why one of them is unscheduled.
 pub fn pods_sentence<'a>(pods: impl Iterator<Item = &'a PodView>, lang: Lang) -> String {
     let mut counts: Vec<(&str, usize)> = Vec::new();
     let mut waiting = None;
@@ -43,7 +43,7 @@ pub fn pods_sentence<'a>(pods: impl Iterator<Item = &'a PodView>, lang: Lang) ->
     sentence
 }
 
-/// Decides when to speak.
+/// The rate limiter for announcements.
 #[derive(Clone, Debug, Default)]
 pub struct Announcer {
     last: String,
@@ -51,7 +51,7 @@ pub struct Announcer {
 }
 
 impl Announcer {
-    /// `elapsed` has passed and `sentence` is what could be said; returns it when it should be.
+    /// Advances by `elapsed` and returns `sentence` if it should be announced now.
     pub fn offer(&mut self, elapsed: Duration, scrubbing: bool, sentence: &str) -> Option<String> {
         self.quiet += elapsed;
         if scrubbing || self.quiet < PAUSE || sentence == self.last {

@@ -1,4 +1,4 @@
-//! Where in the history the page is, and how fast it goes.
+//! Playback state: the position in the history, the speed and the step size.
 
 use std::fmt;
 use std::time::Duration;
@@ -8,15 +8,15 @@ use smol_str::SmolStr;
 
 use super::telling::Stand;
 
-/// How fast simulated time runs, in thousandths of real time.
+/// A playback speed, relative to real time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct Speed {
-    /// Simulated time for a thousand times as much real time.
+    /// Simulated milliseconds per real second.
     pub thousandths: u32,
 }
 
 impl Speed {
-    /// The speeds a person can choose, slowest first.
+    /// The selectable speeds, slowest first.
     pub const STOPS: [Self; 12] = [
         Self { thousandths: 10 },
         Self { thousandths: 40 },
@@ -32,16 +32,15 @@ impl Speed {
         Self { thousandths: 1_000_000 },
     ];
 
-    /// Real time.
     pub const REAL: Self = Self { thousandths: 1000 };
 
-    /// The stop nearest to it, as an index into [`Speed::STOPS`].
+    /// Returns the index in [`Speed::STOPS`] of the first stop at or above this speed, or the last.
     pub fn stop(self) -> usize {
         let above = Self::STOPS.iter().position(|stop| *stop >= self);
         above.unwrap_or(Self::STOPS.len() - 1)
     }
 
-    /// The next faster stop, or the next slower one.
+    /// Returns the next faster or slower stop.
     pub fn shifted(self, faster: bool) -> Self {
         let last = Self::STOPS.len() - 1;
         let stop = self.stop();
@@ -49,12 +48,12 @@ impl Speed {
         Self::STOPS[next]
     }
 
-    /// The simulated time that passes in `real`.
+    /// Returns the simulated time that passes in `real`.
     pub fn simulated(self, real: Duration) -> Duration {
         real * self.thousandths / 1000
     }
 
-    /// The speed at which `simulated` passed in `real`.
+    /// Returns the speed at which `simulated` passed in `real`.
     pub fn measured(simulated: Duration, real: Duration) -> Self {
         let thousandths = (simulated * 1000).as_micros() / real.as_micros().max(1);
         Self { thousandths: u32::try_from(thousandths).unwrap_or(u32::MAX) }
@@ -80,30 +79,30 @@ impl fmt::Display for Speed {
     }
 }
 
-/// What one press of the step button moves over.
+/// The unit that the step buttons move by.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Grain {
     /// One message delivered or one timer fired.
     #[default]
     Message,
-    /// One write: a new revision of the store.
+    /// One write: a new etcd revision.
     Write,
     /// One action of a controller, the scheduler or a kubelet.
     Action,
-    /// One tick of the clock of a member of etcd.
+    /// One Raft tick of an etcd member.
     Tick,
-    /// One phase of a member: persist, send, apply.
+    /// One phase of an etcd member: persist, send or apply.
     Phase,
-    /// One entry of the log of etcd, committed and applied.
+    /// One Raft log entry, committed and applied.
     Commit,
     /// One change of a member's role or term.
     Term,
-    /// One step of the story that is followed.
+    /// One step of the current lesson or command trace.
     Beat,
 }
 
 impl Grain {
-    /// All of them, each at its number.
+    /// All step sizes, indexed by discriminant.
     pub const ALL: [Self; 8] = [
         Self::Message,
         Self::Write,
@@ -114,63 +113,59 @@ impl Grain {
         Self::Term,
         Self::Beat,
     ];
-    /// Those of the whole cluster, finest first.
+    /// The step sizes of the cluster views, finest first.
     pub const CLUSTER: [Self; 3] = [Self::Message, Self::Write, Self::Action];
-    /// Those of the whole cluster while a command is followed.
+    /// The step sizes of the cluster views during a walkthrough.
     pub const STORY: [Self; 4] = [Self::Beat, Self::Message, Self::Write, Self::Action];
-    /// Those of the Raft bench.
+    /// The step sizes of the Raft sandbox.
     pub const RAFT: [Self; 5] = [Self::Message, Self::Tick, Self::Phase, Self::Commit, Self::Term];
 }
 
-/// The number of a branch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct BranchId(pub u32);
 
-/// One of the futures the person has made.
+/// A branch of the history.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct BranchView {
-    /// Its number.
     pub id: BranchId,
-    /// Its name; empty for the first.
+    /// Empty for the first branch.
     pub name: SmolStr,
-    /// When it left the branch it came from.
+    /// The time at which the branch forked from its parent.
     pub from: Duration,
 }
 
-/// Where the page is in time. All times count from the start of the simulation.
+/// The playback state. All times count from the start of the simulation.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct ClockView {
-    /// Events handled so far.
+    /// The number of events handled so far.
     pub position: u64,
-    /// Events of this branch that are known.
+    /// The number of events recorded on this branch.
     pub position_end: u64,
-    /// The step of a story that one went to, of those that are seen from this position.
+    /// The walkthrough step that the user went to; several steps can share a position.
     pub step: Option<usize>,
-    /// The instant shown.
+    /// The time shown.
     pub time: Duration,
-    /// The last instant known.
+    /// The last recorded time.
     pub time_end: Duration,
-    /// Whether it plays.
     pub playing: bool,
-    /// The speed asked for.
+    /// The requested speed.
     pub speed: Speed,
-    /// What a step moves over.
+    /// The step size.
     pub grain: Grain,
-    /// The branch shown.
     pub branch: BranchId,
-    /// How far a long seek has come, in percent, while one runs.
+    /// The progress of a long seek, while one runs.
     pub seeking_percent: Option<u8>,
-    /// Whether the cluster is coming up.
+    /// Whether the cluster is still booting.
     pub booting: bool,
 }
 
 impl ClockView {
-    /// Where that is among steps.
+    /// Returns the cursor for moving through walkthrough steps.
     pub const fn stand(&self) -> Stand {
         Stand { position: self.position, step: self.step }
     }
 
-    /// Whether what is shown lies behind the last known event.
+    /// Returns whether the position shown is before the last recorded event.
     pub const fn is_rewound(&self) -> bool {
         self.position < self.position_end
     }

@@ -1,4 +1,4 @@
-//! Two branches at the same instant, side by side.
+//! Branch comparison: the differences between two branches at the same simulated time.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,65 +11,61 @@ use super::node::{Duty, MasterView, Power, RaftRole};
 use super::picture::Picture;
 use super::subject::{ObjectId, Part, Place, Subject};
 
-/// What there is on either branch.
+/// The result of comparing two branches.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Comparison {
-    /// When.
+    /// The time compared.
     pub at: Duration,
-    /// Until when the two are one.
+    /// The time at which the branches diverged.
     pub parted: Duration,
-    /// The branch that is shown, and the other one.
+    /// The current branch, then the other one.
     pub branches: [BranchId; 2],
-    /// How the cluster is on each; none until the other branch has been played up to here.
+    /// The cluster on each branch; `None` until the other branch has been simulated up to `at`.
     pub pictures: Option<[Picture; 2]>,
-    /// What differs.
+    /// The subjects that differ.
     pub rows: Vec<Row>,
-    /// How much does not.
+    /// The number of subjects that are the same on both branches.
     pub same: usize,
 }
 
-/// Something that differs.
+/// A subject that differs between the branches.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Row {
-    /// What.
     pub what: Subject,
-    /// How it is on each; none where it is not there.
+    /// The state on each branch; `None` where the subject is absent.
     pub states: [Option<State>; 2],
 }
 
-/// How something is.
+/// The state of a subject, as far as it is compared.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum State {
-    /// In Kubernetes' own words.
+    /// A status as Kubernetes prints it.
     Said(SmolStr),
-    /// A member of etcd is this in Raft.
+    /// The Raft role of an etcd member.
     Role(RaftRole),
-    /// It is one of several of which one works.
+    /// The leader election state of a component.
     Duty(Duty),
-    /// A component runs.
     Runs,
-    /// It does not.
     Down,
-    /// The machine has no power.
+    /// The machine is powered off.
     Off,
 }
 
-/// What is marked on one of two maps.
+/// A difference marker on one branch's map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Sign {
-    /// It is not on the other one.
+    /// The subject is absent from the other branch.
     Only,
-    /// It is otherwise there.
+    /// The subject has another state on the other branch.
     Differs,
 }
 
 impl Sign {
-    /// Both of them.
     pub const ALL: [Self; 2] = [Self::Only, Self::Differs];
 }
 
 impl Comparison {
-    /// The same moment with what differs between two pictures of it.
+    /// Fills in the comparison with the differences between two pictures.
     #[must_use]
     pub fn with(self, pictures: [&Picture; 2]) -> Self {
         let [here, there] = pictures.map(states);
@@ -89,7 +85,7 @@ impl Comparison {
         Self { pictures: Some(pictures.map(Picture::clone)), rows, same, ..self }
     }
 
-    /// What is marked on the map of one of the two.
+    /// Returns the markers for the map of branch `side`.
     pub fn signs(&self, side: usize) -> BTreeMap<&Subject, Sign> {
         let sign = |row: &Row| match &row.states {
             [Some(_), Some(_)] => Sign::Differs,
@@ -100,8 +96,8 @@ impl Comparison {
     }
 }
 
-/// The components, nodes, workloads and pods, but for those of the cluster itself, each with its
-/// state.
+/// Returns the state of each control plane component, worker, workload and pod. Workloads and pods
+/// in `kube-system` are skipped.
 fn states(picture: &Picture) -> Vec<(Subject, State)> {
     let parts = picture.masters.values().flat_map(|master| {
         let part = |part| (Place::part(&master.name, part).into(), part_state(master, part));
@@ -126,7 +122,7 @@ fn states(picture: &Picture) -> Vec<(Subject, State)> {
     parts.chain(workers).chain(workloads).chain(pods).collect()
 }
 
-/// How a component of a master is.
+/// Returns the state of a master's component.
 pub fn part_state(master: &MasterView, part: Part) -> State {
     let state = match part {
         Part::Etcd => master.etcd.as_ref().map(|etcd| State::Role(etcd.role)),

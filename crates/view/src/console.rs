@@ -1,49 +1,46 @@
-//! The terminal's output: lines of text in which names lead to what they name.
+//! The terminal: output lines with linked object names, tab completion and command history.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::subject::Subject;
 
-/// The lines the terminal keeps; older ones go.
+/// Maximum number of lines of scrollback.
 pub const LINES_MAX: usize = 1000;
 
-/// What a line is.
+/// The source of a line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum LineKind {
-    /// What the person typed.
+    /// A command that the user typed.
     Prompt,
-    /// What a program printed.
+    /// Standard output.
     Output,
-    /// What a program printed as an error.
+    /// Standard error.
     Error,
 }
 
-/// A piece of a line.
+/// A span of a line.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Piece {
-    /// Its letters.
     pub text: SmolStr,
-    /// What a click on it selects.
+    /// The subject that a click selects.
     pub link: Option<Subject>,
 }
 
-/// One line.
+/// A line of terminal output.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Line {
-    /// What it is.
     pub kind: LineKind,
-    /// Its pieces, left to right.
     pub pieces: Vec<Piece>,
 }
 
 impl Line {
-    /// A line without links.
+    /// Creates a line without links.
     pub fn plain(kind: LineKind, text: &str) -> Self {
         Self::linked(kind, text, &[])
     }
 
-    /// A line in which each of `names` that stands as a word leads to its subject.
+    /// Creates a line in which each whole-word occurrence of `names` links to its subject.
     pub fn linked(kind: LineKind, text: &str, names: &[(SmolStr, Subject)]) -> Self {
         let mut pieces = Vec::new();
         let mut rest = text;
@@ -56,7 +53,7 @@ impl Line {
         Self { kind, pieces }
     }
 
-    /// The letters of it.
+    /// Returns the line's plain text.
     pub fn text(&self) -> String {
         self.pieces.iter().map(|piece| piece.text.as_str()).collect()
     }
@@ -68,8 +65,7 @@ fn push(pieces: &mut Vec<Piece>, text: &str, link: Option<Subject>) {
     }
 }
 
-/// The first place in `text` where one of `names` stands as a word; of two at the same place, the
-/// longer one.
+/// Finds the first whole-word occurrence of any of `names`. The longer name wins a tie.
 fn first_name<'a>(
     text: &str,
     names: &'a [(SmolStr, Subject)],
@@ -83,7 +79,7 @@ fn first_name<'a>(
     found.min_by_key(|(at, name, _)| (*at, usize::MAX - name.len()))
 }
 
-/// Whether the `len` bytes at `at` are not part of a longer name.
+/// Returns whether the `len` bytes at `at` are not part of a longer name.
 fn stands_alone(text: &str, at: usize, len: usize) -> bool {
     let in_name = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '.';
     let before = text[..at].chars().next_back();
@@ -91,46 +87,45 @@ fn stands_alone(text: &str, at: usize, len: usize) -> bool {
     !before.is_some_and(in_name) && !after.is_some_and(|c| c.is_ascii_alphanumeric() || c == '-')
 }
 
-/// What Tab makes of a line.
+/// The result of tab completion.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Completion {
-    /// The line it was asked for.
+    /// The line that completion was requested for.
     pub typed: String,
-    /// The line as far as it is certain.
+    /// The line, completed as far as it is unambiguous.
     pub line: String,
-    /// What its last word can be, if more than one thing.
+    /// The candidates for the last argument, if there are several.
     pub options: Vec<String>,
 }
 
-/// What happened in the terminal.
+/// An update to the terminal.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum ConsoleChange {
-    /// New lines at the end.
+    /// Lines to append.
     Lines(Vec<Line>),
-    /// Whether a program runs; while one does, input waits.
+    /// Whether a command is running, which blocks input.
     Busy(bool),
-    /// The prompt of the program in a container that reads the next line, if one does.
+    /// The prompt of the program in a container that reads the next line, if any.
     InContainer(Option<String>),
-    /// The prompt of the machine to which the person is logged in, if they are.
+    /// The prompt of the machine that the user is logged in to, if any.
     LoggedIn(Option<String>),
-    /// The screen was cleared.
     Clear,
-    /// What a line can become, as was asked.
+    /// The response to a completion request.
     Completion(Completion),
 }
 
-/// The commands typed so far, and where the person is among them.
+/// The command history and the user's position in it.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct History {
     lines: Vec<String>,
-    /// Steps back from the line being typed.
+    /// The number of entries back from the line being typed.
     back: usize,
-    /// What was being typed before going back.
+    /// The unfinished line, saved when the user starts going back.
     draft: String,
 }
 
 impl History {
-    /// Remembers a line that was run.
+    /// Records a command, unless it is blank or repeats the previous one.
     pub fn push(&mut self, line: &str) {
         self.back = 0;
         if !line.trim().is_empty() && self.lines.last().is_none_or(|last| last != line) {
@@ -138,7 +133,7 @@ impl History {
         }
     }
 
-    /// The line before the one shown, given what is `shown` now.
+    /// Moves to the previous entry and returns it. `input` is the current input line.
     pub fn older(&mut self, shown: &str) -> Option<String> {
         if self.back == 0 {
             self.draft = shown.to_string();
@@ -150,7 +145,7 @@ impl History {
         Some(self.lines[self.lines.len() - self.back].clone())
     }
 
-    /// The line after the one shown; the draft at the end.
+    /// Moves to the next entry and returns it, or the draft after the newest.
     pub fn newer(&mut self) -> Option<String> {
         self.back = self.back.checked_sub(1)?;
         if self.back == 0 {

@@ -1,8 +1,9 @@
-//! The session as a document: what is kept of it, what is opened, and what may be wrong with that.
+//! Saving and opening sessions.
 //!
-//! A document is a script (`scenario`), or the hash of an address with a script in it. The page
-//! never reads one itself: it hands texts over and gets plain values back. Invariant: whatever a
-//! person had stays until what is opened has been read to its end.
+//! A document is a script (`scenario`), or a URL fragment that encodes one. The page never parses
+//! one itself: it passes text to the engine and gets plain values back.
+//!
+//! Invariant: the user's current session is kept until the new document has been read completely.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -11,88 +12,85 @@ use super::manuscript::{Caret, FileView};
 use super::subject::Subject;
 use crate::interned::Label;
 
-/// What the page adds to what the engine knows.
+/// The page state that is saved along with the engine's.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Desk {
-    /// The files in the editor, in order.
+    /// The files open in the editor, in order.
     pub drafts: Vec<FileView>,
-    /// The half-typed line of the terminal.
+    /// The unfinished line in the terminal.
     pub typing: String,
-    /// What is selected.
     pub selected: Option<Subject>,
 }
 
-/// Where whoever opens it will stand.
+/// The point in the history at which a saved document opens.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Stand {
-    /// At the moment that is shown.
+    /// The moment currently shown.
     #[default]
     Here,
-    /// There as well, for the person who keeps it: with their own cluster, if that was put aside
-    /// for others on the Raft bench.
+    /// Like `Current`, but for autosave: also includes the user's own cluster while the Raft
+    /// sandbox has set it aside.
     Back,
-    /// Before the first thing that was done.
+    /// Before the first command.
     Start,
 }
 
-/// A session as a document.
+/// A saved session.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Kept {
-    /// As text, to be saved as a file or read.
+    /// The script, for saving as a file.
     pub script: String,
-    /// As the hash of an address, without `#`.
+    /// The URL fragment, without `#`.
     pub hash: String,
-    /// How many commands are in it.
+    /// The number of commands.
     pub commands: usize,
-    /// How many files.
+    /// The number of files.
     pub files: usize,
-    /// Whether there are Secrets in it, which whoever gets it can read.
+    /// Whether the document contains Secrets, which any recipient can read.
     pub secrets: bool,
 }
 
-/// Another cluster to begin with.
+/// The settings of the "New cluster" dialog.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Make {
-    /// How many masters: 1, 3 or 5.
+    /// The number of masters: 1, 3 or 5.
     pub masters: u8,
-    /// How many workers: up to [`Make::WORKERS_MAX`].
+    /// The number of workers, up to [`NewCluster::WORKERS_MAX`].
     pub workers: u16,
-    /// The processors of each, such as `2`.
+    /// CPUs per worker, such as `2`.
     pub cpu: SmolStr,
-    /// The memory of each, such as `4Gi`.
+    /// Memory per worker, such as `4Gi`.
     pub memory: SmolStr,
-    /// Over how many zones they are spread.
+    /// The number of zones that the workers are spread over.
     pub zones: u8,
-    /// Whether the network of its pods is installed.
+    /// Whether a pod network (CNI) is installed.
     pub has_network: bool,
-    /// Where its luck comes from; none for where it comes from now.
+    /// The random seed; `None` keeps the current one.
     pub seed: Option<u64>,
-    /// What its machines are.
     pub machines: Machines,
-    /// What runs the containers of its workers: one of [`Make::RUNTIMES`].
+    /// The workers' container runtime: one of [`NewCluster::RUNTIMES`].
     #[serde(deserialize_with = "crate::interned::label")]
     pub runtime: Label,
 }
 
-/// What the machines of a new cluster are.
+/// The way a new cluster's machines are provisioned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Machines {
-    /// The person's own, as kubeadm leaves them.
+    /// The user's own machines, set up by kubeadm.
     Kubeadm,
-    /// Rented in a cloud, with metrics-server, a storage driver and a class.
+    /// Cloud instances, with metrics-server, a CSI driver and a StorageClass.
     Cloud,
-    /// Machines that wait for `kubeadm init`.
+    /// Machines on which `kubeadm init` has yet to run.
     Empty,
-    /// Machines whose control plane is services of systemd.
+    /// Machines whose control plane runs as systemd services.
     ByHand,
 }
 
 impl Make {
-    /// The container runtimes.
     pub const RUNTIMES: [&str; 3] = ["containerd", "cri-o", "docker"];
-    /// As many workers as a page can show.
+    /// Maximum number of workers that the page can show.
     pub const WORKERS_MAX: u16 = 500;
-    /// As many zones as letters.
+    /// Maximum number of zones: one per letter.
     pub const ZONES_MAX: u8 = 26;
 }
 
@@ -113,51 +111,49 @@ impl Default for Make {
     }
 }
 
-/// What came of opening a document.
+/// The result of opening a document.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Opened {
-    /// Whether the cluster is now that of the document. If not it is what it was, and so should be
-    /// what the person wrote.
+    /// Whether the document's cluster replaced the current one. If not, the page should keep the
+    /// user's files too.
     pub is_there: bool,
-    /// Its texts, for the editor: all of them, or those that could be read.
+    /// The document's files for the editor: all of them, or those that could be read.
     pub files: Vec<FileView>,
-    /// The half-typed line, for the terminal.
+    /// The unfinished line for the terminal.
     pub typing: String,
-    /// What went wrong.
     pub trouble: Option<Trouble>,
 }
 
-/// What can go wrong when a document is opened.
+/// An error or warning from opening a document.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Trouble {
-    /// The script has mistakes; the first of them, in order.
+    /// The script has errors; holds the first few, in order.
     Mistakes(Vec<Mistake>),
-    /// The end of the link is missing: only so many lines could be read.
+    /// The link is truncated; holds the number of lines that could be read.
     Cut(usize),
-    /// The link is damaged, or no link at all.
+    /// The link is corrupt, or not a link at all.
     Damaged,
-    /// The link was written in this form, by a newer version.
+    /// The link uses this format, from a newer version.
     Newer(SmolStr),
-    /// There is no example of this name.
+    /// No example has this name.
     NoExample(SmolStr),
-    /// More is in it than can be opened.
+    /// The document exceeds the size limit.
     TooLong,
-    /// It is open, but this version comes to another record than the version that wrote it.
+    /// The document opened, but its replay differs from that of this version, which saved it.
     OtherRecord(SmolStr),
-    /// There is no such cluster: what was asked for, and what there is.
+    /// The requested cluster is invalid; holds the reason.
     NoSuchCluster(SmolStr),
-    /// It took long, and the person stopped it.
+    /// The user interrupted a slow open.
     Stopped,
 }
 
-/// A mistake in a script.
+/// An error in a script.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Mistake {
-    /// The file beside the script in which it is; empty for the script itself.
+    /// The script's companion file that has the error; empty for the script itself.
     pub file: SmolStr,
-    /// Where.
     pub at: Caret,
-    /// What is wrong, and what would be right.
+    /// The problem, and what was expected.
     pub message: SmolStr,
 }
 

@@ -1,32 +1,31 @@
-//! What the page shows within another: `view=` names its panes, and their order is the layout.
+//! Embed layout: the `view=` query parameter lists the panes to show, in order.
 //!
-//! Invariant: there is always a pane to show, whatever the address says, and none twice.
+//! Invariant: any URL yields at least one pane, and no pane twice.
 
-/// A part of the page that can stand alone.
+/// A part of the page that can be embedded on its own.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Pane {
-    /// Where things run.
+    /// The map of nodes and pods.
     Placement,
-    /// Who asks whom.
+    /// Service traffic.
     Network,
-    /// The members of etcd.
+    /// The etcd members.
     Raft,
-    /// Who owns what.
+    /// The objects, by owner.
     Objects,
-    /// The manifest.
+    /// The editor.
     Yaml,
-    /// The terminal.
     Terminal,
-    /// The record.
+    /// The Activity log.
     Record,
-    /// What is selected.
+    /// The details of the selection.
     Inspector,
-    /// The buttons of time, and the history.
+    /// The playback controls and the timeline.
     Time,
 }
 
 impl Pane {
-    /// All of them, in the order in which the page offers them.
+    /// All panes, in the order the page offers them.
     pub const ALL: [Self; 9] = [
         Self::Placement,
         Self::Network,
@@ -39,7 +38,7 @@ impl Pane {
         Self::Time,
     ];
 
-    /// Its name in the address.
+    /// Returns the pane's name in the URL.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Placement => "placement",
@@ -54,13 +53,13 @@ impl Pane {
         }
     }
 
-    /// Whether it is one of the views that share the middle of the page.
+    /// Returns whether this is one of the views that share the center of the page.
     pub const fn is_view(self) -> bool {
         matches!(self, Self::Placement | Self::Network | Self::Raft | Self::Objects)
     }
 
-    /// The panes that `view=` names. A view alone has its time below it, as it had before there
-    /// were lists.
+    /// Parses the value of `view=`. A single view also gets the time bar, for compatibility with
+    /// links that name only a view.
     pub fn read(view: &str) -> Vec<Self> {
         let mut panes = Vec::new();
         for name in view.split(',') {

@@ -1,25 +1,25 @@
-//! Where menus and tooltips stand: beside what they belong to and inside of the window.
+//! Positioning of menus and tooltips: next to their anchor and inside the window.
 
 use super::stage::{Point, Rect};
 
-/// On which side something floats by preference.
+/// The preferred side of the anchor.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Side {
-    /// Below, with the left ends aligned.
+    /// Below, left-aligned.
     Below,
-    /// Below, with the right ends aligned.
+    /// Below, right-aligned.
     BelowEnd,
-    /// Above, in the middle.
+    /// Above, centered.
     Above,
 }
 
-/// The room kept to the edge of the window.
+/// Minimum distance from the window's edge, in pixels.
 const MARGIN: f64 = 8.0;
-/// The room kept to the anchor.
+/// Distance from the anchor, in pixels.
 const GAP: f64 = 4.0;
 
-/// The top left corner of something of size `w` by `h` that belongs to `anchor`, in a window of
-/// `window` pixels. It goes to the other side where there is no room, and never leaves the window.
+/// Returns the top left corner for a `w` by `h` popup at `anchor`. The popup flips to the other
+/// side if it only fits there, and is clamped to the window.
 pub fn place(anchor: Rect, w: f64, h: f64, window: (f64, f64), side: Side) -> Point {
     let above = anchor.y - GAP - h;
     let below = anchor.bottom() + GAP;

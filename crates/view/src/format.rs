@@ -1,8 +1,8 @@
-//! Times and numbers as the page writes them; the same in every language.
+//! Formatting of times and numbers, the same in every language.
 
 use std::time::Duration;
 
-/// `4.288 s`, `3:04.288`, `1:02:03`: an instant counted from the start.
+/// Formats a time since the start: `4.288 s`, `3:04.288`, `1:02:03`.
 pub fn instant(at: Duration) -> String {
     let (secs, millis) = (at.as_secs(), at.subsec_millis());
     match secs {
@@ -12,7 +12,7 @@ pub fn instant(at: Duration) -> String {
     }
 }
 
-/// `0 s`, `2.5 s`, `1:30`: an instant on an axis, where round ones are short.
+/// Formats an axis label, without trailing zeros: `0 s`, `2.5 s`, `1:30`.
 pub fn axis(at: Duration) -> String {
     let (secs, millis) = (at.as_secs(), at.subsec_millis());
     match (secs, millis) {
@@ -27,7 +27,7 @@ pub fn axis(at: Duration) -> String {
     }
 }
 
-/// `350 ms`, `4.2 s`, `3 min`: how long something took.
+/// Formats a duration: `350 ms`, `4.2 s`, `3 min`.
 pub fn span(length: Duration) -> String {
     let micros = length.as_micros();
     match micros {
@@ -40,7 +40,7 @@ pub fn span(length: Duration) -> String {
     }
 }
 
-/// `12`, `3.4k`, `120k`: a count where there is little room.
+/// Formats a count compactly: `12`, `3.4k`, `120k`.
 pub fn count(amount: u64) -> String {
     match amount {
         0..1_000 => amount.to_string(),

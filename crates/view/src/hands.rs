@@ -1,7 +1,7 @@
-//! What a person's hands can do to a thing, as items of a menu.
+//! Action menus: the operations that a user can perform on a subject.
 //!
-//! Every item shows the command line that does the same on a real cluster. What `kubectl` can do
-//! is done by `kubectl`: choosing such an item runs that very line in the terminal.
+//! Every item shows the equivalent command on a real cluster. An item that `kubectl` can perform
+//! runs exactly that command in the terminal.
 
 use smol_str::SmolStr;
 
@@ -14,34 +14,31 @@ use super::story::Fault;
 use super::subject::{ObjectId, Part, Place, Subject};
 use super::words::Lang;
 
-/// What choosing an item does.
+/// The effect of choosing a menu item.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Act {
-    /// Sends this.
+    /// Sends this intent.
     Send(Intent),
-    /// Asks how many replicas this object should have; it has so many now.
+    /// Prompts for the object's new replica count; holds the current one.
     AskReplicas(ObjectId, u32),
 }
 
-/// One item of a menu.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Hand {
-    /// What it says.
     pub label: String,
-    /// The command line that does the same; empty when there is none.
+    /// The equivalent command line; empty if there is none.
     pub command: String,
-    /// Whether it takes something away.
+    /// Whether the action is destructive.
     pub harmful: bool,
-    /// What it does.
     pub act: Act,
 }
 
-/// Items under one title; the title may be empty.
+/// A group of menu items.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HandGroup {
-    /// The title.
+    /// May be empty.
     pub title: String,
-    /// The items; never none.
+    /// The items; never empty.
     pub hands: Vec<Hand>,
 }
 
@@ -65,12 +62,12 @@ impl Hand {
     }
 }
 
-/// The command line that scales `id` to `replicas`.
+/// Returns the command line that scales `id` to `replicas`.
 pub fn scale_command(id: &ObjectId, replicas: u32) -> String {
     format!("kubectl scale {id} --replicas={replicas}{}", id.namespace_flag())
 }
 
-/// What can be done to a subject of `picture`; nothing when there is no such thing in it.
+/// Returns the action menu of `subject`; empty if `picture` does not contain it.
 pub fn hands_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<HandGroup> {
     let groups = match subject {
         Subject::Object(id) if id.kind == "Pod" => {
@@ -95,7 +92,7 @@ pub fn hands_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<HandGr
     groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
 }
 
-/// The menu that breaks something, whatever is selected.
+/// Returns the "Break something" menu, which is independent of the selection.
 pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<HandGroup> {
     let power = |name: &SmolStr, power: Power, leads: bool| match power {
         Power::Off => start(name, lang),
@@ -124,7 +121,7 @@ pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<HandGroup> {
     groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
 }
 
-/// Whether anything is broken by hand.
+/// Returns whether any link is cut or any host is powered off.
 pub fn is_broken(picture: &Picture) -> bool {
     let off = |power: Power| power == Power::Off;
     !picture.cuts.is_empty()
@@ -195,7 +192,7 @@ fn host_hands(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<HandGroup> {
     ]
 }
 
-/// Stops one process of a master, or starts it again.
+/// Returns the item that stops a master's component, or starts it if it is down.
 fn process_hand(
     picture: &Picture,
     place: &Place,
@@ -244,7 +241,7 @@ fn start(name: &SmolStr, lang: Lang) -> Hand {
     Hand::fault(lang.hand_start(name), command, Fault::StartHost(name.clone()))
 }
 
-/// Cuts the link, or mends it when it is cut.
+/// Returns the item that cuts a link, or reconnects it if it is cut.
 fn link(picture: &Picture, one: &SmolStr, other: &SmolStr, lang: Lang) -> Hand {
     let cut = picture.cuts.contains(&Cut::between(one, other));
     let verb = if cut { "-D" } else { "-I" };

@@ -1,25 +1,23 @@
-//! Colours for YAML that is only read: keys, texts, numbers, comments.
+//! Syntax highlighting for read-only YAML.
 //!
-//! It works line by line on the YAML that `kubectl get -o yaml` prints. The editor has a real
-//! parser; this is for the inspector, where the text is known to be well formed.
+//! Works line by line on the output of `kubectl get -o yaml`. The editor has a real parser; this is
+//! for the inspector, whose text is known to be well formed.
 
-/// What a piece of a line is.
+/// The kind of a token.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Token {
-    /// Blanks, dashes, colons, brackets.
+    /// Whitespace, dashes, colons and brackets.
     Plain,
-    /// A key.
     Key,
-    /// A text.
+    /// A string.
     Text,
     /// A number, a boolean or null.
     Literal,
-    /// A comment.
     Comment,
 }
 
 impl Token {
-    /// The name of its CSS modifier.
+    /// Returns the CSS modifier.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Plain => "plain",
@@ -31,7 +29,7 @@ impl Token {
     }
 }
 
-/// The pieces of a line, left to right. Together they are the line.
+/// Splits a line into tokens, which concatenate back to the line.
 pub fn yaml_line(line: &str) -> Vec<(Token, &str)> {
     let mut out = Vec::new();
     let body = line.trim_start_matches([' ', '-']);
@@ -58,7 +56,8 @@ fn push<'a>(out: &mut Vec<(Token, &'a str)>, token: Token, text: &'a str) {
     }
 }
 
-/// Where the key of a line ends: at the colon before a blank or the end, outside of quotes.
+/// Returns the offset of the colon that ends the key: one outside quotes, followed by a space or
+/// the end of the line.
 fn key_end(body: &str) -> Option<usize> {
     if body.starts_with(['"', '\'']) {
         let quote = body.chars().next()?;

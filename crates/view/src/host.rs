@@ -1,7 +1,7 @@
-//! The border between the page and whatever simulates the cluster.
+//! The interface between the page and the engine that simulates the cluster.
 //!
-//! Invariant: everything crosses as plain values, intents in one direction and changes in the
-//! other, and every call returns within about a millisecond. `remote` serialises the calls.
+//! Invariant: only plain values cross it, intents one way and changes the other, and every call
+//! returns within about a millisecond. `remote` serializes the calls.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,128 +26,126 @@ use super::stream::StreamWindow;
 use super::subject::Subject;
 use super::words::Lang;
 
-/// What one slice of work did.
+/// The result of one time slice of work.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Slice {
-    /// Simulated time that passed.
+    /// The simulated time that passed.
     pub simulated: Duration,
-    /// Whether work waits that is not playing: a long seek, a large apply.
+    /// Whether work other than playback is pending: a long seek, a large apply.
     pub busy: bool,
-    /// Whether there is no cluster to look at before that work is done.
+    /// Whether there is no cluster to show until that work is done.
     pub loads: bool,
-    /// Whether something is still being read that goes on with [`Host::changes`].
+    /// Whether the views are still catching up, which continues in [`Host::changes`].
     pub reads: bool,
 }
 
 impl Slice {
-    /// Whether there is anything left to do.
+    /// Returns whether any work is left.
     pub const fn goes_on(&self) -> bool {
         self.busy || self.reads
     }
 }
 
-/// An engine behind the page.
+/// The engine, as the page sees it.
 pub trait Host {
-    /// Takes an intent. Its effects come out of [`Host::changes`], now or later.
+    /// Submits an intent. [`Host::changes`] returns its effects, now or later.
     fn send(&mut self, intent: Intent);
 
-    /// The speed at which time should run now, or none while it is held.
+    /// Returns the current playback speed, or `None` while paused.
     fn speed(&self) -> Option<Speed>;
 
-    /// Does about a millisecond of work: runs the simulation for at most `owed`, or gets on with
-    /// a seek.
+    /// Does about a millisecond of work: simulates at most `owed`, or continues a seek.
     fn run(&mut self, owed: Duration) -> Slice;
 
-    /// What changed since the last call, in order.
+    /// Returns the changes since the last call, in order.
     fn changes(&mut self) -> Vec<Change>;
 
-    /// What may be written at a place of a manifest; none where nothing is known.
+    /// Returns the completions at a position in a manifest, or `None` if there are none.
     fn suggest(&self, text: &str, at: Caret) -> Option<Suggestions>;
 
-    /// What the containers of a pod have printed so far.
+    /// Returns the logs of a pod's containers so far.
     fn logs(&self, subject: &Subject) -> String;
 
-    /// The sheet of a topic, at the moment that is shown.
+    /// Builds the panel for a topic at the moment shown.
     fn sheet(&mut self, topic: &Topic, lang: Lang) -> Sheet;
 
-    /// The cluster as a script that builds it on a real machine.
+    /// Returns a script that recreates the cluster on a real machine.
     fn export(&self) -> String;
 
-    /// The session as a document, with what is on the person's desk.
+    /// Saves the session, including the user's workspace, as a document.
     fn keep(&self, desk: &Desk, stand: Stand) -> Kept;
 
-    /// What was done as a script that tells of it, to be filled with words.
+    /// Returns the session as a lesson script whose text is left to fill in.
     fn told(&self) -> String;
 
-    /// What a person would need to report a bug: the document as text.
+    /// Returns the session's script, for a bug report.
     fn report(&self) -> String;
 }
 
-/// Something the page must show differently.
+/// An update to the page.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Change {
-    /// One difference of the picture.
+    /// One change to the cluster picture.
     Picture(PictureChange),
-    /// The messages in flight, all of them; empty while time runs too fast to see them.
+    /// All messages in flight; empty while playback is too fast to show them.
     Flights(Vec<Flight>),
-    /// What the last step did.
+    /// The effects of the last step.
     Step(StepView),
-    /// Where in time the page is.
+    /// The playback state.
     Clock(ClockView),
-    /// The history as lanes. Engines send it at most a few times a second.
+    /// The timeline lanes, sent at most a few times a second.
     Lanes(Arc<LanesView>),
-    /// The branches, the first one first.
+    /// All branches, oldest first.
     Branches(Vec<BranchView>),
-    /// What is otherwise on another branch, while two are compared.
+    /// The branch comparison, or `None` when it ends.
     Comparison(Option<Arc<Comparison>>),
-    /// The selected subject, or nothing.
+    /// The details of the selected subject, if any.
     Inspector(Option<Arc<InspectorView>>),
-    /// The Raft bench, while it is looked at.
+    /// The Raft sandbox, sent while it is visible.
     Raft(Arc<RaftView>),
-    /// The network, while it is looked at.
+    /// The Network view, sent while it is visible.
     Network(Arc<NetworkView>),
-    /// The part of the record that was asked for.
+    /// The requested window of the Activity log.
     Stream(StreamWindow),
-    /// The terminal.
+    /// An update to the terminal.
     Console(ConsoleChange),
-    /// What is wrong with a file.
+    /// A file's name and its diagnostics.
     Diagnostics(SmolStr, Vec<Diagnostic>),
-    /// The library of examples.
     Examples(Vec<ExampleGroup>),
-    /// A file to open: the first one of a link, or the one `kubectl edit` wants.
+    /// A file to open in the editor: the first one of a link, or that of `kubectl edit`.
     Open(FileView),
-    /// A document has been opened, or could not be.
+    /// The result of opening a document.
     Opened(Opened),
-    /// The seed and the size of the cluster, for the head of the page.
+    /// The cluster's seed, for the page header.
     Seed(u64),
-    /// A short message that goes away by itself.
+    /// A toast.
     Notice(Notice),
 }
 
-/// What was read of a real cluster, and what was left out.
+/// A summary of an import from a real cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Imported {
-    /// How many nodes there are now, if they were among it.
+    /// The number of nodes in the new cluster, if the input had any.
     pub nodes: usize,
-    /// How many objects are applied.
+    /// The number of objects applied.
     pub objects: usize,
-    /// How many objects are left to their controllers.
+    /// The number of objects skipped because their controllers recreate them.
     pub owned: usize,
-    /// How many every cluster has, or are of a kind that is not known here.
+    /// The number of objects skipped because every cluster has them or their kind is unknown.
     pub other: usize,
 }
 
-/// A short message.
+/// The content of a toast.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Notice {
     /// A change in the past started this branch.
     Branched(BranchId),
-    /// A step found nothing to go to.
+    /// A step found no event to move to.
     NothingAhead,
-    /// Something was applied while time is held, so nothing comes of it yet.
+    /// A manifest was applied while paused, so it has no effect yet.
     Held,
-    /// Objects of a real cluster have been read.
+    /// Objects were imported from a real cluster.
     Imported(Imported),
-    /// Something in Kubernetes' own words, or in the engine's.
+    /// An untranslated message from Kubernetes or the engine.
     Text(SmolStr),
 }

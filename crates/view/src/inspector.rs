@@ -1,4 +1,4 @@
-//! What the inspector shows of the selected subject: why, summary, YAML, events.
+//! The Details panel of the selected subject: explanation, summary, YAML and events.
 
 use std::time::Duration;
 
@@ -12,29 +12,27 @@ use super::story::Answer;
 use super::subject::Subject;
 use super::telling::{Made, Step};
 
-/// What became of one node in the scheduler's comparison.
+/// The scheduler's result for one node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum NodeVerdict {
-    /// It passed every filter: its weighted scores, in the order of [`Decision::plugins`].
+    /// The node passed every filter; holds its weighted scores, ordered like [`Decision::plugins`].
     Scored(Vec<i64>),
-    /// A filter refused it: the plugin, and its own words with what is free, in English and in
-    /// Korean.
+    /// A filter rejected the node; holds the plugin, and its reason with the free resources in
+    /// English and Korean.
     Refused(SmolStr, [SmolStr; 2]),
 }
 
-/// One node in the scheduler's comparison.
+/// One node in a scheduling decision.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct NodeScore {
-    /// The node.
     pub node: SmolStr,
-    /// Whether it was chosen.
+    /// Whether the scheduler selected this node.
     pub chosen: bool,
-    /// What became of it.
     pub verdict: NodeVerdict,
 }
 
 impl NodeScore {
-    /// The sum of its scores, when it has any.
+    /// Returns the sum of the scores, or `None` if the node was filtered out.
     pub fn total(&self) -> Option<i64> {
         match &self.verdict {
             NodeVerdict::Scored(scores) => Some(scores.iter().sum()),
@@ -43,19 +41,19 @@ impl NodeScore {
     }
 }
 
-/// One cycle of the scheduler for one pod.
+/// One scheduling cycle for one pod.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Decision {
-    /// The score plugins, by their own names.
+    /// The names of the score plugins.
     pub plugins: Vec<SmolStr>,
-    /// The nodes it looked at.
+    /// The nodes evaluated.
     pub nodes: Vec<NodeScore>,
-    /// Kubernetes' sentence when none fitted, otherwise empty.
+    /// The scheduler's message if no node fit, otherwise empty.
     pub message: SmolStr,
 }
 
 impl Decision {
-    /// The nodes in the order of the table: chosen, then by total, then the refused ones.
+    /// Returns the nodes in display order: the selected one, the rest by score, the rejected ones.
     pub fn ranked(&self) -> Vec<&NodeScore> {
         let mut nodes: Vec<&NodeScore> = self.nodes.iter().collect();
         order::sort_by_key(&mut nodes, |node| {
@@ -66,77 +64,73 @@ impl Decision {
     }
 }
 
-/// What a value in the summary leads to, or how it is set.
+/// A value in the summary.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Value {
-    /// A text of Kubernetes.
+    /// Untranslated text.
     Text(SmolStr),
-    /// A name that leads to what it names.
+    /// A name that links to its subject.
     Link(SmolStr, Subject),
-    /// A state with its shape.
+    /// A status with its icon.
     State(PodLook, SmolStr),
-    /// Small labels side by side: labels, taints, ports.
+    /// A row of chips: labels, taints, ports.
     Chips(Vec<SmolStr>),
 }
 
-/// One line of the summary. The key is Kubernetes' field name, in every language.
+/// One line of the summary. The key is Kubernetes' field name, untranslated.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Field {
     /// `restartPolicy`, `QoS class`, …
     pub key: SmolStr,
-    /// Its value.
     pub value: Value,
 }
 
-/// A group of fields. The title is Kubernetes' own word, in every language.
+/// A group of fields. The title is Kubernetes' term, untranslated.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Section {
     /// `Containers`, `Conditions`, …; empty for the first.
     pub title: SmolStr,
-    /// Its lines.
     pub fields: Vec<Field>,
 }
 
-/// What a scheduler or a controller manager is at.
+/// The work queues and recent activity of a scheduler or controller manager.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Doing {
-    /// Its queues.
     pub queues: Vec<Queue>,
-    /// What it decided or did last, the latest first.
+    /// The latest decisions or actions, newest first.
     pub last: Vec<Field>,
 }
 
-/// A queue of work.
+/// A work queue.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Queue {
-    /// Kubernetes' own name for it.
+    /// The queue's upstream name.
     pub name: SmolStr,
-    /// How much waits in it.
+    /// The number of queued items.
     pub waiting: usize,
-    /// How much of it is worked on, where that is known.
+    /// The number of items being processed, if known.
     pub working: Option<usize>,
 }
 
-/// An Event object, or several alike.
+/// An Event, or a series of identical ones.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct EventView {
-    /// Whether its type is `Warning`.
+    /// Whether the type is `Warning`.
     pub warning: bool,
     /// `FailedScheduling`, `Pulled`, …
     pub reason: SmolStr,
-    /// Its message.
     pub message: SmolStr,
-    /// Who reported it: `default-scheduler`, `kubelet`.
+    /// The reporting component: `default-scheduler`, `kubelet`.
     pub from: SmolStr,
-    /// When it happened last.
+    /// The time of the last occurrence.
     pub at: Duration,
-    /// How often it happened.
+    /// The number of occurrences.
     pub count: u32,
 }
 
-/// A stage of a request, as the inspector tells it.
+/// A stage of the apiserver's request handling.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[allow(missing_docs)] // They are those of an apiserver, which says what they are.
+#[allow(missing_docs)] // The apiserver documents these stages.
 pub enum StageView {
     Authentication,
     Audit,
@@ -149,7 +143,7 @@ pub enum StageView {
 }
 
 impl StageView {
-    /// Every stage, in their order.
+    /// All stages, in request order.
     pub const ALL: [Self; 8] = [
         Self::Authentication,
         Self::Audit,
@@ -162,19 +156,19 @@ impl StageView {
     ];
 }
 
-/// The request that created an object, and what the stages did to it.
+/// The request that created an object.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct WriteView {
-    /// Who asked.
+    /// The requesting user.
     pub user: SmolStr,
-    /// The plugins of admission that changed it.
+    /// The admission plugins that mutated the object.
     pub changed_by: Vec<SmolStr>,
-    /// The revision of the store it became.
+    /// The etcd revision of the write.
     pub revision: u64,
 }
 
 impl WriteView {
-    /// What a stage has to say of the request; nothing when it passed and that is all.
+    /// Returns a stage's note on the request; empty if the request simply passed.
     pub fn note(&self, stage: StageView) -> SmolStr {
         match stage {
             StageView::Authentication => self.user.clone(),
@@ -188,58 +182,55 @@ impl WriteView {
     }
 }
 
-/// What is told step by step: what came of a command, or what a script says.
+/// A walkthrough: a command trace or a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct StoryView {
-    /// What it is called, in English and in Korean.
+    /// The title in English and Korean.
     pub title: [SmolStr; 2],
-    /// Its steps.
     pub steps: Vec<Step>,
-    /// The objects that have come of it.
+    /// The objects created so far.
     pub made: Vec<Made>,
-    /// Whether more steps may come.
+    /// Whether more steps may follow.
     pub goes_on: bool,
 }
 
-/// Everything about one subject.
+/// The details of one subject.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct InspectorView {
-    /// What is inspected.
     pub subject: Subject,
-    /// Its name in full.
+    /// The full name.
     pub title: SmolStr,
-    /// Its kind: `Pod`, `etcd member`.
+    /// The kind: `Pod`, `etcd member`.
     pub kind: SmolStr,
-    /// Its namespace, or empty.
+    /// Empty if the subject has no namespace.
     pub namespace: SmolStr,
-    /// Its state, when it has one.
+    /// The status and its icon, if the subject has one.
     pub state: Option<(PodLook, SmolStr)>,
-    /// Whether it is gone at the instant shown.
+    /// Whether the subject does not exist at the time shown.
     pub gone: bool,
-    /// The answer to "why?", when there is one sentence for it.
+    /// The one-sentence explanation on the "Why" tab, if there is one.
     pub answer: Option<Answer>,
-    /// The scheduler's comparison, for a pod that had one.
+    /// The scheduling decision, for a pod that has one.
     pub decision: Option<Decision>,
-    /// Its fields in the names of etcd, for a message of Raft.
+    /// The raftpb fields, for a Raft message.
     pub message: Option<MessageView>,
-    /// What it is at: its queues, and what it did last.
+    /// The queues and recent activity, for a scheduler or controller manager.
     pub doing: Option<Doing>,
-    /// What led to it, the first cause first.
+    /// The chain of causes, root cause first.
     pub causes: Vec<Step>,
-    /// What came of it, when it is a command.
+    /// The steps, for a command, a request or a lesson.
     pub story: Option<StoryView>,
-    /// How it came into the store, while that is remembered.
+    /// The request that created the object, while the history still has it.
     pub write: Option<WriteView>,
-    /// Its fields.
     pub summary: Vec<Section>,
-    /// `kubectl get -o yaml`; empty for what is no object.
+    /// The output of `kubectl get -o yaml`; empty unless the subject is an API object.
     pub yaml: String,
-    /// Its events, the newest first.
+    /// The subject's Events, newest first.
     pub events: Vec<EventView>,
 }
 
 impl InspectorView {
-    /// The steps that are told: of its story, or else what led to it.
+    /// Returns the walkthrough's steps, or else the chain of causes.
     pub fn steps(&self) -> &[Step] {
         self.story.as_ref().map_or(&self.causes, |story| &story.steps)
     }

@@ -1,7 +1,7 @@
-//! What a person can ask of the engine: a closed list.
+//! Intents: every request that the page can send to the engine.
 //!
-//! The page never changes the cluster. It sends one of these and waits for the changes that come
-//! back, so that a remote engine (in a worker, behind an embed) could answer just as well.
+//! The page never changes the cluster itself. It sends an intent and waits for the resulting
+//! changes, so the engine could also run remotely (in a worker, behind an embed).
 
 use std::time::Duration;
 
@@ -15,117 +15,107 @@ use super::story::Fault;
 use super::stream::StreamQuery;
 use super::subject::Subject;
 
-/// Where to seek.
+/// The target of a seek.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum SeekTo {
     /// Before the first event.
     Start,
-    /// After the last known event.
+    /// After the last recorded event.
     Now,
     /// After this many events.
     Position(u64),
-    /// After the last event at or before this instant.
+    /// After the last event at or before this time.
     Time(Duration),
     /// After this many events of another branch.
     On(BranchId, u64),
-    /// To this step of the story that is told, counted from 0.
+    /// This step of the current walkthrough, counted from 0.
     Step(usize),
 }
 
-/// Something a person wants.
+/// A user's request to the engine.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Intent {
-    /// Let time run.
     Play,
-    /// Hold it.
     Pause,
-    /// Move by one grain, and hold.
+    /// Moves by one step and pauses.
     Step {
-        /// Over what.
+        /// The step size.
         grain: Grain,
-        /// Whether backwards.
+        /// Whether to step backward.
         back: bool,
     },
-    /// Show another instant of this branch.
+    /// Moves to another point in the history.
     Seek(SeekTo),
-    /// Run faster or slower.
     SetSpeed(Speed),
-    /// Choose what a step moves over.
+    /// Sets the step size.
     SetGrain(Grain),
-    /// Show another branch, at its end.
+    /// Switches to the end of another branch.
     Branch(BranchId),
-    /// Compare the branch that is shown with another one from now on, or no longer.
+    /// Starts comparing the current branch with another one; `None` ends the comparison.
     Compare(Option<BranchId>),
-    /// Say what is wrong with a text while it is being typed.
+    /// Requests diagnostics for a file being edited.
     Check {
-        /// The file.
         file: SmolStr,
-        /// Its text.
         text: String,
     },
-    /// `kubectl apply -f FILE` with this text.
+    /// Runs `kubectl apply -f FILE` with this text.
     Apply {
-        /// The file.
         file: SmolStr,
-        /// Its text.
         text: String,
     },
-    /// Have the terminal find a file as it is in the editor.
+    /// Makes the editor's version of a file visible to the terminal.
     Save {
-        /// The file.
         file: SmolStr,
-        /// Its text.
         text: String,
     },
-    /// Open a document: a script, or the hash of an address without `#` (`s1.…`, `yaml=…`,
-    /// `example=…`).
+    /// Opens a document: a script, or a URL fragment without `#` (`s1.…`, `yaml=…`, `example=…`).
     Open(String),
-    /// Begin with another cluster.
+    /// Starts over with a new cluster.
     Begin(Make),
-    /// Begin anew with so many masters.
+    /// Starts over with this number of masters.
     Masters(u8),
-    /// Take over what `kubectl get -o yaml` printed of a real cluster.
+    /// Imports the output of `kubectl get -o yaml` from a real cluster.
     Import(String),
-    /// Run a line in the terminal.
+    /// Runs a command line in the terminal.
     Run(String),
-    /// Say what a line being typed in the terminal can become (Tab).
+    /// Requests tab completion for a command line.
     Complete(String),
-    /// Stop what runs in the terminal (Ctrl+C).
+    /// Interrupts the running command (Ctrl+C).
     Interrupt,
-    /// Break or mend something.
+    /// Injects or clears a fault.
     Fault(Fault),
-    /// Begin or end a drill, by its word in scripts: `any`, `reveal` or `undo`.
+    /// Starts or ends a drill, by its script keyword: `any`, `reveal` or `undo`.
     Drill(SmolStr),
-    /// Select something, or nothing.
+    /// Sets or clears the selection.
     Select(Option<Subject>),
-    /// Show a part of the record.
+    /// Requests a window of the Activity log.
     Stream(StreamQuery),
-    /// Look at the Raft bench, or no longer.
+    /// Sets whether the Raft sandbox is visible.
     Bench(bool),
-    /// Look at the network, or no longer.
+    /// Sets whether the Network view is visible.
     Network(bool),
-    /// Read the rules of this node there, or of none.
+    /// Chooses the node whose kube-proxy rules the Network view shows, if any.
     Rules(Option<SmolStr>),
-    /// Go to the next step of what is told, or back to the one before.
+    /// Moves to the next or previous walkthrough step.
     Beat {
-        /// Whether back.
+        /// Whether to move backward.
         back: bool,
     },
-    /// Whether steps by message pass over heartbeats and ticks.
+    /// Sets whether stepping by message skips heartbeats and ticks.
     Fold(bool),
-    /// Put other members on the bench.
+    /// Replaces the members of the Raft sandbox.
     Troupe(Troupe),
-    /// Do something on it.
+    /// Performs an action in the Raft sandbox.
     Raft(RaftDeed),
 }
 
 impl Intent {
-    /// Whether the cluster may be another afterwards, or be shown otherwise.
+    /// Returns whether the intent can change the cluster or the way it is shown.
     pub const fn concerns_cluster(&self) -> bool {
         !matches!(self, Self::Check { .. })
     }
 
-    /// Whether it does something to the cluster that a report of a failure must tell of.
+    /// Returns whether the intent acts on the cluster, so that a crash report must include it.
     pub const fn gives_command(&self) -> bool {
         matches!(
             self,
@@ -133,8 +123,8 @@ impl Intent {
         )
     }
 
-    /// Whether there is something to keep afterwards: that a person did something, rather than
-    /// looked at it or came by an address.
+    /// Returns whether the session needs saving afterwards, which viewing it or opening a URL does
+    /// not require.
     pub const fn is_kept(&self) -> bool {
         !matches!(
             self,

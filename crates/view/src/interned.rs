@@ -1,4 +1,4 @@
-//! Deserialises `&'static str` fields by interning their text.
+//! Deserializes `&'static str` fields by interning their text.
 //!
 //! Such fields hold labels that are constants of the sender, so the set stays small: each distinct
 //! label is leaked once.
@@ -26,7 +26,7 @@ pub fn intern(text: &str) -> Label {
     })
 }
 
-/// A label that has been deserialised.
+/// A deserialized label.
 struct Interned(Label);
 
 impl<'de> Deserialize<'de> for Interned {
@@ -35,23 +35,23 @@ impl<'de> Deserialize<'de> for Interned {
     }
 }
 
-/// Deserialises one label.
+/// Deserializes one label.
 pub fn label<'de, D: Deserializer<'de>>(from: D) -> Result<Label, D::Error> {
     Interned::deserialize(from).map(|Interned(label)| label)
 }
 
-/// Deserialises an optional text in both languages.
+/// Deserializes an optional text in both languages.
 pub fn texts<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Texts>, D::Error> {
     Ok(Option::<[Interned; 2]>::deserialize(from)?.map(|[en, ko]| [en.0, ko.0]))
 }
 
-/// Deserialises the bars of a gauge.
+/// Deserializes the bars of a gauge.
 pub fn bars<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<(Label, String, u8)>, D::Error> {
     let bars = Vec::<(Interned, String, u8)>::deserialize(from)?;
     Ok(bars.into_iter().map(|(label, text, percent)| (label.0, text, percent)).collect())
 }
 
-/// Deserialises the fields of a Raft message.
+/// Deserializes the fields of a Raft message.
 pub fn fields<'de, D: Deserializer<'de>>(
     from: D,
 ) -> Result<Vec<(Label, SmolStr, Texts)>, D::Error> {

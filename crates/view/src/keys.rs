@@ -1,7 +1,7 @@
-//! Which key does what while the map or the timeline has the focus.
+//! Keyboard shortcuts for the map, the timeline and the Raft sandbox.
 //!
-//! Models the conventions of video players: comma and full stop step, J K L shuttle, digits jump
-//! to tenths. Keys with a modifier belong to the browser and are left alone.
+//! Models the conventions of video players: comma and period step, J K L shuttle, digits jump to
+//! tenths. Keys with a modifier are left to the browser.
 
 use std::time::Duration;
 
@@ -10,49 +10,48 @@ use super::intent::{Intent, SeekTo};
 use super::lanes::LanesView;
 use super::stage::roving::Direction;
 
-/// A key press, as the browser names it.
+/// A key press, as the browser reports it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Press<'a> {
     /// `KeyboardEvent.key`.
     pub key: &'a str,
-    /// Whether Shift is held.
     pub shift: bool,
     /// Whether Control, Alt or Meta is held.
     pub modified: bool,
 }
 
-/// Where the focus is.
+/// The area that has the focus.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Area {
-    /// On the map: arrows move the focus.
+    /// The map, where arrow keys move the focus.
     Map,
-    /// On the timeline: arrows seek.
+    /// The timeline, where arrow keys seek.
     Timeline,
-    /// The Raft bench.
+    /// The Raft sandbox.
     Bench,
 }
 
-/// What a key asks for.
+/// The effect of a key press.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum KeyAction {
-    /// Sends this.
+    /// Sends this intent.
     Send(Intent),
     /// Moves the focus on the map.
     Move(Direction),
-    /// Opens the actions of what has the focus.
+    /// Opens the action menu of the focused subject.
     Menu,
-    /// Opens the key sheet.
+    /// Opens the keyboard help.
     Help,
-    /// Shows half as much of the history, or twice as much.
+    /// Zooms the timeline in (`true`) or out by a factor of two.
     Zoom(bool),
-    /// Shows what lies further right, or left.
+    /// Pans the timeline right (`true`) or left.
     Pan(bool),
-    /// Selects nothing.
+    /// Clears the selection.
     Deselect,
 }
 
-/// What `press` asks for in `area`; none when the key is not ours. `single_keys` tells whether
-/// keys that write a letter may do anything (a person can switch them off).
+/// Returns the action bound to `press` in `area`, if any. `single_keys` enables character key
+/// shortcuts, which the user can turn off.
 pub fn action(
     press: Press<'_>,
     area: Area,
@@ -68,7 +67,7 @@ pub fn action(
         return arrow;
     }
     match press.key {
-        // On the bench the browser's own way to a menu serves.
+        // The sandbox relies on the browser's own context menu handling.
         "F10" if press.shift && area == Area::Map => return Some(KeyAction::Menu),
         "ContextMenu" if area == Area::Map => return Some(KeyAction::Menu),
         "Escape" => return Some(KeyAction::Deselect),
@@ -100,7 +99,7 @@ fn arrow(press: Press<'_>, area: Area, clock: &ClockView) -> Option<KeyAction> {
     let by = Duration::from_secs(if press.shift { 10 } else { 1 });
     let step = |back| Some(KeyAction::Send(Intent::Step { grain: Grain::Beat, back }));
     match direction {
-        // The steps of a story are the unit of time while one walks through it.
+        // During a walkthrough, arrow keys move by step instead of by time.
         Direction::Left if clock.grain == Grain::Beat => step(true),
         Direction::Right if clock.grain == Grain::Beat => step(false),
         Direction::Left => seek(SeekTo::Time(clock.time.saturating_sub(by))),
@@ -113,7 +112,7 @@ fn letter(key: &str, area: Area, clock: &ClockView, lanes: &LanesView) -> Option
     let send = |intent| Some(KeyAction::Send(intent));
     let grain = clock.grain;
     match key {
-        // Among buttons the space bar presses what has the focus, as it does everywhere.
+        // Outside the timeline, Space activates the focused button as usual.
         " " if area != Area::Timeline => None,
         " " | "k" | "K" if clock.playing => send(Intent::Pause),
         " " | "k" | "K" => send(Intent::Play),
@@ -187,7 +186,7 @@ mod tests {
         let press = Press { key: "ArrowRight", ..Press::default() };
         let next = KeyAction::Send(Intent::Step { grain: Grain::Beat, back: false });
         let done = action(press, Area::Timeline, true, &clock, &LanesView::default());
-        assert_eq!(done, Some(next), "in a story they go from step to step");
+        assert_eq!(done, Some(next), "arrows move by step in a walkthrough");
     }
 
     #[test]

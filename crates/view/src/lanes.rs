@@ -1,8 +1,9 @@
-//! The history as lanes over time, and the arithmetic of drawing them.
+//! The timeline: the history as lanes, and the geometry for drawing them.
 //!
-//! Everything here is in two spaces: simulated time since the start, and pixels from the left end
-//! of the lanes. A [`Scale`] is the only thing that knows both: on that of a story every step is
-//! equally wide. However long the history is, what comes out is bounded by the width of the lanes.
+//! There are two coordinate spaces: simulated time since the start, and pixels from the left edge
+//! of the lanes. Only a [`Scale`] converts between them; in a walkthrough's scale, all steps are
+//! equally wide. The size of the output is bounded by the width of the lanes, however long the
+//! history is.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -14,43 +15,39 @@ use smol_str::SmolStr;
 use super::format;
 use super::story::Deed;
 
-/// A stretch of time with one Raft term.
+/// A period with one Raft term.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct TermBand {
-    /// When it began.
     pub from: Duration,
-    /// Its number.
     pub term: u64,
-    /// Who leads; none while it is being decided.
+    /// `None` during the election.
     pub leader: Option<SmolStr>,
 }
 
-/// How many pods were ready from an instant on.
+/// The pod counts from a given time on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ReadyPoint {
-    /// From when.
     pub at: Duration,
-    /// Ready pods.
     pub ready: u32,
-    /// Wanted pods.
+    /// The desired number of pods.
     pub wanted: u32,
 }
 
-/// What a marker stands for.
+/// The kind of a marker, least important first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum MarkerKind {
-    /// The person did something.
+    /// The user ran a command.
     Command,
-    /// The person broke or mended something.
+    /// The user injected or cleared a fault.
     Fault,
-    /// Another Raft leader.
+    /// A new Raft leader was elected.
     Leader,
-    /// Something went wrong by itself: a crash, a pod without a node.
+    /// A pod was unschedulable on its first attempt.
     Trouble,
 }
 
 impl MarkerKind {
-    /// The name of its symbol and colour.
+    /// Returns the name of the icon and color.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Command => "command",
@@ -61,49 +58,44 @@ impl MarkerKind {
     }
 }
 
-/// An instant worth jumping to.
+/// A notable event that the user can jump to.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Marker {
-    /// When.
     pub at: Duration,
-    /// The position just after it.
+    /// The position just after the event.
     pub position: u64,
-    /// What it stands for.
     pub kind: MarkerKind,
-    /// What happened.
+    /// The event.
     pub deed: Deed,
 }
 
-/// The whole history, in what lanes need of it. Every list is in the order of time.
+/// The history, reduced to the data that the lanes draw. Every list is in time order.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct LanesView {
-    /// The last known instant.
+    /// The last recorded time.
     pub end: Duration,
-    /// Raft terms.
     pub terms: Vec<TermBand>,
-    /// When the store was written to.
+    /// The times of etcd writes.
     pub writes: Vec<Duration>,
-    /// When the scheduler decided.
+    /// The times of scheduling decisions.
     pub decisions: Vec<Duration>,
-    /// When members of etcd stood for election.
+    /// The times at which etcd members campaigned.
     pub elections: Vec<Duration>,
-    /// When members of etcd ended, or took a snapshot in.
+    /// The times at which etcd members stopped or restored a snapshot.
     pub upheavals: Vec<Duration>,
-    /// Ready pods.
     pub ready: Vec<ReadyPoint>,
-    /// Commands, faults and other turns.
     pub markers: Vec<Marker>,
-    /// The future that was left when this branch began: from when, until when it was known.
+    /// The start and end of the future that was abandoned when this branch forked.
     pub ghost: Option<(Duration, Duration)>,
 }
 
 impl LanesView {
-    /// The end of what is drawn: the future that was left may reach further than this branch.
+    /// Returns the end of the drawn range. The abandoned future may be longer than this branch.
     pub fn extent(&self) -> Duration {
         self.ghost.map_or(self.end, |(_, to)| to.max(self.end))
     }
 
-    /// The marker before or after `now`.
+    /// Returns the nearest marker after or before position `now`.
     pub fn neighbour(&self, now: u64, forward: bool) -> Option<&Marker> {
         if forward {
             self.markers.iter().find(|marker| marker.position > now)
@@ -112,8 +104,7 @@ impl LanesView {
         }
     }
 
-    /// What holds at `at`, for the preview under the pointer. A marker counts when it is no
-    /// further than `near` away.
+    /// Returns the state at `at` for the hover preview, with the closest marker within `near`.
     pub fn preview(&self, at: Duration, near: Duration) -> Preview<'_> {
         let term = self.terms.iter().rev().find(|band| band.from <= at);
         let ready = self.ready.iter().rev().find(|point| point.at <= at);
@@ -124,44 +115,42 @@ impl LanesView {
     }
 }
 
-/// What holds at an instant.
+/// The state at one time, for the hover preview.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Preview<'a> {
-    /// The instant.
     pub at: Duration,
-    /// The Raft term.
     pub term: Option<&'a TermBand>,
-    /// Ready pods of wanted ones.
+    /// The ready and desired pod counts.
     pub ready: Option<(u32, u32)>,
-    /// A marker close by.
+    /// A nearby marker.
     pub marker: Option<&'a Marker>,
 }
 
-/// A little more than `extent`, so that "now" does not stick to the frame. It grows in steps of a
-/// tenth or so: while time runs, what is drawn stands still for as long.
+/// Pads `extent` so that "now" does not touch the frame. The result grows in steps of about a
+/// tenth, so the lanes rarely rescale during playback.
 fn roomy(extent: Duration) -> Duration {
     let micros = u64::try_from((extent + extent / 40).as_micros()).unwrap_or(u64::MAX / 2);
     let step = (1 << micros.max(16).ilog2()) / 8;
     Duration::from_micros(micros.next_multiple_of(step))
 }
 
-/// Which part of the history the lanes show.
+/// The visible range of the history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Window {
-    /// All of it, however long it grows.
+    /// The whole history, as it grows.
     #[default]
     All,
-    /// From an instant to another.
+    /// A fixed start and end.
     Span(Duration, Duration),
 }
 
 impl Window {
-    /// The shortest part that can be shown.
+    /// Minimum visible range.
     const SPAN_MIN: Duration = Duration::from_millis(20);
-    /// An empty history still shows so much.
+    /// The range shown for an empty history.
     const EMPTY: Duration = Duration::from_secs(5);
 
-    /// From when to when.
+    /// Returns the start and end of the visible range.
     pub fn bounds(self, extent: Duration) -> (Duration, Duration) {
         match self {
             Self::All if extent.is_zero() => (Duration::ZERO, Self::EMPTY),
@@ -170,7 +159,7 @@ impl Window {
         }
     }
 
-    /// Shows half as much around `at`, or twice as much.
+    /// Halves (`closer`) or doubles the visible range around `at`.
     #[must_use]
     pub fn zoomed(self, closer: bool, at: Duration, extent: Duration) -> Self {
         let (from, to) = self.bounds(extent);
@@ -182,13 +171,13 @@ impl Window {
         }
         let wanted = wanted.max(Self::SPAN_MIN);
         let left = at.clamp(from, to).saturating_sub(from);
-        // The instant under the pointer stays where it is.
+        // The time under the pointer keeps its screen position.
         let share = left.as_micros() * wanted.as_micros() / length.as_micros().max(1);
         let left = Duration::from_micros(share as u64);
         Self::at(at.clamp(from, to).saturating_sub(left), wanted, extent)
     }
 
-    /// Shows what lies a quarter further right, or left.
+    /// Pans right or left by a quarter of the visible range.
     #[must_use]
     pub fn panned(self, right: bool, extent: Duration) -> Self {
         let Self::Span(from, to) = self else {
@@ -199,7 +188,7 @@ impl Window {
         Self::at(from, length, extent)
     }
 
-    /// Moves just so far that `now` is in view.
+    /// Pans to bring `now` back into view if it is outside.
     #[must_use]
     pub fn following(self, now: Duration, extent: Duration) -> Self {
         match self {
@@ -222,57 +211,56 @@ impl Window {
     }
 }
 
-/// Time to pixels and back.
+/// A mapping between simulated time and pixels.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Scale {
-    /// Instants that are equally far apart on the screen, the first and the last at its ends.
-    /// Between two of them time is even. Of true time there are only those two.
+    /// Times that are evenly spaced on screen, from the left edge to the right. The scale is linear
+    /// between neighbors; a plain time scale has only two.
     knots: Arc<[Duration]>,
     /// The width of the lanes in pixels.
     pub width: f64,
 }
 
-/// A drawn band.
+/// The geometry of a [`TermBand`].
 #[derive(Clone, PartialEq, Debug)]
 pub struct BandShape {
-    /// Its left end in pixels.
+    /// The left edge in pixels.
     pub x: f64,
-    /// Its width in pixels.
+    /// The width in pixels.
     pub width: f64,
-    /// Its term.
     pub term: u64,
-    /// Who leads in it.
     pub leader: Option<SmolStr>,
 }
 
-/// Markers drawn at one place.
+/// A cluster of markers drawn as one.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MarkerShape {
-    /// Where, in pixels.
+    /// The position in pixels.
     pub x: f64,
-    /// The most telling of them, as an index into the list of markers.
+    /// The index of the most important marker in the cluster.
     pub index: usize,
-    /// How many.
+    /// The number of markers.
     pub count: usize,
 }
 
-/// A line of the axis.
+/// A labeled tick on the time axis.
 #[derive(Clone, PartialEq, Debug)]
 pub struct AxisTick {
-    /// Where, in pixels.
+    /// The position in pixels.
     pub x: f64,
-    /// Its text.
     pub label: String,
 }
 
 impl Scale {
-    /// The scale that shows `window` of a history of length `extent` in `width` pixels.
+    /// Creates a linear scale that fits `window` of a history of length `extent` into `width`
+    /// pixels.
     pub fn new(window: Window, extent: Duration, width: f64) -> Self {
         let (from, to) = window.bounds(extent);
         Self { knots: Arc::new([from, to]), width: width.max(1.0) }
     }
 
-    /// The scale on which all steps of a story are equally wide. The last reaches to the end.
+    /// Creates a scale on which all walkthrough steps are equally wide. The last step extends to
+    /// the end of the history.
     pub fn of_steps(steps: &[Duration], extent: Duration, width: f64) -> Self {
         let (_, end) = Window::All.bounds(extent);
         let end = steps.last().map_or(end, |last| end.max(*last));
@@ -283,28 +271,28 @@ impl Scale {
         Self { knots, width: width.max(1.0) }
     }
 
-    /// The instant at the left end.
+    /// Returns the time at the left edge.
     fn start(&self) -> Duration {
         self.knots[0]
     }
 
-    /// The instant at the right end.
+    /// Returns the time at the right edge.
     fn end(&self) -> Duration {
         self.knots[self.knots.len() - 1]
     }
 
-    /// How many stretches of even time there are.
+    /// Returns the number of linear segments.
     fn stretches(&self) -> usize {
         self.knots.len() - 1
     }
 
-    /// Where a stretch begins, and how long it is, in seconds.
+    /// Returns a segment's start and length, in seconds.
     fn stretch(&self, number: usize) -> (f64, f64) {
         let [from, to] = [number, number + 1].map(|knot| self.knots[knot].as_secs_f64());
         (from, (to - from).max(1e-6))
     }
 
-    /// Where `at` is, in pixels; outside of the lanes it is negative or beyond the width.
+    /// Converts a time to pixels. Times out of view are negative or exceed the width.
     pub fn x(&self, at: Duration) -> f64 {
         let begun = self.knots.partition_point(|knot| *knot <= at);
         let number = begun.saturating_sub(1).min(self.stretches() - 1);
@@ -313,7 +301,7 @@ impl Scale {
         (number as f64 + share) / self.stretches() as f64 * self.width
     }
 
-    /// The instant at `x` pixels, kept inside of what is shown.
+    /// Converts pixels to a time, clamped to the visible range.
     pub fn time(&self, x: f64) -> Duration {
         let place = (x / self.width).clamp(0.0, 1.0) * self.stretches() as f64;
         let number = (place as usize).min(self.stretches() - 1);
@@ -321,13 +309,13 @@ impl Scale {
         self.knots[number] + Duration::from_secs_f64(length * (place - number as f64))
     }
 
-    /// How much time `pixels` around `x` stand for.
+    /// Returns the duration covered by `pixels` centered on `x`.
     pub fn span(&self, x: f64, pixels: f64) -> Duration {
         self.time(x + pixels / 2.0).saturating_sub(self.time(x - pixels / 2.0))
     }
 
-    /// Where one stands who is at a step of a story, at an instant between it and the next. Several
-    /// steps may have the same instant.
+    /// Converts a time to pixels within walkthrough step `step`. The step is needed because several
+    /// steps can share a time.
     pub fn x_at_step(&self, step: usize, at: Duration) -> f64 {
         let width = self.width / self.stretches() as f64;
         let left = step as f64 * width;
@@ -337,7 +325,7 @@ impl Scale {
         self.x(at).clamp(left, left + width)
     }
 
-    /// The bands in view.
+    /// Returns the visible term bands.
     pub fn bands(&self, terms: &[TermBand], end: Duration) -> Vec<BandShape> {
         let ends = terms.iter().skip(1).map(|band| band.from).chain([end]);
         (terms.iter().zip(ends))
@@ -354,7 +342,7 @@ impl Scale {
             .collect()
     }
 
-    /// Where ticks stand, with how many instants each one bears: at most one for two pixels.
+    /// Buckets `times` into ticks two pixels wide, and returns each tick's position and count.
     pub fn ticks(&self, times: &[Duration]) -> Vec<(f64, u32)> {
         let start = times.partition_point(|&at| at < self.start());
         let mut ticks: Vec<(f64, u32)> = Vec::new();
@@ -372,7 +360,7 @@ impl Scale {
         ticks
     }
 
-    /// The ticks as one SVG path in a lane of `height` pixels: the more instants, the taller.
+    /// Returns the ticks as one SVG path for a lane of `height` pixels. Busier ticks are taller.
     pub fn ticks_path(&self, times: &[Duration], height: f64) -> String {
         let mut path = String::new();
         for (x, count) in self.ticks(times) {
@@ -389,7 +377,8 @@ impl Scale {
         path
     }
 
-    /// Ready and wanted pods as two stair lines in a lane of `height` pixels.
+    /// Returns the ready and desired pod counts as two stepped SVG paths for a lane of `height`
+    /// pixels.
     pub fn ready_paths(
         &self,
         points: &[ReadyPoint],
@@ -422,7 +411,7 @@ impl Scale {
         (line(|point| point.ready), line(|point| point.wanted))
     }
 
-    /// The markers in view, those closer than `gap` pixels gathered into one.
+    /// Returns the visible markers, merging those less than `gap` pixels apart.
     pub fn markers(&self, markers: &[Marker], gap: f64) -> Vec<MarkerShape> {
         let mut shapes: Vec<MarkerShape> = Vec::new();
         for (index, marker) in markers.iter().enumerate() {
@@ -433,7 +422,7 @@ impl Scale {
             match shapes.last_mut() {
                 Some(last) if x - last.x < gap => {
                     last.count += 1;
-                    // A fault says more than a command that happens to stand beside it.
+                    // The more important kind wins, such as a fault over a nearby command.
                     if marker.kind > markers[last.index].kind {
                         last.index = index;
                     }
@@ -444,7 +433,7 @@ impl Scale {
         shapes
     }
 
-    /// The axis: round instants at least `gap` pixels apart, or when the steps of a story were.
+    /// Returns axis ticks at least `gap` pixels apart: round times, or a walkthrough's step times.
     pub fn axis(&self, gap: f64) -> Vec<AxisTick> {
         if self.stretches() > 1 {
             let width = self.width / self.stretches() as f64;
@@ -513,8 +502,8 @@ mod tests {
         assert_eq!(steps.map(|at| scale.x(at)), [200.0, 200.0, 400.0, 600.0]);
         assert!((scale.x(ms(1050)) - 300.0).abs() < 0.01);
         assert_eq!(scale.time(300.0), ms(1050));
-        assert!(scale.x(ms(500)) < 0.0, "what was before the story is not in view");
-        // Who stands at the first of two steps of one instant does not stand at the second.
+        assert!(scale.x(ms(500)) < 0.0, "earlier times are out of view");
+        // Two steps with the same time still have distinct positions.
         assert_eq!((scale.x_at_step(0, ms(1000)), scale.x_at_step(1, ms(1000))), (0.0, 200.0));
         assert!((scale.x_at_step(1, ms(1050)) - 300.0).abs() < 0.01);
         let labels: Vec<String> = scale.axis(84.0).into_iter().map(|tick| tick.label).collect();

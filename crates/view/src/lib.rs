@@ -1,23 +1,22 @@
-//! Plain view models: everything the page shows, computed and tested without a browser.
+//! View models: everything the page shows, computed and tested without a browser.
 //!
-//! The page only places what is here. An engine fills these values through
-//! [`host::Host`]: it takes [`intent::Intent`]s and gives back [`host::Change`]s, and nothing else
-//! crosses that border. Reading order:
+//! The page only renders these values. An engine fills them through [`host::Host`], which takes
+//! [`intent::Intent`]s and returns [`host::Change`]s; nothing else crosses that boundary. Reading
+//! order:
 //!
-//! - `subject`, `story`: what there is and what happened, before it has words; `words` gives them
-//!   Korean and English; `telling`: what happened step by step.
-//! - `pod`, `node`, `object`, `owners`, `picture`: the cluster; `flight`: messages under way.
-//! - `network`: who asks whom. `raft`: the members of etcd. `sheet`: machines, logs, use, the
-//!   cloud.
-//! - `clock`, `lanes`, `pace`: time; `stream`: the record; `inspector`: one thing in full.
-//! - `compare`: two branches side by side.
-//! - `console`, `manuscript`, `library`, `highlight`: text in and out; `document`: the session as
-//!   one; `hands`, `keys`: what a person can do.
-//! - `stage`, `float`: geometry. `announce`: what is spoken. `format`, `order`: numbers, times
-//!   and names.
+//! - `subject`, `story`: selectable things and events, as language-neutral data; `i18n` renders
+//!   them in Korean and English; `walkthrough`: lessons and command traces.
+//! - `pod`, `node`, `object`, `owners`, `picture`: the cluster; `flight`: messages in flight.
+//! - `network`: Service traffic. `raft`: etcd members. `panel`: machines, logs, usage, the cloud.
+//! - `clock`, `lanes`, `pace`: time; `stream`: the Activity log; `inspector`: the Details panel.
+//! - `compare`: branch comparison.
+//! - `console`, `editor`, `library`, `highlight`: terminal and editor text; `document`: saving and
+//!   opening sessions; `actions`, `keys`: menus and keyboard shortcuts.
+//! - `stage`, `float`: geometry. `announce`: screen reader output. `format`, `order`: numbers,
+//!   times and names.
 //! - `remote`: the protocol to the engine's module. `relay`: the queue used while that downloads.
-//! - `share`, `embed`, `drawing`: links, the page within another, pictures that stand alone.
-//! - `sample`: a cluster drawn by hand.
+//! - `share`, `embed`, `drawing`: links, embeds and standalone SVG images.
+//! - `sample`: fixture clusters for tests.
 //!
 //! Invariant: no Leptos and no browser here, and no arithmetic in the page.
 

@@ -27,7 +27,7 @@ pub struct Library {
 }
 
 impl Library {
-    /// Reads a bundle of `examples/`.
+    /// Parses a bundle of `examples/`.
     ///
     /// # Errors
     ///

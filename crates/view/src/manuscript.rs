@@ -1,23 +1,23 @@
-//! The person's text: files, what is wrong with them, and the examples to start from.
+//! The editor's data: open files, diagnostics, completions and examples.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use crate::interned::Label;
 
-/// How bad a diagnostic is.
+/// The severity of a diagnostic, worst first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Severity {
-    /// The text cannot be applied.
+    /// The manifest cannot be applied.
     Error,
-    /// It can, but a part of it will be refused or ignored.
+    /// The manifest can be applied, but part of it will be rejected or ignored.
     Warning,
-    /// It is right, but not simulated here.
+    /// The manifest is valid, but uses a feature that is not simulated.
     Note,
 }
 
 impl Severity {
-    /// The word CodeMirror's linter uses.
+    /// Returns the severity's name in CodeMirror's linter.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Error => "error",
@@ -27,92 +27,87 @@ impl Severity {
     }
 }
 
-/// A place in a text: line from 1, column in characters from 1.
+/// A position in a text.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
 pub struct Caret {
-    /// Line, from 1.
+    /// The line, from 1.
     pub line: u32,
-    /// Column, from 1.
+    /// The column in characters, from 1.
     pub col: u32,
 }
 
-/// Something wrong at a place.
+/// An error, warning or note on a range of text.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Diagnostic {
-    /// Where it begins.
     pub from: Caret,
-    /// Where it ends, exclusive.
+    /// The end, exclusive.
     pub to: Caret,
-    /// How bad it is.
     pub severity: Severity,
-    /// What is wrong, in English and in Korean; in Kubernetes' words where it has any.
+    /// The message in English and Korean, using Kubernetes' wording where it has one.
     pub message: [SmolStr; 2],
 }
 
-/// The worst of `diagnostics`, and how many there are of it.
+/// Returns the worst severity in `diagnostics` and its count.
 pub fn worst(diagnostics: &[Diagnostic]) -> Option<(Severity, usize)> {
     let worst = diagnostics.iter().map(|d| d.severity).min()?;
     let count = diagnostics.iter().filter(|d| d.severity == worst).count();
     Some((worst, count))
 }
 
-/// What may be written at a place.
+/// The completions at a position.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Suggestions {
-    /// The column where what they take the place of begins.
+    /// The first column of the text that a completion replaces.
     pub column: u32,
-    /// All of them, in the order to be shown.
+    /// The completions, in display order.
     pub items: Vec<Suggestion>,
 }
 
-/// One thing that may be written.
+/// One completion.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Suggestion {
-    /// The word.
+    /// The text shown in the list.
     pub label: SmolStr,
-    /// The word and what stands after it.
+    /// The text to insert: the label and its suffix.
     pub text: SmolStr,
-    /// What it is: the type of a field, the API version of a kind.
+    /// A field's type, or a kind's API version.
     pub detail: SmolStr,
 }
 
-/// One open file.
+/// An open file.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct FileView {
-    /// Its name: `deployment.yaml`.
+    /// The file name: `deployment.yaml`.
     pub name: SmolStr,
-    /// Its text.
     pub text: String,
 }
 
-/// One example.
+/// An example manifest or lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ExampleView {
-    /// A stable name for links.
+    /// A stable ID for links.
     pub id: SmolStr,
-    /// The file it opens as.
+    /// The file name that the example opens as.
     pub file: SmolStr,
-    /// What it shows, in English and in Korean.
+    /// The title in English and Korean.
     pub title: [SmolStr; 2],
-    /// The same in a sentence; empty where the title says it all.
+    /// A one-sentence description in both languages; empty if the title suffices.
     pub about: [SmolStr; 2],
-    /// Its text.
     pub text: String,
 }
 
-/// Examples that belong together.
+/// A group in the Examples menu.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ExampleGroup {
-    /// Its name, which no other has.
+    /// A unique ID.
     #[serde(deserialize_with = "crate::interned::label")]
     pub id: Label,
-    /// The title of the group, in English and in Korean.
+    /// The title in English and Korean.
     pub title: [SmolStr; 2],
-    /// Its examples.
     pub examples: Vec<ExampleView>,
 }
 
-/// Where a place is in `text`, counted as browsers count: in UTF-16 units from the start.
+/// Converts a position in `text` to an offset in UTF-16 code units, as browsers count.
 pub fn offset(text: &str, at: Caret) -> u32 {
     let units = |text: &str| text.encode_utf16().count() as u32;
     let mut offset = 0;
@@ -126,7 +121,7 @@ pub fn offset(text: &str, at: Caret) -> u32 {
     offset
 }
 
-/// A name for a new file that no file of `taken` has: `untitled.yaml`, `untitled-2.yaml`, …
+/// Returns a file name that is not in `taken`: `untitled.yaml`, `untitled-2.yaml`, …
 pub fn free_name(name: &str, taken: &[SmolStr]) -> SmolStr {
     let (stem, ending) = name.rsplit_once('.').unwrap_or((name, "yaml"));
     let mut name = format!("{stem}.{ending}");

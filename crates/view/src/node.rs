@@ -1,37 +1,34 @@
-//! Hosts as the page shows them: masters with their components, workers with their room.
+//! View models of hosts: masters with their components, workers with their capacity.
 //!
-//! What a machine is (`power`) and what the cluster believes of it (`condition`) are two things:
-//! for fifty seconds a dead node still reads Ready, and that is worth seeing.
+//! A machine's real state (`power`) is separate from its Node status (`condition`): a dead node
+//! still reads Ready for fifty seconds, and the page shows that.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::pod::{OwnerSlot, PodLook};
 
-/// Whether the machine runs.
+/// The power state of a machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Power {
-    /// It runs.
     On,
-    /// It has been stopped.
     Off,
-    /// It is starting.
     Starting,
 }
 
-/// What the API says of a node: the status of its Ready condition.
+/// The status of a Node's Ready condition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum NodeCondition {
     /// `True`.
     Ready,
-    /// `False`: the kubelet says so itself.
+    /// `False`: the kubelet reports that it is not ready.
     NotReady,
-    /// `Unknown`: the kubelet stopped posting.
+    /// `Unknown`: the kubelet stopped posting its status.
     Unreachable,
 }
 
 impl NodeCondition {
-    /// The shape it has on the page: those of pods that are as well.
+    /// Returns the icon, which nodes share with pods.
     pub const fn look(self) -> PodLook {
         match self {
             Self::Ready => PodLook::Ready,
@@ -40,7 +37,7 @@ impl NodeCondition {
         }
     }
 
-    /// The word `kubectl get nodes` prints.
+    /// Returns the status that `kubectl get nodes` prints.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Ready => "Ready",
@@ -52,44 +49,42 @@ impl NodeCondition {
 /// One owner's part of a [`Bar`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Share {
-    /// Whose colour.
+    /// The owner's color.
     pub slot: OwnerSlot,
-    /// How much, in the unit of the bar.
+    /// The amount, in the bar's unit.
     pub amount: u64,
 }
 
-/// Requests against what is there.
+/// A node's resource requests against its allocatable amount.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Bar {
-    /// What can be given out: millicores or bytes.
+    /// The allocatable amount, in millicores or bytes.
     pub capacity: u64,
-    /// Who asked for how much.
+    /// The requests, by owner.
     pub shares: Vec<Share>,
 }
 
-/// A coloured piece of a drawn bar, in percent of its width.
+/// A colored segment of a drawn bar, in percent of the bar's width.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Segment {
-    /// Whose colour.
+    /// The owner's color.
     pub slot: OwnerSlot,
-    /// Where it begins.
     pub from_percent: f64,
-    /// How wide it is.
     pub width_percent: f64,
 }
 
 impl Bar {
-    /// All requests together.
+    /// Returns the sum of all requests.
     pub fn used(&self) -> u64 {
         self.shares.iter().map(|share| share.amount).sum()
     }
 
-    /// How full it is, in percent; more than a hundred when it is overcommitted.
+    /// Returns the requests as a percentage of the capacity; over 100 if overcommitted.
     pub fn percent(&self) -> u64 {
         (self.used() * 100).checked_div(self.capacity).unwrap_or(0)
     }
 
-    /// The pieces to draw, left to right. Together they never leave the bar.
+    /// Returns the segments from left to right, scaled so that they never overflow the bar.
     pub fn segments(&self) -> Vec<Segment> {
         let whole = self.capacity.max(self.used()).max(1) as f64;
         let mut from = 0;
@@ -106,29 +101,26 @@ impl Bar {
     }
 }
 
-/// A worker.
+/// A worker node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct WorkerView {
-    /// Its name.
     pub name: SmolStr,
-    /// Whether the machine runs.
     pub power: Power,
-    /// What the cluster believes.
     pub condition: NodeCondition,
-    /// Whether new pods stay away (`spec.unschedulable`).
+    /// Whether `spec.unschedulable` is set.
     pub cordoned: bool,
-    /// Its taints as `kubectl describe` prints them: `key=value:Effect`.
+    /// The taints as `kubectl describe` prints them: `key=value:Effect`.
     pub taints: Vec<SmolStr>,
-    /// Cpu requests in millicores.
+    /// CPU requests in millicores.
     pub cpu: Bar,
     /// Memory requests in bytes.
     pub memory: Bar,
-    /// How many pods it can take.
+    /// The node's pod capacity.
     pub pods_max: u32,
 }
 
 impl WorkerView {
-    /// The word in the STATUS column of `kubectl get nodes`.
+    /// Returns the STATUS column of `kubectl get nodes`.
     pub const fn status(&self) -> &'static str {
         match (self.condition, self.cordoned) {
             (NodeCondition::Ready, true) => "Ready,SchedulingDisabled",
@@ -138,74 +130,63 @@ impl WorkerView {
     }
 }
 
-/// What an etcd member is in Raft.
+/// The Raft role of an etcd member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum RaftRole {
-    /// It follows.
     #[default]
     Follower,
-    /// It asks whether it could win.
+    /// Running a pre-vote, without raising its term.
     PreCandidate,
-    /// It asks for votes.
     Candidate,
-    /// It leads.
     Leader,
 }
 
 /// The etcd member of a master.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct EtcdView {
-    /// Its role.
     pub role: RaftRole,
-    /// Its term.
     pub term: u64,
-    /// The last index it knows to be committed.
+    /// The commit index.
     pub commit: u64,
 }
 
-/// Whether a replica of a leader-elected component works or waits.
+/// The leader election state of a component's replica.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Duty {
-    /// It holds the lease.
+    /// Holds the lease.
     Active,
-    /// It waits for the lease.
+    /// Waits for the lease.
     Standby,
 }
 
-/// A master. A component that is down is `None`.
+/// A control plane node. A component that is down is `None`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct MasterView {
-    /// Its name.
     pub name: SmolStr,
-    /// Whether the machine runs.
     pub power: Power,
-    /// What the cluster believes of its node.
     pub condition: NodeCondition,
-    /// Its etcd member.
     pub etcd: Option<EtcdView>,
-    /// The revision its apiserver has seen.
+    /// The latest revision that the apiserver has seen.
     pub apiserver: Option<u64>,
-    /// Its scheduler.
     pub scheduler: Option<Duty>,
-    /// Its controller-manager.
     pub controllers: Option<Duty>,
 }
 
 impl MasterView {
-    /// Whether its etcd member leads.
+    /// Returns whether this master's etcd member is the Raft leader.
     pub fn leads(&self) -> bool {
         (self.etcd.as_ref()).is_some_and(|etcd| etcd.role == RaftRole::Leader)
     }
 }
 
-/// The load balancer before the apiservers.
+/// The load balancer in front of the apiservers.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct BalancerView {
-    /// Each master and whether the last health check found its apiserver well.
+    /// Each master, and whether its apiserver passed the last health check.
     pub backends: Vec<(SmolStr, bool)>,
 }
 
-/// Writes `amount` millicores the short way: `500m`, `1.5`, `2`.
+/// Formats millicores compactly: `500m`, `1.5`, `2`.
 pub fn cores(amount_milli: u64) -> String {
     match (amount_milli / 1000, amount_milli % 1000) {
         (0, 0) => "0".to_string(),
@@ -215,7 +196,7 @@ pub fn cores(amount_milli: u64) -> String {
     }
 }
 
-/// Writes `bytes` the short way: `256Mi`, `1.5Gi`.
+/// Formats bytes compactly: `256Mi`, `1.5Gi`.
 pub fn bytes(amount: u64) -> String {
     const MI: u64 = 1 << 20;
     const GI: u64 = 1 << 30;
@@ -227,7 +208,7 @@ pub fn bytes(amount: u64) -> String {
     }
 }
 
-/// `0.75/2`: millicores asked for, of those there are, in one unit.
+/// Formats requested and allocatable millicores as cores: `0.75/2`.
 pub fn cores_of(used_milli: u64, capacity_milli: u64) -> String {
     let core = |milli: u64| {
         let text = format!("{}.{:02}", milli / 1000, milli % 1000 / 10);
@@ -236,7 +217,7 @@ pub fn cores_of(used_milli: u64, capacity_milli: u64) -> String {
     format!("{}/{}", core(used_milli), core(capacity_milli))
 }
 
-/// `0.7/4Gi`: bytes asked for, of those there are, in one unit.
+/// Formats requested and allocatable bytes in one unit: `0.7/4Gi`.
 pub fn bytes_of(used: u64, capacity: u64) -> String {
     const GI: u64 = 1 << 30;
     if capacity < GI {

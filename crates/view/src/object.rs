@@ -1,7 +1,7 @@
-//! Objects that have no place on the stage, and the tree of who owns whom.
+//! The Objects view: API objects as a tree by owner reference.
 //!
-//! Deployments, ReplicaSets, Services and the rest live in the store and nowhere else; the page
-//! shows them as a tree by owner, with their pods as leaves.
+//! Deployments, ReplicaSets, Services and the like run on no host, so they are not on the stage.
+//! Their pods are the leaves of the tree.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -11,23 +11,22 @@ use super::pod::{OwnerSlot, PodId, PodLook};
 use super::subject::ObjectId;
 use super::treegrid::Row;
 
-/// One object that is neither a pod nor a node.
+/// An object other than a pod or a node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ObjectView {
-    /// Which one.
     pub id: ObjectId,
-    /// Its controller, when it has one.
+    /// The controller owner, if any.
     pub owner: Option<ObjectId>,
-    /// How many of its pods are ready, and how many it wants; only for kinds that have pods.
+    /// The ready and desired pod counts; only for kinds that own pods.
     pub ready: Option<(u32, u32)>,
-    /// The colour its pods wear; only for the workload on top.
+    /// The color of the pods; only for a top-level workload.
     pub slot: Option<OwnerSlot>,
-    /// What a line of `kubectl get` would tell first: `ClusterIP 10.96.0.10`, or nothing.
+    /// The most useful columns of `kubectl get`, such as `ClusterIP 10.96.0.10`; may be empty.
     pub note: SmolStr,
 }
 
 impl ObjectView {
-    /// Whether `kubectl scale` works on it.
+    /// Returns whether `kubectl scale` supports the kind.
     pub fn can_scale(&self) -> bool {
         matches!(
             self.id.kind.as_str(),
@@ -36,7 +35,7 @@ impl ObjectView {
     }
 }
 
-/// Where a kind stands in a list: workloads first, then what serves them, then the rest.
+/// Returns a kind's sort key: workloads, then networking and configuration, then the rest.
 fn rank(kind: &str) -> usize {
     const ORDER: [&str; 14] = [
         "Deployment",
@@ -58,8 +57,8 @@ fn rank(kind: &str) -> usize {
     known.unwrap_or(ORDER.len())
 }
 
-/// Where a namespace stands: a person's own things first, then the system's, and last what belongs
-/// to no namespace, which is a lot in every cluster.
+/// Returns a namespace's sort key: user namespaces, then system ones, then the many cluster-scoped
+/// objects.
 fn space_rank(space: &str) -> usize {
     match space {
         "default" => 0,
@@ -69,19 +68,17 @@ fn space_rank(space: &str) -> usize {
     }
 }
 
-/// What a row of the tree stands for.
+/// The identity of a tree row.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum NodeKey {
-    /// A namespace, or the cluster itself for objects that live in none.
+    /// A namespace; the empty name groups cluster-scoped objects.
     Namespace(SmolStr),
-    /// An object.
     Object(ObjectId),
-    /// A pod.
     Pod(PodId),
 }
 
 impl NodeKey {
-    /// A text that no other row has.
+    /// Returns a string that is unique to the row.
     pub fn text(&self) -> String {
         match self {
             Self::Namespace(name) => format!("namespace-{name}"),
@@ -91,20 +88,16 @@ impl NodeKey {
     }
 }
 
-/// What the tree is made from: only who hangs below whom, so that a pod that merely changes its
-/// state leaves the tree alone.
+/// An input to the tree. Holds only ownership, so a pod's status change does not rebuild the tree.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Leaf {
-    /// What it is.
     pub key: NodeKey,
-    /// The object it is, as a pod or another object.
     pub id: ObjectId,
-    /// The object above it.
     pub owner: Option<ObjectId>,
 }
 
-/// The rows to show: namespaces, then objects below their owners, leaving out what hangs below a
-/// row in `closed`.
+/// Returns the visible rows: namespaces, then objects under their owners, without the descendants
+/// of rows in `closed`.
 pub fn tree_rows(leaves: &[Leaf], closed: &[NodeKey]) -> Vec<Row<NodeKey>> {
     let mut spaces: Vec<&SmolStr> = leaves.iter().map(|leaf| &leaf.id.namespace).collect();
     order::sort_by_key(&mut spaces, |space| (space_rank(space), *space));
@@ -126,14 +119,14 @@ pub fn tree_rows(leaves: &[Leaf], closed: &[NodeKey]) -> Vec<Row<NodeKey>> {
     rows
 }
 
-/// Whether the owner of `leaf` is itself in the tree; orphans hang from their namespace.
+/// Returns whether the owner of `leaf` is in the tree. Orphans go directly under their namespace.
 fn has_parent(leaf: &Leaf, leaves: &[Leaf]) -> bool {
     let owner = leaf.owner.as_ref();
     owner.is_some_and(|owner| *owner != leaf.id && leaves.iter().any(|other| other.id == *owner))
 }
 
-/// Adds one level of siblings and what hangs below them. Owners cannot form a ring through
-/// here: the depth is bounded, and a ring has no root.
+/// Adds `siblings` and their descendants. An ownership cycle cannot loop here: the depth is
+/// bounded, and a cycle has no root.
 fn add_level(
     mut siblings: Vec<&Leaf>,
     level: usize,
@@ -156,24 +149,23 @@ fn add_level(
     }
 }
 
-/// The last name a person would call an object by, and how well it does, for a legend.
+/// A workload in the map's legend.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LegendEntry {
-    /// The workload.
     pub id: ObjectId,
-    /// Its colour.
+    /// The workload's color.
     pub slot: OwnerSlot,
-    /// Ready pods and wanted ones.
+    /// The ready and desired pod counts.
     pub ready: (u32, u32),
 }
 
 impl LegendEntry {
-    /// The entry of a workload that colours pods.
+    /// Returns the entry for `object`, or `None` unless it is a top-level workload.
     pub fn of(object: &ObjectView) -> Option<Self> {
         Some(Self { id: object.id.clone(), slot: object.slot?, ready: object.ready? })
     }
 
-    /// The shape that sums it up: ready when all are, otherwise waiting.
+    /// Returns `Ready` if all desired pods are ready, otherwise `Waiting`.
     pub const fn look(&self) -> PodLook {
         if self.ready.0 >= self.ready.1 { PodLook::Ready } else { PodLook::Waiting }
     }

@@ -1,8 +1,8 @@
-//! The order in which people read names: `node-2` before `node-10`.
+//! Natural sort order (`node-2` before `node-10`) and the page's sort functions.
 
 use std::cmp::Ordering;
 
-/// Compares two names, runs of digits by their value.
+/// Compares two names, treating runs of digits as numbers.
 pub fn natural(one: &str, other: &str) -> Ordering {
     let (mut a, mut b) = (one, other);
     loop {
@@ -16,14 +16,14 @@ pub fn natural(one: &str, other: &str) -> Ordering {
             return order;
         }
         if rest_a.is_empty() || rest_b.is_empty() {
-            // `07` and `7` are worth the same; then the letters decide.
+            // `07` and `7` have the same value, so string order breaks the tie.
             return rest_a.len().cmp(&rest_b.len()).then_with(|| one.cmp(other));
         }
         (a, b) = (rest_a, rest_b);
     }
 }
 
-/// The first run of digits, or of anything else, and what follows it.
+/// Splits off the leading run of digits or non-digits.
 fn head(name: &str) -> (&str, &str) {
     let digits = name.starts_with(|c: char| c.is_ascii_digit());
     let end = name.find(|c: char| c.is_ascii_digit() != digits).unwrap_or(name.len());

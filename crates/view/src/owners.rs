@@ -1,24 +1,24 @@
-//! Which colour a workload wears.
+//! Color assignment for workloads.
 //!
-//! There are eight owner colours. A workload keeps its colour as long as it lives, and a new one
-//! takes the colour that the fewest others wear, so neighbours differ while there are enough.
+//! There are eight owner colors. A workload keeps its color for its lifetime, and a new workload
+//! gets the least used one, so colors stay distinct while there are enough.
 
 use std::collections::BTreeMap;
 
 use super::pod::OwnerSlot;
 use super::subject::ObjectId;
 
-/// How many owner colours `style/tokens.css` has.
+/// The number of owner colors in `style/tokens.css`.
 pub const OWNER_COLOURS: u8 = 8;
 
-/// Who wears what.
+/// The color of each workload.
 #[derive(Clone, Debug, Default)]
 pub struct Owners {
     slots: BTreeMap<ObjectId, OwnerSlot>,
 }
 
 impl Owners {
-    /// The colour of `owner`, chosen now when it has none yet.
+    /// Returns the color of `owner`, assigning one on first use.
     pub fn slot(&mut self, owner: &ObjectId) -> OwnerSlot {
         if let Some(&slot) = self.slots.get(owner) {
             return slot;
@@ -29,7 +29,7 @@ impl Owners {
         slot
     }
 
-    /// Frees the colour of a workload that is gone.
+    /// Frees the color of a deleted workload.
     pub fn release(&mut self, owner: &ObjectId) {
         self.slots.remove(owner);
     }

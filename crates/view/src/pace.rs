@@ -1,32 +1,32 @@
-//! How much simulated time a frame owes, and how fast time really ran.
+//! Frame pacing: the simulated time due in each frame, and the speed actually reached.
 //!
-//! Models the accumulator of a game loop: a frame adds what is owed and slices pay it off while the
-//! budget lasts. What is left of a burst is paid in the next frames, so that none of them is long;
-//! what would take longer than that is dropped, so that a slow machine runs slower instead of
-//! falling ever further behind.
+//! Models the accumulator of a game loop: each frame adds the time due, and slices simulate it
+//! while the frame budget lasts. The rest of a burst carries over to the next frames, which keeps
+//! frames short. A larger backlog is dropped, so a slow machine runs slower instead of falling ever
+//! further behind.
 
 use std::time::Duration;
 
 use super::clock::Speed;
 
-/// The main-thread time that the cluster may use of a frame; the rest is for what is drawn.
+/// The main-thread time per frame for simulation; the rest is for rendering.
 const SHARE: Duration = Duration::from_millis(2);
-/// The same when a person waits for the cluster: it runs fast, steps or seeks.
+/// The budget while the user waits on the engine: fast playback, stepping or seeking.
 const SHARE_MAX: Duration = Duration::from_millis(8);
-/// The same when there is nothing to look at before the cluster has come up.
+/// The budget while the cluster boots and there is nothing to show.
 const SHARE_LOADING: Duration = Duration::from_millis(80);
 
-/// More real time than this is not made up for: the tab was hidden, or the machine is too slow.
+/// Maximum real time to catch up on, after a hidden tab or on a slow machine.
 const OWED_MAX: Duration = Duration::from_millis(100);
 
-/// Over how much real time the reached speed is measured.
+/// The real time over which the reached speed is measured.
 const MEASURE: Duration = Duration::from_millis(500);
 
 /// The accumulator.
 #[derive(Clone, Debug, Default)]
 pub struct Pace {
     owed: Duration,
-    /// Whether a person waits for the cluster.
+    /// Whether the user is waiting on the engine.
     hurries: bool,
     measured_real: Duration,
     measured_simulated: Duration,
@@ -34,7 +34,7 @@ pub struct Pace {
 }
 
 impl Pace {
-    /// A frame begins, `elapsed` after the last one; `speed` is none while time is held.
+    /// Starts a frame, `elapsed` after the previous one. `speed` is `None` while paused.
     pub fn begin(&mut self, elapsed: Duration, speed: Option<Speed>) {
         let elapsed = elapsed.min(OWED_MAX);
         match speed {
@@ -48,8 +48,8 @@ impl Pace {
         self.hurries = speed.is_none_or(|speed| speed > Speed::REAL);
     }
 
-    /// The main-thread time that this frame may spend on it; `loads` says that there is no cluster
-    /// to look at before that.
+    /// Returns this frame's main-thread budget. `is_loading` means that there is no cluster to show
+    /// yet.
     pub const fn share(&self, loads: bool) -> Duration {
         match (loads, self.hurries) {
             (true, _) => SHARE_LOADING,
@@ -58,18 +58,18 @@ impl Pace {
         }
     }
 
-    /// What is still to be simulated in this frame.
+    /// Returns the simulated time still due in this frame.
     pub const fn owed(&self) -> Duration {
         self.owed
     }
 
-    /// A slice simulated so much.
+    /// Records the time that a slice simulated.
     pub fn pay(&mut self, simulated: Duration) {
         self.owed = self.owed.saturating_sub(simulated);
         self.measured_simulated += simulated;
     }
 
-    /// The frame ends.
+    /// Ends the frame, and updates the measured speed if its interval has passed.
     pub fn end(&mut self) {
         if self.measured_real >= MEASURE {
             self.reached = Some(Speed::measured(self.measured_simulated, self.measured_real));
@@ -78,8 +78,7 @@ impl Pace {
         }
     }
 
-    /// The speed really reached, when it has been measured and falls short of `asked` by a tenth
-    /// or more.
+    /// Returns the measured speed if it is more than 10% below `requested`.
     pub fn shortfall(&self, asked: Speed) -> Option<Speed> {
         self.reached.filter(|reached| {
             u64::from(reached.thousandths) * 10 < u64::from(asked.thousandths) * 9

@@ -1,7 +1,7 @@
-//! The whole cluster as the page shows it, and the difference between two such pictures.
+//! A snapshot of the cluster as the page shows it, and diffs between snapshots.
 //!
-//! Invariant: applying `diff(old, new)` to `old` gives `new`. The page therefore never needs to
-//! know whether time ran, stepped or jumped: it is handed differences, one object each.
+//! Invariant: applying `diff(old, new)` to `old` gives `new`. The page only receives per-object
+//! changes, so it never needs to know whether time played, stepped or jumped.
 
 use std::collections::BTreeMap;
 
@@ -13,67 +13,59 @@ use super::object::ObjectView;
 use super::pod::{PodId, PodView};
 use super::subject::ObjectId;
 
-/// A cut between two hosts, the smaller name first.
+/// A cut link between two hosts, with the names in sorted order.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct Cut {
-    /// One end.
     pub a: SmolStr,
-    /// The other.
     pub b: SmolStr,
 }
 
 impl Cut {
-    /// The cut between `one` and `other`, in whichever order they come.
+    /// Creates the cut between two hosts, given in either order.
     pub fn between(one: &str, other: &str) -> Self {
         let (a, b) = if one <= other { (one, other) } else { (other, one) };
         Self { a: a.into(), b: b.into() }
     }
 }
 
-/// Everything on the stage and in the tree of objects.
+/// A snapshot of everything on the stage and in the object tree.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Picture {
     /// The masters by name.
     pub masters: BTreeMap<SmolStr, MasterView>,
     /// The workers by name.
     pub workers: BTreeMap<SmolStr, WorkerView>,
-    /// The pods by uid.
+    /// The pods by UID.
     pub pods: BTreeMap<PodId, PodView>,
-    /// The other objects.
+    /// All objects other than pods and nodes.
     pub objects: BTreeMap<ObjectId, ObjectView>,
-    /// The load balancer.
     pub balancer: BalancerView,
-    /// Links that are cut.
     pub cuts: Vec<Cut>,
 }
 
-/// One difference between two pictures.
+/// One change between two pictures.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum PictureChange {
-    /// A master came or changed.
+    /// A master was added or updated.
     Master(MasterView),
-    /// A master is gone.
     MasterGone(SmolStr),
-    /// A worker came or changed.
+    /// A worker was added or updated.
     Worker(WorkerView),
-    /// A worker is gone.
     WorkerGone(SmolStr),
-    /// A pod came or changed.
+    /// A pod was added or updated.
     Pod(PodView),
-    /// A pod is gone.
     PodGone(PodId),
-    /// Another object came or changed.
+    /// Another object was added or updated.
     Object(ObjectView),
-    /// Another object is gone.
     ObjectGone(ObjectId),
-    /// The load balancer changed its mind.
+    /// The load balancer's backends or their health changed.
     Balancer(BalancerView),
-    /// The cut links, all of them.
+    /// The new set of cut links.
     Cuts(Vec<Cut>),
 }
 
 impl Picture {
-    /// Makes one difference true.
+    /// Applies one change.
     pub fn apply(&mut self, change: PictureChange) {
         match change {
             PictureChange::Master(view) => {
@@ -106,7 +98,7 @@ impl Picture {
     }
 }
 
-/// What turns `old` into `new`.
+/// Returns the changes that turn `old` into `new`.
 pub fn diff(old: &Picture, new: &Picture) -> Vec<PictureChange> {
     let mut out = Vec::new();
     diff_map(
@@ -137,7 +129,7 @@ pub fn diff(old: &Picture, new: &Picture) -> Vec<PictureChange> {
     out
 }
 
-/// The differences of one map: what came or changed, then what is gone.
+/// Appends the changes to one map: additions and updates, then removals.
 fn diff_map<K: Ord + Clone, V: PartialEq + Clone>(
     (old, new): (&BTreeMap<K, V>, &BTreeMap<K, V>),
     put: impl Fn(V) -> PictureChange,

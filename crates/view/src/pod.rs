@@ -1,7 +1,7 @@
-//! A pod as the page shows it: what it belongs to, where it is, and how it is.
+//! The view model of a pod: its owner, node and status.
 //!
 //! Models the STATUS column of `kubectl get pods` (pkg/printers/internalversion/printers.go
-//! printPod): `status` is that column's word, `look` the shape and colour the page gives it.
+//! printPod): `status` is that column's text, and `look` the icon and color that the page gives it.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -9,11 +9,11 @@ use smol_str::SmolStr;
 use super::order;
 use super::subject::{ObjectId, Subject};
 
-/// A pod's uid: two pods that bore the same name one after the other are two pods.
+/// A pod's UID, which distinguishes successive pods of the same name.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct PodId(pub SmolStr);
 
-/// The seven ways a pod can look. Each has a shape of its own, so that colour is never alone.
+/// The seven display states of a pod. Each has its own icon, so color is never the only cue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum PodLook {
     /// Running and ready: a full disc.
@@ -22,18 +22,18 @@ pub enum PodLook {
     NotReady,
     /// Not running yet: a dashed ring.
     Waiting,
-    /// Failed, or failing again and again: a cross in a square.
+    /// Failed or crash looping: a cross in a square.
     Failed,
-    /// Ended well: a tick.
+    /// Completed successfully: a check mark.
     Succeeded,
-    /// On its way out: a hollow ring.
+    /// Being deleted: a hollow ring.
     Terminating,
-    /// On a node that nobody hears from: a question mark in a diamond.
+    /// On an unreachable node: a question mark in a diamond.
     Unknown,
 }
 
 impl PodLook {
-    /// Every look, best first: the order in which counts are listed.
+    /// All states, best first: the order in which counts are listed.
     pub const ALL: [Self; 7] = [
         Self::Ready,
         Self::NotReady,
@@ -44,9 +44,9 @@ impl PodLook {
         Self::Unknown,
     ];
 
-    /// The look of a pod by the word `kubectl get pods` prints for it.
+    /// Maps the status that `kubectl get pods` prints to a display state.
     ///
-    /// `ready` tells whether all its containers are.
+    /// `ready` is whether all of the pod's containers are ready.
     pub fn from_status(status: &str, ready: bool) -> Self {
         match status {
             "Running" if ready => Self::Ready,
@@ -62,7 +62,7 @@ impl PodLook {
         }
     }
 
-    /// The name of its symbol and of its colour: `ready`, `not-ready`, …
+    /// Returns the name of the icon and color: `ready`, `not-ready`, …
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Ready => "ready",
@@ -76,67 +76,62 @@ impl PodLook {
     }
 }
 
-/// Which of the owner colours something wears; see [`super::owners`].
+/// The index of an owner color; see [`super::owners`].
 pub type OwnerSlot = u8;
 
-/// What a pod belongs to, as a person thinks of it: the Deployment, not its ReplicaSet.
+/// A pod's top-level owner: the Deployment, not its ReplicaSet.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Owner {
-    /// The workload on top of the chain of owners, or the pod itself when nothing owns it.
+    /// The root of the owner chain, or the pod itself if it has no owner.
     pub id: ObjectId,
-    /// Its colour.
+    /// The owner's color.
     pub slot: OwnerSlot,
 }
 
-/// One pod.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PodView {
-    /// Its uid.
     pub id: PodId,
-    /// Its namespace.
     pub namespace: SmolStr,
-    /// Its name.
     pub name: SmolStr,
-    /// The workload it belongs to.
     pub owner: Owner,
-    /// Its controller: for a pod of a Deployment, the ReplicaSet.
+    /// The controller owner: the ReplicaSet, for a Deployment's pod.
     pub controller: Option<ObjectId>,
-    /// The node it is bound to; none means unscheduled.
+    /// The node that the pod is bound to; `None` if unscheduled.
     pub node: Option<SmolStr>,
-    /// Its shape.
+    /// The display state.
     pub look: PodLook,
-    /// The word in the STATUS column.
+    /// The text of the STATUS column.
     pub status: SmolStr,
-    /// Ready containers, and all of them.
+    /// The ready and total container counts.
     pub ready: (u16, u16),
-    /// Restarts of its containers together.
+    /// The restart count, summed over the containers.
     pub restarts: u32,
-    /// Kubernetes' own sentence on why it waits (the message of `PodScheduled`), or empty.
+    /// The message of the `PodScheduled` condition, or empty.
     pub message: SmolStr,
-    /// Its cpu requests, in thousandths of a core.
+    /// CPU requests in millicores.
     pub cpu_milli: u64,
-    /// Its memory requests, in bytes.
+    /// Memory requests in bytes.
     pub memory_bytes: u64,
 }
 
 impl PodView {
-    /// The object.
+    /// Returns the pod's object ID.
     pub fn object(&self) -> ObjectId {
         ObjectId::pod(&self.namespace, &self.name)
     }
 
-    /// Whether it is one of the cluster's own, which the map leaves out as `kubectl get pods` does.
+    /// Returns whether the pod is in `kube-system`, which the map omits as `kubectl get pods` does.
     pub fn is_of_system(&self) -> bool {
         self.namespace == "kube-system"
     }
 
-    /// What a click on it selects.
+    /// Returns the subject that a click selects.
     pub fn subject(&self) -> Subject {
         self.object().into()
     }
 
-    /// The status in at most a dozen letters, for a tile. The full word stays in its name for
-    /// assistive technology and in its tooltip.
+    /// Returns the status shortened to about a dozen characters, for a tile. The accessible name
+    /// and the tooltip keep the full status.
     pub fn word(&self) -> SmolStr {
         if self.look == PodLook::NotReady {
             return "Not ready".into();
@@ -155,7 +150,7 @@ impl PodView {
     }
 }
 
-/// How many pods have each look, in the order of [`PodLook::ALL`], leaving out looks of none.
+/// Counts pods by display state, in the order of [`PodDisplayState::ALL`], omitting zeros.
 pub fn count_looks<'a>(pods: impl Iterator<Item = &'a PodView>) -> Vec<(PodLook, usize)> {
     let mut counts = [0usize; PodLook::ALL.len()];
     for pod in pods {
@@ -164,8 +159,7 @@ pub fn count_looks<'a>(pods: impl Iterator<Item = &'a PodView>) -> Vec<(PodLook,
     PodLook::ALL.into_iter().zip(counts).filter(|&(_, count)| count > 0).collect()
 }
 
-/// The counts worth showing where there is room for `max` of them: the ready ones, then what is
-/// worst.
+/// Returns at most `max` of the counts: ready pods first, then the worst states.
 pub fn telling_looks(counts: &[(PodLook, usize)], max: usize) -> Vec<(PodLook, usize)> {
     const WORST_FIRST: [PodLook; 7] = [
         PodLook::Ready,
@@ -180,8 +174,7 @@ pub fn telling_looks(counts: &[(PodLook, usize)], max: usize) -> Vec<(PodLook, u
     WORST_FIRST.into_iter().filter_map(of).take(max).collect()
 }
 
-/// The different messages of pods that wait, the most frequent first, with how often each occurs
-/// when it does so more than once. At most three: more would not be read.
+/// Returns the three most frequent scheduling messages, each with its count if it repeats.
 pub fn reasons(messages: impl Iterator<Item = SmolStr>) -> Vec<String> {
     let mut counts: Vec<(SmolStr, usize)> = Vec::new();
     for message in messages.filter(|message| !message.is_empty()) {

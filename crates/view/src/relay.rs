@@ -1,8 +1,9 @@
 //! The queue between the page and an engine that is still downloading or booting.
 //!
-//! A user can edit, look around and type commands at once. Invariant: intents sent before the
-//! cluster is up are kept and run first, in order, so kubectl never reports an unreachable server
-//! that nobody has stopped.
+//! The user can edit, browse and type commands at once.
+//!
+//! Invariant: intents sent before the cluster is up are queued and run first, in order, so kubectl
+//! never reports an unreachable server merely because it is still booting.
 
 use std::mem::{discriminant, take};
 use std::time::Duration;
@@ -20,15 +21,15 @@ use super::words::Lang;
 
 /// Maximum number of queued intents.
 const QUEUE_MAX: usize = 1000;
-/// How much faster time runs until the time lost to loading is made up.
+/// The speed multiplier while catching up on the time lost to loading.
 const HURRY: u32 = 4;
-/// Maximum time that is made up.
+/// Maximum time to catch up on.
 const MISSED_MAX: Duration = Duration::from_secs(10);
 
 /// A [`Host`] that queues intents until its engine is ready for them.
 pub struct Relay {
     engine: Option<Box<dyn Host>>,
-    /// Whether the cluster has booted and takes commands.
+    /// Whether the cluster has booted and accepts commands.
     is_up: bool,
     /// Whether any cluster has been up yet.
     has_begun: bool,
@@ -39,7 +40,7 @@ pub struct Relay {
     clock: ClockView,
     /// The simulated time that should have passed while there was no cluster.
     missed: Duration,
-    /// The changes that take the preview off the map again; empty when none is shown.
+    /// The changes that remove the preview from the map; empty when none is shown.
     preview_removals: Vec<PictureChange>,
     out: Vec<Change>,
 }
@@ -141,7 +142,7 @@ fn removal(change: &PictureChange) -> Option<PictureChange> {
     }
 }
 
-/// Returns whether an intent only reads, so that its place in the queue does not matter.
+/// Returns whether an intent only reads, so that its position in the queue does not matter.
 const fn looks(intent: &Intent) -> bool {
     matches!(
         intent,
@@ -149,7 +150,7 @@ const fn looks(intent: &Intent) -> bool {
     )
 }
 
-/// Turns a clock as an intent asks; tells whether it asks for that.
+/// Applies a playback intent to `clock`, and returns whether `intent` was one.
 fn turn(clock: &mut ClockView, intent: &Intent) -> bool {
     match intent {
         Intent::Play => clock.playing = true,
@@ -161,12 +162,12 @@ fn turn(clock: &mut ClockView, intent: &Intent) -> bool {
     true
 }
 
-/// Whether an intent says which cluster is to come up.
+/// Returns whether an intent chooses the cluster to boot.
 const fn founds(intent: &Intent) -> bool {
     matches!(intent, Intent::Open(_) | Intent::Begin(_) | Intent::Masters(_))
 }
 
-/// Whether an intent says that, or who is on the bench.
+/// Returns whether an intent chooses the cluster or sets up the Raft sandbox.
 const fn casts(intent: &Intent) -> bool {
     founds(intent) || matches!(intent, Intent::Bench(_) | Intent::Troupe(_))
 }
@@ -175,12 +176,12 @@ impl Host for Relay {
     fn send(&mut self, intent: Intent) {
         match &mut self.engine {
             Some(engine) if self.is_up || casts(&intent) => {
-                // Another cluster has to boot as well.
+                // A new cluster has to boot too.
                 self.is_up &= !founds(&intent) && !matches!(intent, Intent::Import(_));
                 self.opens |= matches!(intent, Intent::Open(_));
                 engine.send(intent);
             }
-            // Opening may take long, and can be stopped.
+            // Opening can be slow, so the user can interrupt it.
             Some(engine) if self.opens && intent == Intent::Interrupt => engine.send(intent),
             _ => self.enqueue(intent),
         }
@@ -188,7 +189,7 @@ impl Host for Relay {
 
     fn speed(&self) -> Option<Speed> {
         match &self.engine {
-            // Faster until what was missed is made up for.
+            // Playback runs faster until it has caught up on the missed time.
             Some(engine) if self.has_begun => engine.speed().map(|speed| match self.missed {
                 Duration::ZERO => speed,
                 _ => Speed { thousandths: speed.thousandths.saturating_mul(HURRY) },
@@ -209,7 +210,7 @@ impl Host for Relay {
                 if is_held { Duration::ZERO } else { self.missed.saturating_sub(made_up) };
             return slice;
         }
-        // What could not pass has passed as far as the frames are concerned.
+        // Missed time is reported as simulated, so that frame pacing does not accumulate it.
         let simulated = if self.has_begun { Duration::ZERO } else { owed };
         self.missed = (self.missed + simulated).min(MISSED_MAX);
         let waits = Slice { simulated, ..Slice::default() };
@@ -218,9 +219,9 @@ impl Host for Relay {
         if slice.busy {
             return Slice { simulated: simulated + slice.simulated, loads: true, ..slice };
         }
-        // It has come up: that was all it was busy with.
+        // The engine is no longer busy, so the cluster is up.
         if take(&mut self.opens) {
-            // Somebody wants to see what follows that moment.
+            // The user should see what follows the saved moment, so nothing is caught up.
             self.missed = Duration::ZERO;
         }
         (self.is_up, self.has_begun) = (true, true);
@@ -230,11 +231,11 @@ impl Host for Relay {
 
     fn changes(&mut self) -> Vec<Change> {
         let mut changes = take(&mut self.out);
-        // The stages of booting would flicker over the preview.
+        // Intermediate boot states would flicker over the preview.
         let is_covered = self.shows_preview() && !self.has_begun && !self.opens;
         let Some(engine) = self.engine.as_mut().filter(|_| !is_covered) else { return changes };
         let news = engine.changes();
-        // An engine's first changes hold its whole picture; the rest of the preview goes.
+        // An engine's first changes hold its whole picture, so the rest of the preview is removed.
         for gone in take(&mut self.preview_removals) {
             let is_replaced = |change: &Change| match change {
                 Change::Picture(new) => removal(new).as_ref() == Some(&gone),

@@ -22,8 +22,8 @@ use crate::words::Lang;
 /// The seed of the cluster that a first visit starts with.
 pub const DEFAULT_SEED: u64 = 7;
 
-/// A call to the engine. The method of [`Remote`] or [`Host`] with the same name gives the type of
-/// the response and says what the call does.
+/// A call to the engine. The method of [`Remote`] or [`Host`] with the same name documents the call
+/// and gives the type of its response.
 #[derive(Debug, Serialize, Deserialize)]
 #[allow(missing_docs)]
 pub enum Request {
@@ -45,7 +45,7 @@ pub enum Request {
     Percentile(Vec<f64>, usize),
 }
 
-/// What the page needs to run the benchmarks.
+/// The data that the page needs to run the benchmarks.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Benchmarks {
     /// The names of the engine's benchmarks.

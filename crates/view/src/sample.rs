@@ -1,4 +1,4 @@
-//! Clusters drawn by hand, for the tests of view models: nothing here is simulated.
+//! Fixture clusters for view model tests. Nothing here is simulated.
 
 use smol_str::{SmolStr, format_smolstr};
 
@@ -11,7 +11,7 @@ use crate::picture::Picture;
 use crate::pod::{Owner, PodId, PodLook, PodView};
 use crate::subject::ObjectId;
 
-/// Masters `master-1` to `master-N`; the one numbered `leader` leads.
+/// Adds `master-1` to `master-N`, with number `leader` as the Raft leader.
 fn masters(picture: &mut Picture, count: usize, leader: Option<usize>, term: u64, commit: u64) {
     for n in 1..=count {
         let name = format_smolstr!("master-{n}");
@@ -36,7 +36,7 @@ fn masters(picture: &mut Picture, count: usize, leader: Option<usize>, term: u64
     }
 }
 
-/// An empty worker with so many millicores and gibibytes.
+/// Adds an empty worker.
 fn worker(picture: &mut Picture, name: &str, cpu_milli: u64, memory_gi: u64) {
     let bar = |capacity| Bar { capacity, shares: Vec::new() };
     let view = WorkerView {
@@ -52,25 +52,21 @@ fn worker(picture: &mut Picture, name: &str, cpu_milli: u64, memory_gi: u64) {
     picture.workers.insert(name.into(), view);
 }
 
-/// A pod to be put into a picture.
+/// The description of a fixture pod.
 struct Sketch<'a> {
-    /// Its name.
     pub name: &'a str,
-    /// Its node.
     pub node: Option<&'a str>,
-    /// Its status.
     pub status: &'a str,
-    /// Whether its containers are ready.
+    /// Whether the containers are ready.
     pub ready: bool,
-    /// The workload on top, as kind and name.
+    /// The kind and name of the top-level workload.
     pub owner: (&'a str, &'a str),
-    /// Its namespace.
     pub namespace: &'a str,
     /// Millicores and mebibytes.
     pub requests: (u64, u64),
 }
 
-/// Puts a pod into the picture and its requests onto its node.
+/// Adds a pod to the picture and its requests to its node.
 fn pod(picture: &mut Picture, owners: &mut Owners, sketch: &Sketch<'_>) {
     let owner = ObjectId::new(sketch.owner.0, sketch.namespace, sketch.owner.1);
     let slot = owners.slot(&owner);
@@ -117,8 +113,7 @@ fn add(bar: &mut Bar, slot: u8, amount: u64) {
     }
 }
 
-/// Puts a workload and, for a Deployment, its ReplicaSet into the picture, counting the pods that
-/// are there already.
+/// Adds a workload, and a Deployment's ReplicaSet, counting the pods already added.
 fn workload(picture: &mut Picture, id: &ObjectId, set: Option<&str>, wanted: u32) {
     let mine = || picture.pods.values().filter(|pod| pod.owner.id == *id);
     let ready = mine().filter(|pod| pod.look == PodLook::Ready).count() as u32;
@@ -139,7 +134,7 @@ fn workload(picture: &mut Picture, id: &ObjectId, set: Option<&str>, wanted: u32
     }
 }
 
-/// Three masters, three workers, a Deployment of six of which one pod has no node.
+/// Returns three masters, three workers and a six-replica Deployment with one unscheduled pod.
 pub fn teaching() -> Picture {
     const PODS: [(&str, Option<&str>, &str, bool); 6] = [
         ("2xk7p", Some("node-1"), "Running", true),
@@ -172,7 +167,7 @@ pub fn teaching() -> Picture {
     picture
 }
 
-/// Five masters, ten workers with long names, up to sixty pods on each.
+/// Returns five masters and ten workers with long names and up to sixty pods each.
 pub fn crowded() -> Picture {
     let mut picture = Picture::default();
     masters(&mut picture, 5, Some(3), 12, 48_231);
@@ -187,7 +182,7 @@ pub fn crowded() -> Picture {
     picture
 }
 
-/// Pods of five workloads over all workers, about `about` on each.
+/// Spreads the pods of five workloads over all workers, roughly `per_node` on each.
 fn fill(picture: &mut Picture, about: usize) {
     const KINDS: [(&str, &str, u64); 5] = [
         ("Deployment", "checkout-service", 200),
@@ -211,7 +206,7 @@ fn fill(picture: &mut Picture, about: usize) {
     let nodes: Vec<SmolStr> = picture.workers.keys().cloned().collect();
     let mut serial = 0usize;
     for (index, node) in nodes.iter().enumerate() {
-        // Uneven on purpose, and the same every time.
+        // The counts are uneven on purpose, but deterministic.
         let count = about * (40 + index * 37 % 60) / 70;
         for _ in 0..count {
             serial += 1;
@@ -253,7 +248,7 @@ fn fill(picture: &mut Picture, about: usize) {
     }
 }
 
-/// Five letters as Kubernetes makes them.
+/// Returns a five-character suffix like that of `generateName`.
 fn tail(serial: usize) -> String {
     const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
     let mut rest = serial * 7_919 + 104_729;

@@ -1,7 +1,8 @@
-//! What is handed on: the link to a cluster, and the line that puts it into somebody's page.
+//! Share links and embed snippets.
 //!
-//! The query of a link is presentation alone, what comes after `#` is the cluster. Invariant: each
-//! line works as it is written, pasted into an empty page of its host.
+//! A link's query holds only display options; its fragment holds the cluster.
+//!
+//! Invariant: each snippet works unchanged when pasted into an empty page on its platform.
 
 use smol_str::SmolStr;
 
@@ -10,24 +11,24 @@ use super::order::{natural, sort_by};
 use super::picture::Picture;
 use super::words::Lang;
 
-/// Chat programs cut longer links.
+/// The link length in characters beyond which chat apps may truncate it.
 pub const SAFE_LINK_LETTERS: usize = 2000;
 
-/// How whoever opens a link sees the cluster.
+/// The display options of a link or an embed.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Look {
-    /// The language; none leaves it to the reader.
+    /// The language; `None` follows the reader's preference.
     pub lang: Option<Lang>,
-    /// Whether the theme is dark; none leaves that to the reader as well.
+    /// Whether the theme is dark; `None` follows the reader's preference.
     pub dark: Option<bool>,
-    /// What an embed shows, in its order. The first view is that of the whole page.
+    /// The panes of an embed, in order. A full-page link opens the first view among them.
     pub panes: Vec<Pane>,
-    /// What the picture in its place looks like until it is started; see [`sketch`].
+    /// The placeholder that an embed draws until it is started; see [`placeholder`].
     pub sketch: String,
 }
 
-/// A cluster in a few numbers, from which `embed/index.html` draws a picture: how many masters,
-/// which of them leads, how many pods wait for a node, and how many each worker has.
+/// Encodes a cluster as the numbers from which `embed/index.html` draws its placeholder: the master
+/// count, the leader's number, the unscheduled pod count and the pods on each worker (up to ten).
 pub fn sketch(picture: &Picture) -> String {
     let mut masters: Vec<_> = picture.masters.values().collect();
     sort_by(&mut masters, |a, b| natural(&a.name, &b.name));
@@ -42,27 +43,27 @@ pub fn sketch(picture: &Picture) -> String {
     numbers.map(|number| number.to_string()).collect::<Vec<_>>().join(".")
 }
 
-/// Where a cluster is put.
+/// A platform that a cluster can be embedded in.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Host {
-    /// Any page of HTML.
+    /// Any HTML page.
     Html,
-    /// Markdown that takes no HTML: a README, an issue.
+    /// Markdown that disallows HTML: a README, an issue.
     Markdown,
-    /// Pages of MDX.
+    /// MDX pages.
     Docusaurus,
     /// Material for MkDocs, and Python-Markdown in general.
     MkDocs,
     /// kramdown.
     Jekyll,
-    /// Takes the bare address.
+    /// Takes the bare URL.
     Notion,
     /// reveal.js, Marp, Slidev.
     Slides,
 }
 
 impl Host {
-    /// All of them, in the order of the dialog.
+    /// All platforms, in the order of the dialog.
     pub const ALL: [Self; 7] = [
         Self::Html,
         Self::Markdown,
@@ -73,7 +74,7 @@ impl Host {
         Self::Slides,
     ];
 
-    /// A name for elements.
+    /// Returns a name for use in the DOM.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Html => "html",
@@ -86,12 +87,11 @@ impl Host {
         }
     }
 
-    /// The line that puts a cluster there. `page` is where the playground is, `document` what comes
-    /// after `#`.
+    /// Returns the embed snippet. `page` is the playground's URL and `document` the fragment.
     pub fn line(self, page: &str, look: &Look, document: &str, lang: Lang) -> String {
         let title = lang.share_embed_title();
         let embed = look.embed(page, document);
-        // Documents hold no quote, and `&` alone needs another spelling within HTML.
+        // A document contains no quotes, so only `&` needs HTML escaping.
         let src = embed.replace('&', "&amp;");
         let frame = |size: &str, style: &str| {
             format!(
@@ -101,7 +101,7 @@ impl Host {
         let wide = "width=\"100%\" height=\"420\"";
         match self {
             Self::Html | Self::MkDocs => frame(wide, "style=\"border:0\""),
-            // kramdown leaves a block alone only when it knows its name.
+            // kramdown only leaves an HTML block alone if it knows the tag.
             Self::Jekyll => format!("<div>{}</div>", frame(wide, "style=\"border:0\"")),
             Self::Docusaurus => frame(wide, "style={{border: 0}}"),
             Self::Markdown => format!("[{title}]({})", look.link(page, document)),
@@ -112,7 +112,7 @@ impl Host {
 }
 
 impl Look {
-    /// The link to the whole page.
+    /// Returns the link to the full page.
     pub fn link(&self, page: &str, document: &str) -> String {
         let view = self.panes.iter().find(|pane| pane.is_view());
         let view = view.filter(|view| **view != Pane::Placement);
@@ -120,7 +120,7 @@ impl Look {
         address(page, &self.query(view), document)
     }
 
-    /// The address of what stands in another page: a picture at first, the cluster after a click.
+    /// Returns the URL of the embed, which shows a placeholder and loads the cluster on click.
     pub fn embed(&self, page: &str, document: &str) -> String {
         let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
         let panes: Vec<&str> = self.panes.iter().map(|pane| pane.slug()).collect();

@@ -1,8 +1,10 @@
-//! Sheets: what the page shows of a machine, a drill, a cloud, logs, use and tables of objects.
+//! Generic panels for machines, drills, the cloud, logs, usage and object tables.
 //!
-//! The page asks for a [`Topic`] while it shows one, and gets blocks that are in its language and
-//! ready to be placed. Invariant: a sheet is worked out from the moment that is shown, so it steps
-//! back with time, and it costs nothing while nobody asks.
+//! The page requests a [`Topic`] while it is visible, and receives localized blocks that are ready
+//! to render.
+//!
+//! Invariant: a panel is computed from the moment shown, so it rewinds with time, and it costs
+//! nothing unless requested.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -13,186 +15,177 @@ use super::pod::PodLook;
 use super::subject::Subject;
 use crate::interned::Label;
 
-/// What a sheet is about.
+/// The content to show in a panel.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Topic {
-    /// The drill that is under way.
+    /// The drill in progress.
     Drill,
-    /// The machine that the person is logged in to.
+    /// The machine that the user is logged in to.
     Machine,
-    /// What is wrong beneath something: with its machine, its storage or the cloud.
+    /// The infrastructure problems behind a subject: its machine, its storage or the cloud.
     Beneath(Subject),
-    /// What a pod or a node uses, and who runs a node's containers.
+    /// A pod's or node's resource usage, and a node's container runtime.
     Work(Subject),
     /// The objects of one kind.
     Table(Filter),
-    /// What nodes have, give out and use.
+    /// The nodes' capacity, requests and usage.
     Usage(Filter),
-    /// What containers and components have said.
+    /// Container and component logs.
     Logs(Filter),
-    /// The cloud, and its bill.
+    /// The cloud's resources and their cost.
     Cloud,
 }
 
-/// What a person has chosen above a sheet.
+/// The state of the filter controls above a panel.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Filter {
-    /// The values of the sheet's [`Choice`]s; empty for the first of each.
+    /// The selected value of each [`Dropdown`]; empty selects the first option.
     pub chosen: [SmolStr; 2],
-    /// Words that must all be there.
+    /// Search terms, all of which must match.
     pub words: String,
 }
 
-/// A list to choose from.
+/// A dropdown filter.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Choice {
-    /// What is chosen there.
     #[serde(deserialize_with = "crate::interned::label")]
     pub label: Label,
-    /// Each value with its words.
+    /// The value and label of each option.
     pub options: Vec<(SmolStr, String)>,
 }
 
-/// What is shown.
+/// The content of a panel.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Sheet {
-    /// What can be chosen above it.
+    /// The filters above the blocks.
     pub choices: Vec<Choice>,
-    /// Its parts, in order.
     pub blocks: Vec<Block>,
 }
 
-/// A part of a sheet.
+/// A block of a panel.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Block {
-    /// What matters most.
     Head(Head),
-    /// A sentence.
     Note(String),
-    /// A title, and the command that shows the same as what follows.
+    /// A title, and the command that prints the same data as the blocks after it.
     Title(String, String),
-    /// Headings and rows.
+    /// Column headings and rows.
     Table(Vec<String>, Vec<Vec<Cell>>),
-    /// Lines of a log: when, who and what.
+    /// Log lines: time, source and message.
     Lines(Vec<[Cell; 3]>),
-    /// Programs that hand work on, each with whether it has some now.
+    /// A call chain of programs, each with whether it is active now.
     Chain(Vec<(String, bool)>),
-    /// How much of something is given out and used.
+    /// The requests and usage of a resource.
     Gauge(Gauge),
-    /// Groups that stand side by side where there is room.
+    /// Groups laid out side by side if they fit.
     Columns(Vec<Vec<Block>>),
-    /// A group in a frame.
+    /// A framed group.
     Card(Vec<Block>),
 }
 
-/// A headline.
+/// A panel's status summary.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Head {
-    /// How things stand.
+    /// The status icon.
     pub look: Option<PodLook>,
-    /// In a few words.
     pub title: String,
-    /// In a sentence.
+    /// A one-sentence explanation.
     pub text: String,
-    /// In a program's own words.
+    /// A program's verbatim message.
     pub said: String,
-    /// What can be done.
     pub buttons: Vec<(String, Press)>,
 }
 
-/// What stands in a table.
+/// A table cell.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Cell {
-    /// A text.
     Text(String),
-    /// A text that tells of trouble.
+    /// Text styled as an error.
     Bad(String),
-    /// A state.
+    /// A status with its icon.
     State(PodLook, String),
-    /// A text that leads somewhere.
     Link(String, Press),
-    /// What can be done to a row.
+    /// The row's actions.
     Buttons(Vec<(String, Press)>),
 }
 
-/// What a button or a link does.
+/// The effect of a button or link.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Press {
-    /// Asks something of the engine.
+    /// Sends an intent to the engine.
     Send(Intent),
     /// Opens a file at a line, counted from 1.
     Open(FileView, usize),
 }
 
-/// Processor or memory, now and over time.
+/// CPU or memory usage, current and over time.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Gauge {
-    /// Of what.
     pub title: String,
-    /// Bars: what each is, its amount, and its length in percent.
+    /// Each bar's label, amount and length in percent.
     #[serde(deserialize_with = "crate::interned::bars")]
     pub bars: Vec<(Label, String, u8)>,
-    /// The use over time as the points of an SVG polyline, 100 wide and 100 high.
+    /// Usage over time, as the points of an SVG polyline in a 100 by 100 box.
     pub line: String,
-    /// When the line begins, how high it comes, and when it ends.
+    /// The labels for the line's start time, peak and end time.
     pub axis: [String; 3],
 }
 
 impl Cell {
-    /// A text.
+    /// Creates a text cell.
     pub fn of(text: impl ToString) -> Self {
         Self::Text(text.to_string())
     }
 
-    /// The name of something that is selected by it.
+    /// Creates a link that selects `subject`.
     pub fn to(text: impl ToString, subject: impl Into<Subject>) -> Self {
         Self::Link(text.to_string(), Press::Send(Intent::Select(Some(subject.into()))))
     }
 }
 
 impl Block {
-    /// A table with these headings.
+    /// Creates a table with these headings.
     pub fn table(heads: &[&str], rows: Vec<Vec<Cell>>) -> Self {
         Self::Table(heads.iter().map(ToString::to_string).collect(), rows)
     }
 
-    /// A title, and the command that shows the same.
+    /// Creates a title with its equivalent command.
     pub fn title(title: &str, command: &str) -> Self {
         Self::Title(title.to_owned(), command.to_owned())
     }
 }
 
-/// A button that types a line into the terminal.
+/// Creates a button that runs a command line in the terminal.
 pub fn runs(label: &str, line: impl Into<String>) -> (String, Press) {
     (label.to_owned(), Press::Send(Intent::Run(line.into())))
 }
 
-/// Whether the name of a file in the editor is that of a file on a machine: `node-1:/etc/hosts`.
+/// Returns whether an editor file name refers to a file on a machine: `node-1:/etc/hosts`.
 pub fn is_on_machine(file: &str) -> bool {
     file.contains(":/")
 }
 
-/// A kind of fault on a machine, as `orrery_machines::diagnosis` reports it.
+/// A kind of machine problem. Mirrors `orrery_machines::diagnosis::ProblemKind`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Ailment {
-    /// The machine is in no cluster.
+    /// The machine has not joined a cluster.
     NotJoined,
-    /// Its service has been stopped.
+    /// The program's service was stopped.
     Stopped,
-    /// It ends as soon as it is started.
+    /// The program exits right after it starts.
     Fails,
-    /// The kubelet cannot read its manifest.
+    /// The kubelet cannot read the static pod manifest.
     Unreadable,
-    /// It has no manifest.
+    /// The static pod manifest is missing.
     NoManifest,
-    /// It looks for the API server where none is.
+    /// The program is configured with a wrong API server address.
     WrongServer,
-    /// Its certificate has expired.
+    /// The program's certificate has expired.
     Expired,
     /// The pod network is not configured.
     NoNetwork,
     /// The disk is nearly full.
     FullDisk,
-    /// It has a flag that is right, and changes nothing in the simulation.
+    /// The program has a valid flag that has no effect in the simulation.
     NoEffect,
 }

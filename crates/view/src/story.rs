@@ -1,17 +1,17 @@
-//! What happened, as data: the sentences of the page before they have a language.
+//! Events and explanations as language-neutral data.
 //!
-//! Kubernetes' own texts travel inside as they are; everything we say ourselves is a variant here
-//! and gets its words in `view::words`, in every language at once.
+//! Kubernetes' own messages are carried verbatim. Orrery's own sentences are variants here, which
+//! `i18n` renders in every language.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::subject::{ObjectId, Place, Subject};
 
-/// Who did something.
+/// The user or component that performed an action.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Actor {
-    /// The person at the page.
+    /// The user.
     Person,
     /// An etcd member, by its host.
     Etcd(SmolStr),
@@ -23,74 +23,83 @@ pub enum Actor {
     Controller(SmolStr),
     /// A kubelet, by its node.
     Kubelet(SmolStr),
-    /// The load balancer.
     Balancer,
     /// A client process such as `kubectl`.
     Client(SmolStr),
 }
 
-/// Something that happened.
+/// An event in the Activity log, a caption or a chain of causes.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Deed {
-    /// The person applied a file.
+    /// The user applied a file.
     Applied(SmolStr),
-    /// The person saved a file.
+    /// The user saved a file.
     Wrote(SmolStr),
-    /// The person ran a command line.
+    /// The user ran a command line.
     Ran(SmolStr),
-    /// The person broke or mended something.
+    /// The user injected or cleared a fault.
     Fault(Fault),
-    /// Somebody created an object; a workload may say how many pods it wants.
+    /// An object was created; for a workload, holds its desired replicas.
     Created(Actor, ObjectId, Option<u32>),
-    /// Somebody changed an object.
+    /// An object was updated.
     Updated(Actor, ObjectId),
-    /// Somebody deleted an object.
+    /// An object was deleted.
     Deleted(Actor, ObjectId),
-    /// A workload's replicas went from one number to another.
+    /// A workload was scaled from one replica count to another.
     Scaled(Actor, ObjectId, u32, u32),
-    /// An entry of etcd's log by which no key was written is committed: its place and its term.
+    /// etcd committed an entry that wrote no key: its index and term.
     Committed(u64, u64),
-    /// The scheduler compared so many nodes and chose one.
+    /// The scheduler chose a node: the number of feasible nodes, and the chosen one.
     Scheduled(u32, SmolStr),
-    /// The scheduler found no node; the message is Kubernetes' own.
+    /// The scheduler found no node; holds its message.
     NotScheduled(SmolStr),
-    /// A kubelet pulls an image.
+    /// A kubelet is pulling an image: the node and the image.
     Pulling(SmolStr, SmolStr),
-    /// A kubelet started a container.
+    /// A kubelet started a container: the node and the container.
     Started(SmolStr, SmolStr),
-    /// A pod passed its readiness.
+    /// A pod became ready.
     BecameReady(ObjectId),
-    /// A message left.
+    /// A message was sent: sender, receiver and label.
     Sent(Place, Place, SmolStr),
-    /// A message arrived.
+    /// A message was delivered.
     Arrived(Place, Place, SmolStr),
-    /// A message was lost on the way.
+    /// A message was dropped in transit.
     Lost(Place, Place, SmolStr),
-    /// A component woke up to do something that was due.
+    /// A component's timer fired.
     Woke(Place, Errand),
-    /// An etcd member asks whether it could win, before it stands; its term stays as it is.
+    /// An etcd member started a pre-vote; holds its unchanged term.
     AskedFirst(SmolStr, u64),
-    /// An etcd member asks for votes in a term.
+    /// An etcd member requested votes in a term.
     Campaigned(SmolStr, u64),
-    /// An etcd member leads from a term on.
+    /// An etcd member became the leader of a term.
     BecameLeader(SmolStr, u64),
-    /// An etcd member follows: whom, if it knows, and in which term.
+    /// An etcd member became a follower: its leader, if known, and the term.
     Follows(SmolStr, Option<SmolStr>, u64),
-    /// A connection broke, as one end learns.
+    /// The first end detected that its connection to the second broke.
     Broke(Place, Place),
     /// A process started.
     Began(Place),
-    /// A process ended.
+    /// A process exited.
     Ended(Place),
-    /// A host got power, or lost it.
+    /// A host was powered on or off.
     Powered(SmolStr, bool),
-    /// A component said this itself, in Kubernetes' words.
+    /// A component's own message, verbatim.
     Said(Actor, SmolStr),
 }
 
-/// What a component wakes up for: a timer of it has gone off.
+/// The purpose of a component's timer. The less obvious variants:
+///
+/// - etcd: `TakeLeave` shuts down a removed member.
+/// - apiserver: `ReachStore` reconnects to etcd, `GiveUpRevision` times out a wait for a revision,
+///   and `CheckBasics` ensures that the built-in objects exist.
+/// - scheduler: `Decide` ends a scheduling cycle, and `TryPodsAgain` flushes the queues.
+/// - controllers: `Elect` runs leader election, `WatchAgain` restarts an informer, and `TakeDue`
+///   processes a work queue.
+/// - kubelet: `OpenNetwork` marks the pod network ready, `SeeToPod` syncs a pod, and `SeeToNodes`
+///   syncs all nodes of a bare cluster.
+/// - `Check` is the load balancer's health check, and `GoOn` resumes a terminal command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-#[allow(missing_docs)] // Their sentences say what they are.
+#[allow(missing_docs)] // Each variant is described by its message in `i18n`.
 pub enum Errand {
     Tick,
     Persist,
@@ -124,91 +133,90 @@ pub enum Errand {
     SendHeartbeats,
 }
 
-/// What a person can break or mend with their hands.
+/// A fault that the user can inject or clear.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Fault {
-    /// Pulls the plug of a host.
+    /// Powers a host off.
     StopHost(SmolStr),
     /// Starts a stopped host.
     StartHost(SmolStr),
-    /// Stops a host and starts it again at once.
+    /// Powers a host off and on again.
     RestartHost(SmolStr),
     /// Stops one process.
     StopPart(Place),
-    /// Starts it again.
+    /// Starts a stopped process.
     StartPart(Place),
-    /// Cuts a host off from all others.
+    /// Disconnects a host from all others.
     Isolate(SmolStr),
-    /// Cuts the link between two hosts, both ways.
+    /// Cuts the link between two hosts in both directions.
     CutLink(SmolStr, SmolStr),
-    /// Mends the link between two hosts.
+    /// Restores the link between two hosts.
     HealLink(SmolStr, SmolStr),
-    /// Starts every stopped host and mends every link.
+    /// Starts every stopped host and restores every link.
     HealAll,
 }
 
-/// Why a node won the scheduler's comparison.
+/// The deciding factor in the scheduler's choice of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Deciding {
-    /// It had the most free room.
+    /// The most free resources.
     Emptiest,
-    /// It has the fewest pods of the same kind.
+    /// The fewest pods of the same workload (PodTopologySpread).
     Spread,
-    /// Its cpu and memory are used most evenly.
+    /// The most balanced CPU and memory use (NodeResourcesBalancedAllocation).
     Balance,
-    /// It has the image already.
+    /// The image is already present (ImageLocality).
     Image,
-    /// Nothing else was possible.
+    /// The only feasible node.
     OnlyOne,
-    /// Several were equal, and it was drawn.
+    /// A random pick among tied nodes.
     Drawn,
 }
 
-/// The one sentence that answers "why?".
+/// The one-sentence explanation on the "Why" tab.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Answer {
-    /// A pod stands where it stands: node, nodes that could take it, what decided.
+    /// A pod was scheduled: its node, the number of feasible nodes and the deciding factor.
     Placed(SmolStr, u32, Deciding),
-    /// A pod stands nowhere: nodes that were tried.
+    /// A pod is unschedulable; holds the number of nodes tried.
     Unplaced(u32),
-    /// A pod stands nowhere for want of a resource: which, how much it needs, the node that has
-    /// most of it left, and how much that is.
+    /// A pod is unschedulable for lack of a resource: the resource, the request, the node with the
+    /// most of it free, and that free amount.
     Lacking(SmolStr, SmolStr, SmolStr, SmolStr),
-    /// A pod was bound to its node by whoever made it.
+    /// A pod's creator set its `nodeName`.
     Named(SmolStr),
-    /// An object is there because of a deed of the person.
+    /// An object exists because of this user action.
     Because(Box<Deed>),
-    /// A workload has so many ready pods of so many wanted.
+    /// A workload's ready and desired pod counts.
     Progress(u32, u32),
-    /// An etcd member leads: term, votes, members.
+    /// An etcd member is the leader: term, votes and member count.
     Leads(u64, u8, u8),
-    /// An etcd member follows: whom, in which term.
+    /// An etcd member is a follower: leader and term.
     Follows(SmolStr, u64),
-    /// A replica works because it holds the lease of this name.
+    /// A replica is active because it holds this lease.
     HoldsLease(SmolStr),
-    /// A replica waits: who holds the lease.
+    /// A replica is on standby; holds the lease's holder.
     WaitsForLease(SmolStr),
-    /// A host is as it should be: pods on it.
+    /// A host is healthy; holds its pod count.
     Serving(u32),
-    /// A host was stopped by the person.
+    /// The user stopped the host.
     StoppedByYou,
 }
 
-/// A piece of a sentence as the page sets it.
+/// A styled span of a sentence.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Bit {
-    /// Plain words.
     Text(SmolStr),
-    /// A name or a text of the machine, in the fixed-width family.
+    /// A name or program output, in monospace.
     Mono(SmolStr),
-    /// The word that carries the sentence.
+    /// The emphasized key phrase.
     Strong(SmolStr),
-    /// A name that leads to what it names.
+    /// A name that links to its subject.
     Link(SmolStr, Subject),
 }
 
 impl Bit {
-    /// The letters of it.
+    /// Returns the span's text.
     pub const fn text(&self) -> &SmolStr {
         match self {
             Self::Text(text) | Self::Mono(text) | Self::Strong(text) | Self::Link(text, _) => text,
@@ -216,10 +224,10 @@ impl Bit {
     }
 }
 
-/// A sentence in one language, ready to be set.
+/// A localized sentence, ready to render.
 pub type Sentence = Vec<Bit>;
 
-/// The sentence without its emphasis, for tooltips and assistive technology.
+/// Returns a sentence as plain text, for tooltips and assistive technology.
 pub fn plain(sentence: &[Bit]) -> String {
     sentence.iter().map(|bit| bit.text().as_str()).collect()
 }

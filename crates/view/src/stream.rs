@@ -1,7 +1,7 @@
-//! The record as a list: what a row says, which rows are wanted, and which part is on screen.
+//! The Activity log as a virtualized list: its rows, its filter and its visible window.
 //!
-//! The record can be long, so the page never holds it: it asks for a window of the filtered list
-//! and gets just that.
+//! The log can be long, so the page never holds all of it. It requests one window of the filtered
+//! list at a time.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -11,27 +11,27 @@ use serde::{Deserialize, Serialize};
 use super::story::Deed;
 use super::subject::{Place, Subject};
 
-/// What a record is about: the second filter of the list.
+/// The category of a row, which the list can be filtered by.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum RecordKind {
-    /// Something the person did.
+    /// A user action.
     Command,
     /// A message sent, delivered or lost, or a timer.
     Message,
     /// Raft: roles, terms, commits.
     Raft,
-    /// A write to the store.
+    /// A write to etcd.
     Write,
     /// A decision or an action of a component.
     Action,
 }
 
 impl RecordKind {
-    /// All kinds, in the order of the filter.
+    /// All kinds, in the filter's order.
     pub const ALL: [Self; 5] =
         [Self::Command, Self::Action, Self::Write, Self::Raft, Self::Message];
 
-    /// The name of its symbol.
+    /// Returns the name of the icon.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Command => "command",
@@ -43,36 +43,33 @@ impl RecordKind {
     }
 }
 
-/// One row of the list.
+/// One row of the Activity log.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct StreamRow {
-    /// The position a click seeks to.
+    /// The position that a click seeks to.
     pub position: u64,
-    /// When it happened.
     pub at: Duration,
-    /// What it is about.
     pub kind: RecordKind,
-    /// Who speaks; none for the person.
+    /// The component that acted; `None` for the user.
     pub place: Option<Place>,
-    /// What happened.
+    /// The event.
     pub deed: Deed,
-    /// What a click selects.
+    /// The subject that a click selects.
     pub subject: Option<Subject>,
 }
 
-/// Which rows are wanted. Empty means all.
+/// A row filter. An empty field matches every row.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StreamFilter {
-    /// Letters the row must contain, in any case.
+    /// Text that the row must contain, case-insensitively.
     pub text: String,
-    /// Kinds to show.
     pub kinds: Vec<RecordKind>,
-    /// Only what this host's components did.
+    /// The host whose components' rows to show.
     pub host: Option<smol_str::SmolStr>,
 }
 
 impl StreamFilter {
-    /// Whether a row of this kind, from this place, with this text, is wanted.
+    /// Returns whether a row with this kind, source and text matches.
     pub fn admits(&self, kind: RecordKind, place: Option<&Place>, text: &str) -> bool {
         let kind_fits = self.kinds.is_empty() || self.kinds.contains(&kind);
         let host_fits = match (&self.host, place) {
@@ -85,48 +82,43 @@ impl StreamFilter {
     }
 }
 
-/// Which part of the filtered list the page wants.
+/// A request for a window of the filtered list.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StreamQuery {
-    /// Which rows.
     pub filter: StreamFilter,
-    /// The first row, counted from the oldest.
+    /// The index of the first row, counted from the oldest.
     pub first: usize,
-    /// How many.
+    /// The number of rows.
     pub count: usize,
 }
 
-/// The part of the list that was asked for.
+/// The response to a [`StreamQuery`].
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StreamWindow {
-    /// Rows the filter lets through, in all.
+    /// The total number of rows that match the filter.
     pub total: usize,
-    /// The number of the first row below.
+    /// The index of the first of `rows`.
     pub first: usize,
-    /// The rows.
     pub rows: Vec<StreamRow>,
-    /// Hosts the filter can choose from.
+    /// The hosts that the filter offers.
     pub hosts: Vec<smol_str::SmolStr>,
-    /// The number of the last row at or before the instant shown.
+    /// The index of the last row at or before the time shown.
     pub current: Option<usize>,
 }
 
-/// The arithmetic of a list of which only the visible part exists.
+/// The scroll geometry of a virtualized list.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Viewport {
-    /// The height of a row in pixels.
     pub row_px: f64,
-    /// The height of what is visible in pixels.
     pub height_px: f64,
-    /// How far it is scrolled in pixels.
     pub scroll_px: f64,
 }
 
 impl Viewport {
-    /// Rows above and below the visible ones that are kept too, so that scrolling shows no gaps.
+    /// Extra rows rendered above and below the visible ones, so that scrolling shows no gaps.
     const MARGIN: usize = 8;
 
-    /// The rows to hold of `total`.
+    /// Returns the range of rows to render, out of `total`.
     pub fn rows(&self, total: usize) -> Range<usize> {
         let first = (self.scroll_px / self.row_px).floor().max(0.0) as usize;
         let visible = (self.height_px / self.row_px).ceil().max(0.0) as usize + 1;
@@ -134,13 +126,13 @@ impl Viewport {
         start..(first + visible + Self::MARGIN).min(total)
     }
 
-    /// Whether the end of `total` rows is in view, so that new rows should be followed.
+    /// Returns whether the list is scrolled to the end, so that it should follow new rows.
     pub fn at_end(&self, total: usize) -> bool {
         self.scroll_px + self.height_px >= total as f64 * self.row_px - self.row_px
     }
 
-    /// Where to scroll so that row `index` stands in the middle; none when it is in view already,
-    /// or when nothing is visible yet.
+    /// Returns the scroll offset that centers row `index`, or `None` if the row is already visible
+    /// or the viewport has no height yet.
     pub fn reveal(&self, index: usize) -> Option<f64> {
         let top = index as f64 * self.row_px;
         let (from, to) = (self.scroll_px, self.scroll_px + self.height_px);

@@ -1,46 +1,43 @@
-//! What a person can point at: an object, a component, a message, and where components live.
+//! Identifiers for everything that a user can select: objects, components and messages.
 //!
-//! Names are the identity here, as they are for `kubectl`: nothing in this file knows how the
-//! engine numbers its hosts or its objects.
+//! As in `kubectl`, names are the identity. Nothing here depends on how the engine numbers its
+//! hosts or objects.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-/// An object of the API, named the way `kubectl` names it.
+/// An API object, identified the way `kubectl` names it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct ObjectId {
     /// The kind, as in a manifest: `Deployment`.
     pub kind: SmolStr,
-    /// The namespace; empty for kinds that have none.
+    /// Empty for cluster-scoped kinds.
     pub namespace: SmolStr,
-    /// The name.
     pub name: SmolStr,
 }
 
 impl ObjectId {
-    /// The object `kind` called `name` in `namespace` (empty for kinds without one).
+    /// Creates an ID. `namespace` is empty for cluster-scoped kinds.
     pub fn new(kind: &str, namespace: &str, name: &str) -> Self {
         Self { kind: kind.into(), namespace: namespace.into(), name: name.into() }
     }
 
-    /// A node; nodes live in no namespace.
     pub fn node(name: &str) -> Self {
         Self::new("Node", "", name)
     }
 
-    /// A pod.
     pub fn pod(namespace: &str, name: &str) -> Self {
         Self::new("Pod", namespace, name)
     }
 
-    /// `deployment/web`: how a command line names it.
+    /// Returns the command line form: `deployment/web`.
     pub fn slash(&self) -> String {
         format!("{}/{}", self.kind.to_ascii_lowercase(), self.name)
     }
 
-    /// ` -n NAMESPACE` where a command line needs it, otherwise nothing.
+    /// Returns ` -n NAMESPACE` if a command line needs it, otherwise an empty string.
     pub fn namespace_flag(&self) -> String {
         match self.namespace.as_str() {
             "" | "default" => String::new(),
@@ -71,10 +68,10 @@ pub enum Part {
 }
 
 impl Part {
-    /// The parts of a master that the stage draws, in the order in which it draws them.
+    /// The components of a master, in the order the stage draws them.
     pub const MASTER: [Self; 4] = [Self::Etcd, Self::Apiserver, Self::Scheduler, Self::Controllers];
 
-    /// The name of the program, as `ps` would print it.
+    /// Returns the program name, as `ps` prints it.
     pub const fn program(self) -> &'static str {
         match self {
             Self::Etcd => "etcd",
@@ -85,7 +82,7 @@ impl Part {
         }
     }
 
-    /// The name on the stage, where there is little room.
+    /// Returns the short name used on the stage.
     pub const fn short(self) -> &'static str {
         match self {
             Self::Etcd => "etcd",
@@ -97,24 +94,24 @@ impl Part {
     }
 }
 
-/// Where a message starts or ends.
+/// The sender or receiver of a message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Place {
     /// A component of a host.
     Part(SmolStr, Part),
-    /// The load balancer before the apiservers.
+    /// The load balancer in front of the apiservers.
     Balancer,
-    /// The person's terminal: where `kubectl` runs.
+    /// The user's terminal, where `kubectl` runs.
     Terminal,
 }
 
 impl Place {
-    /// The component `part` of `host`.
+    /// Returns the location of component `part` on `host`.
     pub fn part(host: &str, part: Part) -> Self {
         Self::Part(host.into(), part)
     }
 
-    /// `master-2/etcd`, `node-1`: short enough for a column of a list.
+    /// Returns a label short enough for a list column: `master-2/etcd`, `node-1`.
     pub fn label(&self) -> String {
         match self {
             Self::Part(host, Part::Kubelet) => host.to_string(),
@@ -125,40 +122,39 @@ impl Place {
     }
 }
 
-/// Which message is meant. What is under way is counted otherwise than what arrived, so that a bare
-/// number would mean two messages.
+/// The identity of a message. In-flight and delivered messages are numbered separately, so a bare
+/// number would be ambiguous.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum MessageId {
-    /// One under way, by its number in the queue.
+    /// A message in flight, by its number in the queue.
     UnderWay(u64),
-    /// One that arrived or was lost, by the number of its record.
+    /// A delivered or lost message, by the number of its record.
     Arrived(u64),
 }
 
-/// Anything a person can select.
+/// Anything that a user can select.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Subject {
-    /// An object of the API; nodes are objects too.
+    /// An API object, including nodes.
     Object(ObjectId),
-    /// A component or another end of a wire.
+    /// A component, the load balancer or the terminal.
     Place(Place),
-    /// A message.
     Message(MessageId),
-    /// A command and what came of it, by its number among all that were given.
+    /// A command and its trace, by the command's index in the session.
     Command(u32),
-    /// What a program asked of another, by the number of the record with which that begins.
+    /// A request from one program to another, by the number of its first record.
     Request(u64),
-    /// What the script of the session tells.
+    /// The lesson in the session's script.
     Script,
 }
 
 impl Subject {
-    /// The subject a person selects who clicks the host `name`.
+    /// Returns the subject that a click on host `name` selects.
     pub fn node(name: &str) -> Self {
         Self::Object(ObjectId::node(name))
     }
 
-    /// `deployment/web`, `master-2/etcd`: short enough for a column of a list.
+    /// Returns a label short enough for a list column: `deployment/web`, `master-2/etcd`.
     pub fn label(&self) -> String {
         match self {
             Self::Object(id) => id.slash(),
@@ -167,7 +163,7 @@ impl Subject {
         }
     }
 
-    /// How a document names it: `pod/default/web`, `node/node-1`, `etcd master-2`.
+    /// Returns the subject's name in scripts: `pod/default/web`, `node/node-1`, `etcd master-2`.
     pub fn words(&self) -> String {
         match self {
             Self::Object(ObjectId { kind, namespace, name }) => {
@@ -188,8 +184,7 @@ impl Subject {
         }
     }
 
-    /// What [`Subject::words`] named. `kind` knows how a kind is written, whose letters are all
-    /// small here.
+    /// Parses the output of [`Subject::script_name`]. `kind` restores a lowercased kind's spelling.
     pub fn from_words(words: &str, kind: impl Fn(&str) -> Option<SmolStr>) -> Option<Self> {
         let (first, second) = words.split_once(' ').unwrap_or((words, ""));
         let part = Part::MASTER.into_iter().chain([Part::Kubelet]);
@@ -213,7 +208,7 @@ impl Subject {
         }
     }
 
-    /// The object, when it is one.
+    /// Returns the object's ID, if the subject is an object.
     pub const fn object(&self) -> Option<&ObjectId> {
         match self {
             Self::Object(id) => Some(id),

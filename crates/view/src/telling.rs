@@ -1,7 +1,9 @@
-//! Numbered steps: the causes of something, and the story of a command.
+//! Walkthroughs: the numbered steps of a lesson, a command trace or a chain of causes.
 //!
-//! Both are made from the record alone. Invariant: a step says where to stand to see it, so that
-//! one can walk through either, forwards and backwards.
+//! Traces and causes are derived from the history's records alone.
+//!
+//! Invariant: every step holds the position at which it is visible, so the user can move through
+//! the steps in both directions.
 
 use std::time::Duration;
 
@@ -14,99 +16,95 @@ use super::intent::SeekTo;
 use super::story::{Actor, Deed};
 use super::subject::{MessageId, ObjectId, Place, Subject};
 
-/// One step.
+/// One step of a walkthrough.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Step {
-    /// When.
     pub at: Duration,
-    /// The position from which it is seen.
+    /// The position at which the step is visible.
     pub position: u64,
-    /// Its branch, where that is another than the one that is shown.
+    /// The step's branch, if it is not the current one.
     pub branch: Option<BranchId>,
-    /// What happened.
     pub told: Told,
-    /// Where.
+    /// The components involved.
     pub places: Vec<Place>,
-    /// The first requests of which it is made.
+    /// The first few of the step's messages.
     pub requests: Vec<Request>,
-    /// How many there are in all.
+    /// The total number of the step's messages.
     pub requests_total: usize,
 }
 
-/// What a step tells.
+/// The content of a step.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Told {
-    /// One thing that happened.
+    /// A single event.
     Deed(Deed),
-    /// What somebody contributed to what came of a command.
+    /// One component's part in a command trace.
     Beat(Beat),
-    /// What whoever wrote a script says.
+    /// Text written by a lesson's author.
     Words(Box<Words>),
 }
 
-/// What a script says of a moment, in English and in Korean.
+/// The text of a lesson step, in English and Korean.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Words {
-    /// A few words.
     pub heading: [SmolStr; 2],
-    /// Some sentences.
     pub text: [SmolStr; 2],
-    /// The view to be looked at: `placement`, `network`, `raft` or `objects`; empty for whichever
-    /// there is.
+    /// The view to switch to: `placement`, `network`, `raft` or `objects`; empty keeps the current
+    /// one.
     pub view: SmolStr,
-    /// What is marked there.
+    /// The subjects to highlight.
     pub marked: Vec<Subject>,
 }
 
-/// What somebody contributed to what came of a command, in one go or in many.
+/// One component's part in a command trace, which may merge several actions.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Beat {
-    /// A program in the terminal asks an apiserver.
+    /// A program in the terminal sends a request to an apiserver.
     Asks(SmolStr),
-    /// A program in the terminal asks the member of etcd on this host.
+    /// A program in the terminal sends a request to the etcd member on this host.
     AsksStore(SmolStr, SmolStr),
-    /// A program in the terminal needs nobody.
+    /// A program in the terminal runs without contacting the cluster.
     NeedsNobody(SmolStr),
-    /// The apiserver on this host checks a request; these plugins of admission changed it.
+    /// The apiserver on this host checks a request; holds the admission plugins that mutated it.
     Checks(SmolStr, Vec<SmolStr>),
-    /// The apiserver on this host refuses, in Kubernetes' words.
+    /// The apiserver on this host rejects the request with this message.
     Refuses(SmolStr, SmolStr),
-    /// The apiserver on this host answers a question.
+    /// The apiserver on this host responds to a read.
     Answers(SmolStr),
-    /// The members of etcd agree on what is written.
+    /// The etcd members commit these writes.
     Agree(Vec<Work>),
-    /// Somebody sees what was written, and does this.
+    /// A component observes a change and makes these writes.
     Works(Actor, Vec<Work>),
-    /// The scheduler finds nodes for so many pods.
+    /// The scheduler assigns this many pods to these nodes.
     Places(u32, Vec<SmolStr>),
-    /// The scheduler finds none for so many, in Kubernetes' words.
+    /// The scheduler finds no node for this many pods; holds its message.
     FindsNone(u32, SmolStr),
-    /// Kubelets start the containers of so many pods.
+    /// Kubelets start the containers of this many pods; 0 if a pod has only been received.
     Start(u32),
-    /// A kubelet cannot have an image.
+    /// The kubelet on this node fails to pull an image; holds the error.
     HasNoImage(SmolStr, SmolStr),
-    /// Kubelets stop the containers of so many pods.
+    /// Kubelets stop the containers of this many pods.
     Stop(u32),
-    /// Containers ended by themselves, so often and with this code.
+    /// Containers exit on their own: the number of exits and the exit code.
     End(u32, i32),
-    /// Kubelets report so many pods as running.
+    /// Kubelets report this many pods as running.
     Report(u32),
-    /// CoreDNS knows the address of a name.
+    /// CoreDNS resolves a name to an address.
     Finds(SmolStr, SmolStr),
-    /// These rules of a node send a packet on; the last of them says where to.
+    /// These kube-proxy rules of a node forward a packet; the last one names the destination.
     Routes(SmolStr, Vec<SmolStr>),
-    /// A packet reaches a port of a pod.
+    /// A packet reaches a pod's port.
     Reaches(SmolStr, u16),
-    /// A program decides where a request goes on to: what, in English and in Korean.
+    /// A proxy chooses a route for the request; holds a description in English and Korean.
     Chooses([SmolStr; 2]),
-    /// Somebody answers a packet, with this code.
+    /// A server responds with this status code, or 0 if there is none.
     Replies(SmolStr, u16),
-    /// A packet has no answer: why, in English and in Korean.
+    /// A request gets no response; holds the reason in English and Korean.
     Fails([SmolStr; 2]),
 }
 
 impl Beat {
-    /// Whether it is something that went wrong.
+    /// Returns whether the step is a failure.
     pub const fn is_trouble(&self) -> bool {
         match self {
             Self::Refuses(..)
@@ -120,71 +118,65 @@ impl Beat {
     }
 }
 
-/// What was done to objects of one kind.
+/// Writes with the same verb to objects of one kind.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Work {
-    /// What.
     pub verb: Verb,
-    /// To how many.
+    /// The number of objects.
     pub count: u32,
-    /// The first of them.
+    /// The first object.
     pub first: ObjectId,
 }
 
-/// What can be done to an object.
+/// The kind of a write.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-#[allow(missing_docs)] // Their names say it.
+#[allow(missing_docs)] // The names are self-explanatory.
 pub enum Verb {
     Creates,
     Changes,
     Deletes,
 }
 
-/// A request, or what came back.
+/// A request or response within a step.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Request {
-    /// Which message it was.
     pub id: MessageId,
-    /// When it arrived.
+    /// The arrival time.
     pub at: Duration,
-    /// The position at which it is about to arrive.
+    /// The position just before the message arrives.
     pub position: u64,
-    /// Who sent it.
     pub from: Place,
-    /// To whom.
     pub to: Place,
-    /// What it says, in full.
+    /// The full description.
     pub said: SmolStr,
-    /// The same as it stands on a wire.
+    /// The short label drawn on the stage.
     pub label: SmolStr,
-    /// How it is drawn there.
     pub kind: FlightKind,
 }
 
-/// Objects that have come of a command.
+/// Objects that a command created.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Made {
-    /// How many.
     pub count: u32,
-    /// The first of them.
+    /// The first object.
     pub first: ObjectId,
-    /// The number of the step that made it, counted from 0.
+    /// The index of the step that created it.
     pub step: usize,
 }
 
 impl Step {
-    /// A step that is one thing that happened.
+    /// Creates a step for a single event.
     pub fn of(at: Duration, position: u64, deed: Deed) -> Self {
         Self::new(at, position, Told::Deed(deed))
     }
 
-    /// A step that tells no more than this.
+    /// Creates a step on the current branch, without locations or messages.
     pub fn new(at: Duration, position: u64, told: Told) -> Self {
         let (places, requests) = (Vec::new(), Vec::new());
         Self { at, position, branch: None, told, places, requests, requests_total: 0 }
     }
 
-    /// Where one goes to see it.
+    /// Returns the seek target that shows the step.
     pub fn place(&self) -> SeekTo {
         match self.branch {
             None => SeekTo::Position(self.position),
@@ -192,7 +184,7 @@ impl Step {
         }
     }
 
-    /// The one thing that happened, if it tells no more.
+    /// Returns the step's event, if it is a single event.
     pub const fn deed(&self) -> Option<&Deed> {
         match &self.told {
             Told::Deed(deed) => Some(deed),
@@ -200,7 +192,7 @@ impl Step {
         }
     }
 
-    /// Whether it is something that went wrong.
+    /// Returns whether the step is a failure.
     pub const fn is_trouble(&self) -> bool {
         match &self.told {
             Told::Deed(deed) => matches!(deed, Deed::NotScheduled(_)),
@@ -211,7 +203,7 @@ impl Step {
 }
 
 impl Made {
-    /// `web`, or how many there are.
+    /// Returns the name of a single object, or the count of several.
     pub fn name(&self) -> SmolStr {
         match self.count {
             1 => self.first.name.clone(),
@@ -220,13 +212,13 @@ impl Made {
     }
 }
 
-/// Where one stands among steps.
+/// The user's position in a walkthrough.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Stand {
-    /// The position.
+    /// The position in the history.
     pub position: u64,
-    /// The step that one went to: several may be seen from one position, as the hops that a packet
-    /// takes within a node.
+    /// The step that the user went to. Several steps can share a position, such as a packet's hops
+    /// within a node.
     pub step: Option<usize>,
 }
 
@@ -236,7 +228,7 @@ impl From<u64> for Stand {
     }
 }
 
-/// The step at which one stands: the one that one went to, or else the last that can be seen.
+/// Returns the index of the current step: the one the user went to, or else the last visible one.
 pub fn present(steps: &[Step], stand: Stand) -> Option<usize> {
     let is_here = |step: &Step| step.branch.is_none() && step.position == stand.position;
     let chosen = stand.step.filter(|step| steps.get(*step).is_some_and(is_here));
@@ -244,14 +236,14 @@ pub fn present(steps: &[Step], stand: Stand) -> Option<usize> {
     chosen.or_else(|| steps.iter().rposition(is_seen))
 }
 
-/// The number of the step that comes next from there, or of the one before; none before the first.
-/// The number after the last is that of a step which is still to happen.
+/// Returns the index of the next or previous step, or `None` when going back before the first has
+/// been reached. An index past the end means a step that has yet to happen.
 pub fn neighbour(steps: &[Step], stand: Stand, back: bool) -> Option<usize> {
     match (present(steps, stand), back) {
         (None, true) => None,
         (None, false) => Some(0),
         (Some(at), false) => Some(at + 1),
-        // Behind a step one goes back to itself first.
+        // From past a step, going back first returns to that step.
         (Some(at), true) if steps[at].position < stand.position => Some(at),
         (Some(at), true) => Some(at.saturating_sub(1)),
     }

@@ -1,33 +1,33 @@
-//! Moving through rows that open and close.
+//! Keyboard navigation for a tree of expandable rows.
 //!
-//! Models the keyboard of the ARIA treegrid pattern: right opens or goes in, left closes or goes
-//! out, up and down walk over what is in view.
+//! Models the ARIA treegrid pattern: Right expands or moves to the first child, Left collapses or
+//! moves to the parent, and Up and Down move through the visible rows.
 
-/// One row in view.
+/// A visible row.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Row<K> {
-    /// What it stands for.
     pub key: K,
-    /// How deep it hangs, from 1.
+    /// The depth, from 1.
     pub level: usize,
-    /// Whether it is open; none when nothing hangs below it.
+    /// Whether the row is expanded; `None` if it has no children.
     pub open: Option<bool>,
-    /// Its place among its siblings, from 1, and how many they are.
+    /// The row's position among its siblings, from 1, and their count (`aria-posinset` and
+    /// `aria-setsize`).
     pub place: (usize, usize),
 }
 
-/// What a key does.
+/// The effect of a key press.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Motion {
-    /// Focuses the row of this number.
+    /// Focuses the row at this index.
     To(usize),
-    /// Opens or closes the focused row.
+    /// Expands or collapses the focused row.
     Toggle,
     /// Selects the focused row.
     Select,
 }
 
-/// What `key` does on row `at` of `rows`; none when it is not ours.
+/// Returns the effect of `key` on row `at`, or `None` if it has none.
 pub fn on_key<K>(rows: &[Row<K>], at: usize, key: &str) -> Option<Motion> {
     let row = rows.get(at)?;
     match key {

@@ -1,7 +1,7 @@
-//! A span of time as one picture that moves by itself.
+//! Animated SVG export of a time range.
 //!
-//! What is seen in several moments is drawn once, and a rule of CSS says when it shows. Whoever
-//! wants no motion, or a program that knows none, sees the last moment.
+//! A shape that appears in several frames is drawn once, and CSS keyframes control its visibility.
+//! With reduced motion, or in a viewer without CSS animation, the last frame is shown.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -14,20 +14,18 @@ use crate::stage::layout::StageLayout;
 use super::map::{Sheet, layout, shapes};
 use super::{Ink, SIZE, escape, finish};
 
-/// A moment of a film.
+/// One frame of an animation.
 pub struct Frame {
-    /// When it was.
     pub at: Duration,
-    /// What was seen.
     pub picture: Picture,
 }
 
-/// The longest that a film takes, …
+/// Maximum playing time up to the last frame, in seconds.
 const LONGEST_S: f64 = 12.0;
-/// … and how long its last moment stays.
+/// The time for which the last frame stays, in seconds.
 const REST_S: f64 = 2.0;
 
-/// All frames as one animation that begins again when it has ended.
+/// Renders the frames as one looping animation.
 pub fn film(frames: &[Frame], ink: &Ink<'_>) -> String {
     let layout = layout(frames.iter().map(|frame| &frame.picture), SIZE);
     let sheet = Sheet { layout, ink, signs: BTreeMap::new() };
@@ -75,7 +73,7 @@ pub fn film(frames: &[Frame], ink: &Ink<'_>) -> String {
     finish(&sheet.layout, &title, &(rule + &body), ink)
 }
 
-/// When each frame begins, in seconds: as it was, or faster so that the whole is not too long.
+/// Returns each frame's start in seconds, sped up if needed to fit [`DURATION_MAX_S`].
 fn starts(frames: &[Frame]) -> Vec<f64> {
     let first = frames.first().map_or(Duration::ZERO, |frame| frame.at);
     let since = |frame: &Frame| frame.at.saturating_sub(first).as_secs_f64();
@@ -84,7 +82,7 @@ fn starts(frames: &[Frame]) -> Vec<f64> {
     frames.iter().map(|frame| since(frame) * pace).collect()
 }
 
-/// The time, in the corner.
+/// Draws the time in the bottom right corner.
 fn clock(at: Duration, layout: &StageLayout) -> String {
     format!(
         "<text x=\"{}\" y=\"{}\" text-anchor=\"end\" fill=\"var(--ink)\" \
@@ -115,7 +113,7 @@ mod tests {
         let ink = Ink { colour: &|_| "c".into(), symbol: &|_| String::new(), lang: Lang::En };
         let svg = film(&frames, &ink);
         assert_eq!(svg.matches(">master-1<").count(), 1, "{svg}");
-        // The pods come after half of the four seconds that it takes.
+        // The pods appear halfway through the four-second loop.
         assert!(svg.contains("{0.00%{opacity:0}50.00%{opacity:1}to{opacity:1}}"), "{svg}");
         assert!(svg.contains("animation:4.0s"));
         assert!(!svg.contains("<script") && !svg.contains("var("));

@@ -1,5 +1,5 @@
-//! The map: masters, wires, pods without a node, workers with theirs. Everything stands where the
-//! page would put it on a stage of that size.
+//! SVG rendering of the cluster map: masters, wires, unscheduled pods, and workers with their pods.
+//! Uses the same layout as the page's stage.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -23,29 +23,27 @@ use crate::words::Lang;
 
 use super::{Ink, SIZE, escape, finish};
 
-/// How round the corners of wires are.
+/// The corner radius of wires.
 const RADIUS: f64 = 7.0;
-/// The size of a pod without a node.
+/// The width of an unscheduled pod's tile.
 const LANE_TILE: f64 = 96.0;
 
-/// What a map is drawn on.
+/// The context for drawing one map.
 pub struct Sheet<'a> {
-    /// Where everything stands.
     pub layout: StageLayout,
-    /// What the drawing takes from the page.
     pub ink: &'a Ink<'a>,
-    /// What is marked.
+    /// The difference markers to draw.
     pub signs: BTreeMap<&'a Subject, Sign>,
 }
 
-/// One moment as a picture.
+/// Renders one picture as a static SVG.
 pub fn still(picture: &Picture, ink: &Ink<'_>) -> String {
     let layout = layout([picture].into_iter(), SIZE);
     draw(picture, &Sheet { layout, ink, signs: BTreeMap::new() })
 }
 
-/// Two branches at one moment, each as a picture of this size with what differs marked. What is on
-/// both stands at the same place.
+/// Renders both branches of a comparison at `size`, with one shared layout and their differences
+/// marked.
 pub fn pair(compared: &Comparison, size: (f64, f64), ink: &Ink<'_>) -> Option<[String; 2]> {
     let pictures = compared.pictures.as_ref()?;
     let layout = layout(pictures.iter(), size);
@@ -61,7 +59,7 @@ fn draw(picture: &Picture, sheet: &Sheet<'_>) -> String {
     finish(&sheet.layout, &title, &shapes(picture, sheet).concat(), sheet.ink)
 }
 
-/// A stage of this size with room for each of `pictures`.
+/// Computes a layout of this size that fits each of `pictures`.
 pub fn layout<'a>(
     pictures: impl Iterator<Item = &'a Picture>,
     (width, height): (f64, f64),
@@ -78,8 +76,8 @@ pub fn layout<'a>(
     StageLayout::new(&input)
 }
 
-/// Everything that is seen of a picture, the hindmost first. What does not change from one picture
-/// to the next gives the same shape.
+/// Returns a picture's shapes, back to front. An element that is unchanged between two pictures
+/// yields the same string.
 pub fn shapes(picture: &Picture, sheet: &Sheet<'_>) -> Vec<String> {
     let Sheet { layout, ink, .. } = sheet;
     let mut out = vec![wires(layout)];
@@ -110,12 +108,12 @@ pub fn shapes(picture: &Picture, sheet: &Sheet<'_>) -> Vec<String> {
 }
 
 impl Sheet<'_> {
-    /// Whether hosts only say who they are.
+    /// Returns whether hosts are drawn without their details.
     fn is_bare(&self) -> bool {
         self.layout.master_form == MasterForm::Bare
     }
 
-    /// The frame and the sign of something that is marked.
+    /// Draws the outline and badge of `subject`, if it is marked.
     fn sign(&self, what: &Subject, at: Rect, radius: f64) -> String {
         let Some(sign) = self.signs.get(what) else { return String::new() };
         let (x, y) = (at.right() - 15.0, at.y - 7.0);
@@ -125,7 +123,7 @@ impl Sheet<'_> {
     }
 }
 
-/// The sign of what is marked, on a grid of 16 pixels.
+/// Draws the badge of a difference marker on a 16-pixel grid.
 pub fn badge(sign: Sign) -> String {
     let d = match sign {
         Sign::Only => "M8 4.5v7M4.5 8h7",
@@ -165,7 +163,7 @@ fn wires(layout: &StageLayout) -> String {
     format!("<path d=\"{d}\" fill=\"none\" stroke=\"var(--wire)\"/>")
 }
 
-/// A frame with round corners; `more` are further attributes.
+/// Draws a rounded rectangle with extra `attrs`.
 fn frame(at: Rect, radius: f64, more: &str) -> String {
     let Rect { x, y, w, h } = at;
     format!(
@@ -173,7 +171,7 @@ fn frame(at: Rect, radius: f64, more: &str) -> String {
     )
 }
 
-/// A line of text; `more` are further attributes.
+/// Draws a line of text with extra `attrs`.
 fn text(x: f64, y: f64, more: &str, words: &str) -> String {
     format!("<text x=\"{x:.1}\" y=\"{y:.1}\" fill=\"var(--ink)\" {more}>{}</text>", escape(words))
 }
@@ -181,7 +179,7 @@ fn text(x: f64, y: f64, more: &str, words: &str) -> String {
 const NAME: &str = "font-family=\"ui-monospace, Menlo, Consolas, monospace\" font-weight=\"600\"";
 const QUIET: &str = "text-anchor=\"end\" opacity=\".75\"";
 
-/// How the frame of a host looks.
+/// Returns the attributes of a host's frame.
 const fn host(power: Power, leads: bool) -> &'static str {
     match (power, leads) {
         (Power::On, true) => "fill=\"var(--surface)\" stroke=\"var(--accent)\" stroke-width=\"2\"",
@@ -212,7 +210,7 @@ fn master(view: &MasterView, at: &MasterBox, sheet: &Sheet<'_>) -> String {
     out
 }
 
-/// A component: of several of which one works, that one stands out.
+/// Draws a component. The active replica of a leader-elected one is bold.
 fn component(part: Part, state: &State, at: Rect, lang: Lang) -> String {
     let (look, letters) = match state {
         State::Down => ("fill=\"none\" stroke-dasharray=\"4 3\"", "opacity=\".6\""),
@@ -273,7 +271,7 @@ fn worker(view: &WorkerView, card: Rect, sheet: &Sheet<'_>) -> String {
     out
 }
 
-/// How full a worker is, by workload.
+/// Draws a worker's requests as a bar, colored by workload.
 fn load(name: &str, bar: &Bar, card: Rect, y: f64) -> String {
     let room = Rect::new(card.x + 42.0, y - 3.0, card.w - 53.0, 6.0);
     let mut out = text(card.x + 11.0, y + 4.0, "font-size=\"11\" opacity=\".75\"", name)
@@ -290,7 +288,7 @@ fn load(name: &str, bar: &Bar, card: Rect, y: f64) -> String {
     out
 }
 
-/// A worker among many.
+/// Draws a worker in the dense grid.
 fn cell(view: &WorkerView, pods: usize, form: WorkerForm, card: Rect) -> String {
     let mut out = frame(card, 5.0, host(view.power, false));
     let full = card.w * (view.cpu.percent().min(100) as f64) / 100.0;
@@ -305,7 +303,7 @@ fn cell(view: &WorkerView, pods: usize, form: WorkerForm, card: Rect) -> String 
 }
 
 fn tiles(pods: &[&PodView], card: Rect, sheet: &Sheet<'_>, out: &mut Vec<String>) {
-    // Where the page would write counts, there is still a shape for each.
+    // Where the page would show counts, the drawing still has a dot per pod.
     let size = match sheet.layout.tile {
         TileSize::Count => TileSize::Dot,
         size => size,

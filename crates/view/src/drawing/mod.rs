@@ -1,8 +1,8 @@
-//! The cluster as a picture that stands alone: SVG with its colours in it, for slides, papers and
-//! pages without scripts. A span of time becomes an animation of CSS alone.
+//! SVG export: the cluster as a standalone image with inlined colors, for slides, papers and pages
+//! without scripts. A time range becomes a CSS-only animation.
 //!
-//! Invariant: a drawing names colours of the page (`var(--ok)`) while it is made and none when it
-//! is done, and whatever comes from a cluster is text in it, never markup.
+//! Invariant: shapes refer to the page's color variables (`var(--ok)`), but none remains in the
+//! finished SVG, and cluster data is always escaped as text, never markup.
 
 mod film;
 mod map;
@@ -13,20 +13,19 @@ use crate::words::Lang;
 pub use film::{Frame, film};
 pub use map::{badge, pair, still};
 
-/// What a drawing takes from the page it is made on.
+/// The colors, icons and language that a drawing takes from the page.
 pub struct Ink<'a> {
-    /// The value of a colour such as `--ok`.
+    /// Resolves a color variable such as `--ok`.
     pub colour: &'a dyn Fn(&str) -> String,
-    /// The drawing of a symbol such as `look-ready`.
+    /// Returns the markup of an icon such as `look-ready`.
     pub symbol: &'a dyn Fn(&str) -> String,
-    /// The language of its words.
     pub lang: Lang,
 }
 
-/// The width of a drawing that stands alone, and the least height of one.
+/// The width and minimum height of a standalone drawing.
 const SIZE: (f64, f64) = (760.0, 390.0);
 
-/// A whole drawing around its shapes, with every colour in its place.
+/// Wraps `shapes` in an SVG document and resolves its color variables.
 fn finish(layout: &StageLayout, title: &str, shapes: &str, ink: &Ink<'_>) -> String {
     let (width, height) = (layout.width, layout.height);
     let whole = format!(
@@ -47,7 +46,7 @@ fn finish(layout: &StageLayout, title: &str, shapes: &str, ink: &Ink<'_>) -> Str
     out
 }
 
-/// A text as it is written in markup. A colour's name in it would be read as one.
+/// Escapes text for markup. Also escapes `(`, so that text is never taken for a color variable.
 fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in text.chars() {
@@ -85,10 +84,10 @@ mod tests {
         there.pods.pop_first();
         let compared = Comparison::default().with([&here, &there]);
         let ink = Ink { colour: &|_| "c".into(), symbol: &|_| String::new(), lang: Lang::En };
-        let [one, other] = pair(&compared, (560.0, 520.0), &ink).expect("both are known");
+        let [one, other] = pair(&compared, (560.0, 520.0), &ink).expect("both pictures are set");
         let marks = |svg: &str| svg.matches("stroke-linecap").count();
         assert_eq!((marks(&one), marks(&other)), (1, 0), "{one}");
-        assert!(one.contains("kube-scheduler: standby"), "components say what they are at: {one}");
+        assert!(one.contains("kube-scheduler: standby"), "components show their state: {one}");
         assert_eq!(
             one.split("viewBox").nth(1).map(|it| &it[..20]),
             other.split("viewBox").nth(1).map(|it| &it[..20])
@@ -104,7 +103,7 @@ mod tests {
         {
             assert!(svg.contains(part), "{part}: {svg}");
         }
-        assert!(!svg.contains("var("), "no colour is left to the page");
+        assert!(!svg.contains("var("), "all colors are resolved");
     }
 
     #[test]

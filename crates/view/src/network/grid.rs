@@ -1,4 +1,4 @@
-//! The grid: which nodes have a column of their own, and how the arrow keys move over its pods.
+//! The Network grid: column assignment and arrow key navigation.
 
 use smol_str::SmolStr;
 
@@ -6,15 +6,14 @@ use super::NetworkView;
 
 pub use crate::stage::roving::Direction;
 
-/// How many columns there are at most. Beyond that, the last one stands for the rest.
+/// Maximum number of columns. With more nodes, the last column holds the overflow.
 const COLUMNS_MAX: usize = 5;
 
-/// A pod of the grid: its row, of which the first is that of who asks, its column, and its place
-/// among the pods there.
+/// A pod's position: its row (0 for the clients), its column and its index in the cell.
 pub type Place = (usize, usize, usize);
 
-/// The nodes that have a column of their own, in order: all of them where there is room, otherwise
-/// those in `first`, and then the others.
+/// Returns the nodes that get their own column, in order: all of them if they fit, otherwise
+/// preferring those in `preferred`.
 pub fn columns(nodes: &[SmolStr], first: &[SmolStr]) -> Vec<SmolStr> {
     if nodes.len() <= COLUMNS_MAX {
         return nodes.to_vec();
@@ -25,13 +24,13 @@ pub fn columns(nodes: &[SmolStr], first: &[SmolStr]) -> Vec<SmolStr> {
     nodes.iter().filter(|node| own.contains(node)).cloned().collect()
 }
 
-/// The pod that Tab comes to: the one where the focus was last, or the first.
+/// Returns the pod that Tab focuses: the last focused one if it still exists, otherwise the first.
 pub fn settled(view: &NetworkView, last: Place) -> Place {
     let all = places(view);
     if all.contains(&last) { last } else { all.first().copied().unwrap_or_default() }
 }
 
-/// The pod beside another one; the same where there is none.
+/// Returns the adjacent pod in `direction`, or the same pod at the edge.
 pub fn moved(view: &NetworkView, from: Place, direction: Direction) -> Place {
     let all = places(view);
     let (row, column, place) = from;
@@ -44,7 +43,7 @@ pub fn moved(view: &NetworkView, from: Place, direction: Direction) -> Place {
     next.copied().unwrap_or_else(|| settled(view, from))
 }
 
-/// All pods of the grid, row by row.
+/// Returns the positions of all pods, row by row.
 fn places(view: &NetworkView) -> Vec<Place> {
     let rows =
         [&view.callers].into_iter().chain(view.services.iter().map(|service| &service.cells));

@@ -1,17 +1,18 @@
-//! What a person would type to send a Service some requests.
+//! The command line that sends test requests to a Service.
 
 use crate::subject::ObjectId;
 
-/// How many requests are sent at once.
+/// The number of requests sent at once.
 pub const SENT: u32 = 20;
 
-/// The pod that asks where no other can.
+/// The name of the client pod that is created if there is none.
 const CALLER: &str = "caller";
 
-/// Sends requests to a port of a Service from `caller`. Where no pod can call, one is brought.
+/// Returns the command that sends requests to a Service port from `client`. Without a client, the
+/// command creates one first.
 ///
-/// Each request waits for a second at most, and all of them at once: so it is known soon when
-/// nobody answers. What many of them complain of is printed once.
+/// The requests run in parallel with a one-second timeout, so a failure shows quickly. Repeated
+/// errors are printed once.
 pub fn sending(service: &ObjectId, port: u16, caller: Option<&ObjectId>) -> String {
     let own = ObjectId::pod(&service.namespace, CALLER);
     let pod = caller.unwrap_or(&own);

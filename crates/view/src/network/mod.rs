@@ -1,8 +1,9 @@
-//! The network: who serves, who asks, what became of each request, and which rules led it there.
+//! The Network view: Services, their clients, recent requests and the kube-proxy rules they
+//! matched.
 //!
-//! It is a grid: a column is a node, a row is a Service, and a pod stands where both meet. One
-//! request at a time is drawn in it. It passes the rules of its sender's node, and never "through
-//! the Service", for a Service is not a machine.
+//! The view is a grid with a column per node, a row per Service, and pods in the cells. One request
+//! is drawn at a time. It passes through the rules of the sender's node, never "through the
+//! Service", because a Service is not a machine.
 
 mod grid;
 mod line;
@@ -18,255 +19,239 @@ use super::subject::ObjectId;
 pub use grid::{Direction, Place, columns, moved, settled};
 pub use line::{SENT, sending};
 
-/// Everything that is drawn.
+/// The content of the Network view.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct NetworkView {
-    /// Nodes, in order.
     pub columns: Vec<Column>,
-    /// Pods that ask others, by column.
+    /// The client pods, by column.
     pub callers: Vec<Cell>,
-    /// The Services that people made.
+    /// The Services that users created.
     pub services: Vec<ServiceRow>,
-    /// What was asked, the latest first.
+    /// Recent requests, newest first.
     pub requests: Vec<RequestRow>,
-    /// The way of the request that is chosen.
+    /// The path of the selected request.
     pub way: Option<Way>,
-    /// Rules that are read: those that the chosen request met, and those of the node that was
-    /// asked for.
+    /// The rules to show: those that the selected request passed through, and those of the node
+    /// that the user chose.
     pub rules: Vec<NodeRules>,
 }
 
-/// A node, or those for which there is no column left.
+/// A node, or the overflow column for all remaining nodes.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Column {
-    /// The name of the node; empty for the rest.
+    /// The node's name; empty for the overflow column.
     pub name: SmolStr,
-    /// How many nodes it stands for.
+    /// The number of nodes in the column.
     pub nodes: usize,
-    /// Whether they are ready.
+    /// Whether the nodes are ready.
     pub is_ready: bool,
-    /// What the rules of the node are worth.
     pub rules: Freshness,
 }
 
-/// How old rules are, the newest first.
+/// The sync state of a node's kube-proxy rules, best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Freshness {
-    /// They say what the cluster says.
+    /// The rules match the cluster.
     Same,
-    /// They are behind by so much.
+    /// The rules are stale by this long.
     Behind(Duration),
-    /// There are none.
+    /// The node has no rules.
     Missing,
 }
 
-/// What a Service, or those who ask, have on a node.
+/// The pods of one Service, or the clients, on one node.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Cell {
-    /// The pods that are drawn.
     pub pods: Vec<Spot>,
-    /// How many there are besides.
+    /// The number of pods not drawn.
     pub more: usize,
 }
 
-/// A pod.
+/// A pod in the grid.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Spot {
-    /// Which.
     pub pod: ObjectId,
-    /// Its name where there is little room: `web-…-m8d2q`.
+    /// The abbreviated name: `web-…-m8d2q`.
     pub short: SmolStr,
-    /// Its node.
     pub node: SmolStr,
-    /// Its address.
     pub ip: SmolStr,
-    /// How it is.
     pub look: PodLook,
-    /// The colour of its workload.
+    /// The color of the pod's workload.
     pub slot: OwnerSlot,
-    /// How many of the last requests to the Service came here.
+    /// The number of the Service's recent requests that this pod received.
     pub got: u32,
-    /// Whom a policy turned away from it.
+    /// The client that a NetworkPolicy blocked from reaching this pod.
     pub refused: Option<SmolStr>,
 }
 
-/// A Service.
+/// A Service's row.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ServiceRow {
-    /// Which.
     pub id: ObjectId,
-    /// Where it is reached: `10.96.113.20:80`.
+    /// The address and port: `10.96.113.20:80`.
     pub address: SmolStr,
-    /// The colour of its pods.
+    /// The color of the Service's pods.
     pub slot: Option<OwnerSlot>,
-    /// Its pods, by column.
+    /// The Service's pods, by column.
     pub cells: Vec<Cell>,
-    /// Why there are none.
+    /// The reason that the Service has no endpoints, if it has none.
     pub deserted: Option<Deserted>,
-    /// Who may ask its pods, by the policies that guard them; everybody if there are none.
+    /// The NetworkPolicies that restrict ingress to the pods; empty allows all clients.
     pub guards: Vec<Guard>,
-    /// How many requests were sent to it last.
+    /// The number of recent requests to the Service.
     pub sent: u32,
-    /// What a person would type to send it some requests.
+    /// The command line that sends the Service test requests.
     pub line: String,
 }
 
-/// Why a Service leads to nobody.
+/// The reason that a Service has no endpoints.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Deserted {
-    /// No pod has these labels.
+    /// No pod matches this selector.
     NoPods(SmolStr),
-    /// Those that have them do not run yet.
+    /// The matching pods are not running yet.
     Waits,
-    /// It selects nothing.
+    /// The Service has no selector.
     SelectsNothing,
 }
 
-/// A policy that guards pods.
+/// A NetworkPolicy that restricts ingress to pods.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Guard {
-    /// Which.
     pub policy: ObjectId,
-    /// Whom it lets in: labels, namespaces, addresses. Nobody if there is none, …
+    /// The allowed peers: labels, namespaces, addresses. Empty denies all, unless `allows_all` is
+    /// set.
     pub lets_in: Vec<SmolStr>,
-    /// … but for one that lets in everybody.
+    /// Whether the policy allows every peer.
     pub is_open: bool,
 }
 
-/// Requests that a program sent to the same place, one after another.
+/// Consecutive requests from one program to the same destination.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct RequestRow {
-    /// The one of them that is told: the last, or the last that failed.
+    /// The representative request: the last one, or the last that failed.
     pub id: u64,
-    /// Who asked; empty for the person's own machine.
+    /// The client; empty for the user's own machine.
     pub from: SmolStr,
-    /// Whom.
+    /// The destination.
     pub to: SmolStr,
-    /// How many there are.
     pub count: usize,
-    /// How many of them had no answer, or a bad one.
+    /// The number of requests with no response or an error response.
     pub failed: usize,
-    /// What became of the one that is told.
+    /// The outcome of the representative request.
     pub outcome: Outcome,
-    /// When that began.
+    /// The start time of the representative request.
     pub at: Duration,
-    /// Whether that is still to come at the instant shown.
+    /// Whether that is after the time shown.
     pub is_later: bool,
-    /// Whether it is the one that is drawn.
+    /// Whether this row's request is the one drawn.
     pub is_chosen: bool,
 }
 
-/// What became of a request.
+/// The outcome of a request.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Outcome {
-    /// It is on its way.
     UnderWay,
-    /// It was answered after so much time.
+    /// Succeeded after this long.
     Answered(Duration),
-    /// It was answered, with this code.
+    /// Received this error status code.
     Refused(u16),
-    /// It was not, for this reason, in English and in Korean.
+    /// Received no response; holds the reason in English and Korean.
     Failed([SmolStr; 2]),
 }
 
-/// The way of a request, by the steps in which it is told.
+/// The path of a request, with the indices of its trace steps.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Way {
-    /// The column of the node that sends it; none when the person's own machine does.
+    /// The column of the sending node; `None` for the user's own machine.
     pub from: Option<usize>,
-    /// Who sends it: the column, and the place in its cell.
+    /// The client pod: its column and its index in the cell.
     pub caller: Option<(usize, usize)>,
-    /// Where it goes to, as far as that is known.
+    /// The destination, if known.
     pub goal: Option<Goal>,
-    /// The address that the rules choose.
+    /// The address that the rules chose.
     pub picks: SmolStr,
-    /// The step in which the name is looked up, …
+    /// The step of the DNS lookup.
     pub lookup: Option<usize>,
-    /// … in which the rules choose, …
+    /// The step in which the rules choose an endpoint.
     pub rules: Option<usize>,
-    /// … and in which it comes to the pod.
+    /// The step in which the request reaches the pod.
     pub arrival: Option<usize>,
-    /// The last step, if it has come to an end.
+    /// The last step, if the request has finished.
     pub end: Option<usize>,
-    /// Where it was stopped, if it was.
+    /// The hop at which the request was stopped, if any.
     pub stopped: Option<Station>,
 }
 
-/// A place on the way of a request.
+/// A hop on a request's path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Station {
-    /// At who sends it.
     Caller,
-    /// In the rules of that node.
+    /// The rules of the client's node.
     Rules,
-    /// At the pod to which it goes.
+    /// The destination pod.
     Goal,
 }
 
-/// A pod of a Service, by its places in the view.
+/// A Service's pod, by its indices in the view.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Goal {
-    /// The Service.
+    /// The Service's row.
     pub row: usize,
-    /// The node.
+    /// The node's column.
     pub column: usize,
-    /// The pod in its cell.
+    /// The pod's index in the cell.
     pub place: usize,
 }
 
-/// The rules of a node, as far as they are about Services that are shown.
+/// A node's kube-proxy rules for the Services shown.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct NodeRules {
-    /// The node.
     pub node: SmolStr,
-    /// Its chains, in the order in which a packet meets them.
+    /// The chains, in the order a packet traverses them.
     pub chains: Vec<Chain>,
 }
 
-/// A chain of rules.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Chain {
-    /// Its name.
     pub name: SmolStr,
-    /// Its rules.
     pub rules: Vec<Rule>,
 }
 
-/// A rule, in few words.
+/// A summary of one rule.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Rule {
-    /// For which packets it is.
     pub when: When,
-    /// Where it sends them: a Service, or the address of an endpoint.
+    /// The target: a Service or an endpoint address.
     pub to: SmolStr,
-    /// Whether the chosen request met it.
+    /// Whether the selected request matched this rule.
     pub is_hit: bool,
-    /// As it is printed.
+    /// The rule's verbatim text.
     pub printed: SmolStr,
 }
 
-/// For which packets a rule is.
+/// The packets that a rule matches.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum When {
-    /// For those to this address and port.
+    /// Packets to this address and port.
     To(SmolStr, u16),
-    /// For one of so many.
+    /// One in N packets, at random.
     OneIn(u32),
-    /// For one of so many that are left.
+    /// One in N of the remaining packets.
     OneInOfRest(u32),
-    /// For all that are left.
+    /// All remaining packets.
     Rest,
-    /// For all.
+    /// All packets.
     Always,
 }
 
 impl RequestRow {
-    /// Whether the one that is told was answered well.
+    /// Returns whether the representative request succeeded.
     pub const fn is_answered(&self) -> bool {
         matches!(self.outcome, Outcome::Answered(_))
     }
 
-    /// How it is drawn.
+    /// Returns the icon for the outcome.
     pub const fn look(&self) -> PodLook {
         match self.outcome {
             Outcome::UnderWay => PodLook::Waiting,
@@ -277,7 +262,7 @@ impl RequestRow {
 }
 
 impl Way {
-    /// Whether the pod stands right below the rules that chose it, with nothing in between.
+    /// Returns whether the destination pod is directly below the rules that chose it.
     pub fn is_straight(&self) -> bool {
         let below = |column| Some(Goal { row: 0, column, place: 0 });
         self.from.is_some_and(|from| self.goal == below(from))
@@ -285,7 +270,7 @@ impl Way {
 }
 
 impl NetworkView {
-    /// The rules of a node, if they are read.
+    /// Returns a node's rules, if the view includes them.
     pub fn rules_of(&self, node: &str) -> Option<&NodeRules> {
         self.rules.iter().find(|rules| rules.node == node)
     }

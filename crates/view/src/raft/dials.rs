@@ -1,18 +1,18 @@
-//! What the dials of the bench turn: how bad the cables are, how patient the members.
+//! The Raft sandbox's settings: link quality and timeouts.
 //!
-//! Invariant: what etcd would refuse is refused here, in its words; what it takes and what cannot
-//! keep a leader all the same is warned of.
+//! Invariant: timeouts that etcd rejects are rejected here with etcd's error; settings that etcd
+//! accepts but that cannot keep a stable leader produce a warning.
 
 use serde::{Deserialize, Serialize};
 
-/// The timeouts of the members, in milliseconds.
+/// The members' timeouts, in milliseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Timing {
-    /// From one heartbeat to the next.
+    /// The heartbeat interval.
     pub heartbeat_ms: u32,
-    /// How long a follower waits for its leader at least.
+    /// The minimum election timeout.
     pub election_ms: u32,
-    /// Up to how much longer, by luck.
+    /// The maximum random jitter added to the election timeout.
     pub spread_ms: u32,
 }
 
@@ -23,15 +23,15 @@ impl Default for Timing {
 }
 
 impl Timing {
-    /// The stops of the dial for heartbeats.
+    /// The slider stops for the heartbeat interval.
     pub const HEARTBEAT_STOPS: [u64; 8] = [10, 20, 50, 100, 200, 300, 500, 1000];
-    /// The stops of the dial for the election timeout.
+    /// The slider stops for the election timeout.
     pub const ELECTION_STOPS: [u64; 8] = [100, 200, 500, 1000, 2000, 5000, 10_000, 50_000];
-    /// The stops of the dial for the spread.
+    /// The slider stops for the timer jitter.
     pub const SPREAD_STOPS: [u64; 8] = [0, 100, 200, 500, 1000, 2000, 5000, 10_000];
 
-    /// Returns etcd's error for these timeouts, if it rejects them. A test in `orrery-host` holds
-    /// this equal to etcd's own check, which the page does not contain.
+    /// Returns etcd's error for these timeouts, if it rejects them. A test in `orrery-host`
+    /// compares this with etcd's own check, which the page does not contain.
     pub fn refusal(self) -> Option<String> {
         let Self { heartbeat_ms, election_ms, .. } = self;
         Some(match (heartbeat_ms, election_ms) {
@@ -50,41 +50,41 @@ impl Timing {
     }
 }
 
-/// Why a leader can hardly last, or be found.
+/// A reason that the settings may prevent a stable leader.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unrest {
-    /// A heartbeat and its answer take longer than a follower waits.
+    /// A round trip takes over half the election timeout; holds both, in milliseconds.
     TooSlow(u64, u32),
-    /// They take longer than from one heartbeat to the next.
+    /// A round trip takes longer than the heartbeat interval; holds both, in milliseconds.
     SlowerThanBeats(u64, u32),
-    /// So many of a hundred messages are lost that followers give up now and then.
+    /// This percentage of messages is lost, so followers time out occasionally.
     Lossy(u32),
-    /// All followers give up at once, and split the vote.
+    /// The jitter is so small that followers time out together and split the vote.
     Alike,
 }
 
-/// How bad the cables between members are.
+/// The quality of the links between members.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Cables {
-    /// How much longer than usual a message takes, in milliseconds.
+    /// The added latency.
     pub delay_ms: u64,
-    /// And up to how much more.
+    /// The maximum random latency on top of that.
     pub jitter_ms: u64,
-    /// How many of a hundred messages are lost.
+    /// The percentage of messages lost.
     pub loss_percent: u32,
 }
 
 impl Cables {
-    /// The stops of the dials, in the units of the fields.
+    /// The slider stops for delay and jitter, in milliseconds.
     pub const STOPS: [u64; 8] = [0, 1, 5, 20, 50, 100, 200, 500];
-    /// The stops of the dial for loss.
+    /// The slider stops for loss, in percent.
     pub const LOSS_STOPS: [u64; 8] = [0, 1, 2, 5, 10, 20, 40, 80];
 
-    /// Why a leader can hardly last with members that are so patient, the worst first.
+    /// Returns the most serious warning for these links with `timing`, if any.
     pub fn unrest(&self, timing: Timing) -> Option<Unrest> {
         let round_ms = 2 * (self.delay_ms + self.jitter_ms);
         let Timing { heartbeat_ms, election_ms, spread_ms } = timing;
-        // How often a follower may miss a heartbeat before it gives up.
+        // A follower can miss this many heartbeats before it times out.
         let beats = election_ms / heartbeat_ms.max(1);
         if 2 * round_ms > election_ms.into() {
             Some(Unrest::TooSlow(round_ms, election_ms))

@@ -1,7 +1,8 @@
-//! A message of Raft in full, field by field, in the names of etcd.
+//! The fields of a Raft message, under etcd's names.
 //!
-//! Models raftpb Message. Invariant: only fields that mean something in a message of its type are
-//! there.
+//! Models raftpb Message.
+//!
+//! Invariant: only the fields that are meaningful for the message's type are listed.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -9,41 +10,36 @@ use smol_str::SmolStr;
 use crate::interned::Label;
 use crate::words::Texts;
 
-/// A field of a message.
+/// A field of a Raft message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MessageField {
-    /// What it is for.
     Type,
-    /// Who sent it.
     From,
-    /// Who receives it.
     To,
     /// The sender's term.
     Term,
     /// The term of the entry at `index`.
     LogTerm,
-    /// A place in the log.
+    /// A log index.
     Index,
-    /// Entries.
     Entries,
     /// The sender's commit index.
     Commit,
-    /// Whether it refuses.
+    /// Whether the request was rejected.
     Reject,
-    /// Where to go on after a refusal.
+    /// The index to retry from after a rejection.
     RejectHint,
-    /// What else belongs to it.
+    /// Extra data: a read request's ID, or the mark of a leader transfer.
     Context,
-    /// A snapshot.
     Snapshot,
-    /// When it was sent.
+    /// The send time.
     Sent,
-    /// When it arrives.
+    /// The arrival time.
     Arrives,
 }
 
 impl MessageField {
-    /// Its name in etcd; ours for the last two.
+    /// Returns the field's name in etcd. `sent` and `arrives` are Orrery's own.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Type => "type",
@@ -64,12 +60,12 @@ impl MessageField {
     }
 }
 
-/// A message: what its type is for, and its fields.
+/// A Raft message in the inspector.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct MessageView {
-    /// Its type, in etcd's name: `MsgApp`.
+    /// etcd's name for the message type: `MsgApp`.
     pub kind: SmolStr,
-    /// Its fields: the name of each, its value, and what it means.
+    /// Each field's name, value and explanation.
     #[serde(deserialize_with = "crate::interned::fields")]
     pub fields: Vec<(Label, SmolStr, Texts)>,
 }

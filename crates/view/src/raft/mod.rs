@@ -1,7 +1,7 @@
-//! The Raft bench as plain values: members, their logs, what they say, what must always hold.
+//! View models of the Raft sandbox: members, logs, messages and safety invariants.
 //!
-//! Invariant: everything is drawn from this alone. Members keep their place on the ring whoever
-//! leads, so that an eye that follows one does not lose it.
+//! Invariant: the view is drawn from these values alone. Members keep their position on the ring
+//! when the leader changes, so they are easy to follow.
 
 mod dials;
 mod message;
@@ -22,165 +22,156 @@ pub use message::{MessageField, MessageView};
 pub use ring::{RING, member_radius, on_way, seat};
 pub use saying::{Meaning, Saying};
 
-/// The bench at one instant.
+/// The Raft sandbox at one point in time.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct RaftView {
-    /// The members in their order.
     pub members: Vec<RaftMember>,
-    /// The indexes of the log that are shown, first and last.
+    /// The first and last log index shown.
     pub window: (u64, u64),
-    /// What is on its way between members.
+    /// The messages in flight between members.
     pub messages: Vec<RaftMessage>,
-    /// Ways that are cut, by places in the list: nothing gets from the first to the second.
+    /// The blocked directions, as the member indices of sender and receiver.
     pub cuts: Vec<(usize, usize)>,
-    /// Which members these are.
+    /// The set of members that the sandbox shows.
     pub troupe: Troupe,
-    /// How many of them vote.
+    /// The number of voting members.
     pub voters: usize,
-    /// Whether steps by message pass over heartbeats and ticks.
+    /// Whether stepping by message skips heartbeats and ticks.
     pub folds: bool,
-    /// How bad the worst cable is that is not cut.
+    /// The quality of the worst link that is not cut.
     pub cables: Cables,
-    /// How patient the members are.
+    /// The members' timeouts.
     pub timing: Timing,
-    /// What must always hold, and whether it does.
+    /// Each safety invariant, and whether it holds.
     pub lamps: Vec<(Lamp, bool)>,
-    /// What the members said last, the latest first.
+    /// The members' latest log lines, newest first.
     pub said: Vec<Saying>,
 }
 
-/// A member.
+/// An etcd member.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct RaftMember {
-    /// The host it runs on.
+    /// The name of the member's host.
     pub name: SmolStr,
-    /// Whether it runs. Of one that does not, only what it has stored is shown.
+    /// Whether the member is running. A stopped member shows only its persisted state.
     pub runs: bool,
-    /// Whether its process stands still.
+    /// Whether the process is paused.
     pub paused: bool,
-    /// What it is in its term.
     pub role: RaftRole,
-    /// Whether it receives the log and does not vote.
+    /// Whether the member is a learner, which receives the log but does not vote.
     pub is_learner: bool,
-    /// Whether the others take it for a member.
+    /// Whether the member is in the leader's configuration; true if there is no leader.
     pub belongs: bool,
-    /// Its term.
     pub term: u64,
-    /// For whom it has voted in its term.
+    /// The candidate that the member voted for in its term.
     pub vote: Option<SmolStr>,
-    /// In the election it stands for, who has answered how.
+    /// A candidate's responses so far: each voter, and whether it granted its vote.
     pub votes: Vec<(SmolStr, bool)>,
-    /// How much of its election timeout has passed without a leader, in percent; none while it
-    /// leads or is stopped.
+    /// The elapsed part of the election timeout, in percent; `None` for a leader or a stopped
+    /// member.
     pub timer_percent: Option<u8>,
-    /// Whether it is busy storing, and applying.
+    /// Whether the member is persisting, and whether it is applying.
     pub busy: (bool, bool),
-    /// The limits of its log.
     pub log: LogEdges,
-    /// What the leader knows of it.
+    /// The leader's replication progress for this member.
     pub known: Option<Known>,
-    /// Its entries within the window.
+    /// The log entries within the window.
     pub cells: Arc<[LogCell]>,
 }
 
-/// How far a log has come. Each is an index.
+/// The indexes that mark the progress of a member's log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct LogEdges {
-    /// Its last entry.
+    /// The last entry.
     pub last: u64,
-    /// The last that is on disk.
+    /// The last entry on disk.
     pub durable: u64,
-    /// The last that it knows to be committed.
+    /// The commit index.
     pub committed: u64,
-    /// The last that it has applied.
+    /// The applied index.
     pub applied: u64,
 }
 
-/// What a leader keeps of a follower.
+/// The leader's `Progress` for a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Known {
     /// The last entry that the follower is known to have.
     pub matched: u64,
-    /// The first entry that it is sent next.
+    /// The next entry to send.
     pub next: u64,
 }
 
-/// An entry of a log.
+/// A log entry.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct LogCell {
-    /// Its index.
     pub index: u64,
-    /// The term it was made in.
     pub term: u64,
-    /// What it is, in about seven letters: `pods`, `leases`.
+    /// A label of about seven characters: `pods`, `leases`.
     pub label: SmolStr,
-    /// The same at full length: `put /registry/pods/default/web-…`.
+    /// The full description: `put /registry/pods/default/web-…`.
     pub tells: SmolStr,
 }
 
-/// How an entry stands in the log of one member.
+/// The state of an entry in one member's log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Standing {
-    /// It is in memory alone.
+    /// Only in memory.
     Volatile,
-    /// It is on disk.
+    /// On disk.
     Durable,
-    /// It is known to be committed.
+    /// Known to be committed.
     Committed,
-    /// It has been applied.
     Applied,
 }
 
 /// A message between two members.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct RaftMessage {
-    /// Which one it is, the same for as long as it is drawn.
+    /// The message's identity, stable for as long as it is drawn.
     pub id: MessageId,
-    /// The sender, by its place in the list of members.
+    /// The sender's index in the member list.
     pub from: usize,
-    /// The receiver.
+    /// The receiver's index.
     pub to: usize,
-    /// At most about 14 letters.
+    /// At most about 14 characters.
     pub label: SmolStr,
-    /// How it is drawn.
     pub kind: FlightKind,
-    /// Where it is drawn.
     pub pose: Pose,
-    /// Whether it never arrives.
+    /// Whether the message will be dropped.
     pub lost: bool,
-    /// Whether a person holds it.
+    /// Whether the user is holding the message.
     pub held: bool,
 }
 
-/// Where a message is drawn, by how much of its way lies behind it, from 0 to 1.
+/// The position of a message, as the fraction of its route traveled, from 0 to 1.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Pose {
-    /// It stands, for time is held.
+    /// Stationary, while playback is paused.
     Stands(f64),
-    /// It flies, for time runs, and was here when it was first drawn. From then on it takes care of
-    /// itself, so that nothing is worked out for it in the frames in which it does nothing else.
+    /// Moving, from the position at which it was first drawn. The page animates it from there, so
+    /// later frames need no update for it.
     Flies(f64),
 }
 
-/// What must always hold, in groups that can be told in a sentence.
+/// A Raft safety invariant, or a group of related ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Lamp {
-    /// In one term one member leads.
+    /// Election Safety: at most one leader per term.
     OneLeader,
-    /// Logs that agree at an entry agree before it.
+    /// Log Matching: logs that share an entry agree on all earlier ones.
     LogsMatch,
-    /// What is committed stays.
+    /// Committed entries never change.
     CommittedStays,
-    /// A leader has all that was committed.
+    /// Leader Completeness: a leader has all committed entries.
     LeaderComplete,
-    /// What is applied is on the disks of a quorum.
+    /// Applied entries are on the disks of a quorum.
     OnQuorumDisks,
-    /// One vote a term.
+    /// Each member votes at most once per term.
     OneVote,
 }
 
 impl Lamp {
-    /// All of them, in the order in which they are shown.
+    /// All invariants, in display order.
     pub const ALL: [Self; 6] = [
         Self::OneLeader,
         Self::OneVote,
@@ -191,78 +182,77 @@ impl Lamp {
     ];
 }
 
-/// Something done on the bench.
+/// A user action in the Raft sandbox.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum RaftDeed {
-    /// To a message that is on its way or held, by its number.
+    /// Acts on an in-flight or held message, by its number.
     Message(u64, MessageDeed),
-    /// To a member, by the name of its host.
+    /// Acts on a member, by its host name.
     Member(SmolStr, MemberDeed),
-    /// All election timers are set: to go off at once, or each after another.
+    /// Sets all election timers to expire together or one after another.
     Timers {
-        /// At once.
+        /// Whether the timers expire together.
         aligned: bool,
     },
-    /// All cables between members become this bad.
+    /// Sets the quality of all links between members.
     Cables(Cables),
-    /// All members become this patient.
+    /// Sets the timeouts of all members.
     Timing(Timing),
-    /// Members can reach only those of their own group, by the names of their hosts.
+    /// Partitions the members into groups, by host name.
     Groups(Vec<Vec<SmolStr>>),
-    /// Nothing gets from one member to another any more, one way only.
+    /// Blocks messages from the first member to the second, in that direction only.
     CutOneWay(SmolStr, SmolStr),
-    /// Whatever is cut or bad between two members is mended.
+    /// Restores the link between two members, whether cut or degraded.
     Mend(SmolStr, SmolStr),
-    /// A member is cut off from everyone, its clients too.
+    /// Disconnects a member from all peers and clients.
     Isolate(SmolStr),
 }
 
-/// Something done to a message.
+/// A user action on a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum MessageDeed {
-    /// It arrives now.
+    /// Delivers the message now.
     Deliver,
-    /// It waits until it is delivered or dropped.
+    /// Holds the message until the user delivers or drops it.
     Hold,
-    /// It is lost.
     Drop,
-    /// It arrives twice.
+    /// Delivers the message twice.
     Duplicate,
-    /// It arrives a second later.
+    /// Delays the message by one second.
     Delay,
 }
 
 impl MessageDeed {
-    /// All of them, in the order in which they are offered.
+    /// All actions, in menu order.
     pub const ALL: [Self; 5] =
         [Self::Deliver, Self::Hold, Self::Drop, Self::Duplicate, Self::Delay];
 }
 
-/// Something done to a member.
+/// A user action on a member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum MemberDeed {
-    /// Its election timer goes off.
+    /// Expires the election timer.
     TimeOut,
-    /// Its process stands still.
+    /// Pauses the process.
     Pause,
-    /// It goes on.
+    /// Resumes the process.
     Resume,
-    /// Its machine fails and comes back; what was not on disk is lost.
+    /// Crashes and restarts the machine, losing any state that was not on disk.
     Crash,
-    /// Its disk takes so many milliseconds longer to sync.
+    /// Slows fsync by this many milliseconds.
     SlowDisk(u16),
-    /// Its disk is full, or is no longer.
+    /// Fills the disk, or frees it.
     FullDisk(bool),
-    /// Its disk alters its snapshot, so that it cannot start again.
+    /// Corrupts the snapshot on disk, so that the member cannot restart.
     CorruptSnapshot,
-    /// Its process ends and its data directory is emptied.
+    /// Stops the process and wipes its data directory.
     Wipe,
 }
 
 impl MemberDeed {
-    /// What befalls its process, in the order in which it is offered.
+    /// The actions on the process, in menu order.
     pub const PROCESS: [Self; 4] = [Self::TimeOut, Self::Pause, Self::Resume, Self::Crash];
-    /// What befalls its disk.
+    /// The actions on the disk, in menu order.
     pub const DISK: [Self; 6] = [
         Self::SlowDisk(100),
         Self::SlowDisk(0),
@@ -273,26 +263,26 @@ impl MemberDeed {
     ];
 }
 
-/// Which members are on the bench.
+/// The set of members that the Raft sandbox shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Troupe {
-    /// Those of the cluster, with Kubernetes around them.
+    /// The etcd members of the Kubernetes cluster.
     #[default]
     Cluster,
-    /// So many, alone: nobody writes but the person.
+    /// This many standalone members, which only the user writes to.
     Alone(u8),
 }
 
 impl Troupe {
-    /// All of them, in the order in which they are offered.
+    /// All choices, in menu order.
     pub const ALL: [Self; 5] =
         [Self::Cluster, Self::Alone(3), Self::Alone(5), Self::Alone(7), Self::Alone(9)];
-    /// The most members there may be.
+    /// Maximum number of members.
     pub const MEMBERS_MAX: u8 = 9;
 }
 
 impl LogEdges {
-    /// How the entry at `index` stands.
+    /// Returns the state of the entry at `index`.
     pub const fn standing(self, index: u64) -> Standing {
         if index <= self.applied {
             Standing::Applied
@@ -307,7 +297,7 @@ impl LogEdges {
 }
 
 impl Standing {
-    /// The end of its class on the page.
+    /// Returns the CSS modifier.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Volatile => "volatile",
@@ -319,18 +309,18 @@ impl Standing {
 }
 
 impl RaftView {
-    /// Whether nothing gets from one member to another.
+    /// Returns whether messages from member `from` to member `to` are blocked.
     pub fn is_cut(&self, from: usize, to: usize) -> bool {
         self.cuts.contains(&(from, to))
     }
 
-    /// How many members make a quorum.
+    /// Returns the quorum size.
     pub fn quorum(&self) -> usize {
         self.voters / 2 + 1
     }
 
-    /// The group of each member: those of one can reach one another, at least by way of others.
-    /// Groups are numbered in the order of their first members.
+    /// Returns each member's partition: its connected component over links that work in both
+    /// directions. Partitions are numbered in the order of their first members.
     pub fn groups(&self) -> Vec<usize> {
         let count = self.members.len();
         let mut groups = vec![usize::MAX; count];
@@ -351,7 +341,8 @@ impl RaftView {
         groups
     }
 
-    /// The groups after member `at` has gone to group `group`; a number that is none yet makes one.
+    /// Returns the partitions after moving member `at` to `group`. An unused number creates a new
+    /// one.
     pub fn regrouped(&self, at: usize, group: usize) -> Vec<Vec<SmolStr>> {
         let mut groups = self.groups();
         groups[at] = group;

@@ -1,15 +1,15 @@
-//! The geometry of the ring: where members stand, and messages between them.
+//! The geometry of the Raft ring: the positions of members and of messages between them.
 //!
-//! Invariant: no two members touch, and a message stays between its ends.
+//! Invariant: no two members touch, and a message stays between its sender and receiver.
 
 use crate::stage::Point;
 
 /// The width and height of the ring's drawing.
 pub const RING: (f64, f64) = (720.0, 400.0);
-/// Where member `at` of `count` stands on the ring: the first at the top, the others clockwise.
+/// Returns the position of member `at` of `count`: the first at the top, the rest clockwise.
 pub fn seat(at: usize, count: usize) -> Point {
-    // The corners of regular polygons in thousandths, since a simulation needs no sine. Those of
-    // the triangle and the pentagon are stretched to make the most of the room.
+    // The vertices of regular polygons are listed in thousandths, which avoids trigonometry. The
+    // triangle and the pentagon are stretched to use the available space.
     const TRIANGLE: [(i16, i16); 3] = [(0, -1000), (920, 860), (-920, 860)];
     const SQUARE: [(i16, i16); 4] = [(0, -1000), (1000, 0), (0, 1000), (-1000, 0)];
     const PENTAGON: [(i16, i16); 5] =
@@ -60,7 +60,7 @@ pub fn seat(at: usize, count: usize) -> Point {
     }
 }
 
-/// The radius of a member where there are `count`: the more, the smaller.
+/// Returns the radius of a member, which shrinks as `count` grows.
 pub const fn member_radius(count: usize) -> f64 {
     match count {
         0..=5 => 46.0,
@@ -69,8 +69,8 @@ pub const fn member_radius(count: usize) -> f64 {
     }
 }
 
-/// Where a message is that has `fraction` of its way behind it, from the edge of one member to the
-/// edge of the other. It keeps to the right, so that question and answer do not hide each other.
+/// Returns the position of a message at `fraction` of the way from one member's edge to the
+/// other's. Messages keep to the right, so that a request and its response do not overlap.
 pub fn on_way((from, to): (Point, Point), radius: f64, fraction: f64) -> Point {
     const ASIDE: f64 = 12.0;
     let (dx, dy) = (to.x - from.x, to.y - from.y);
@@ -106,7 +106,7 @@ mod tests {
         let (a, b) = (Point { x: 100.0, y: 100.0 }, Point { x: 500.0, y: 100.0 });
         let (start, end) = (on_way((a, b), 46.0, 0.0), on_way((a, b), 46.0, 1.0));
         assert!(start.x > a.x + 46.0 && end.x < b.x - 46.0);
-        assert!(start.y > a.y, "to the right of one who looks ahead");
+        assert!(start.y > a.y, "to the right of the direction of travel");
         assert!(on_way((b, a), 46.0, 0.5).y < a.y);
     }
 }

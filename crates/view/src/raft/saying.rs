@@ -1,91 +1,91 @@
-//! What members say in etcd's own log lines, and what each kind of line means.
+//! etcd's Raft log lines, and the categories by which they are explained.
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use crate::words::Texts;
 
-/// A line of a member's log.
+/// A line that an etcd member logged.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Saying {
-    /// The member, by its host.
+    /// The member's host.
     pub who: SmolStr,
-    /// The line, in etcd's words.
+    /// The line as etcd prints it.
     pub line: SmolStr,
-    /// What it means; none where it says so itself.
+    /// The explanation; `None` if the line needs none.
     #[serde(deserialize_with = "crate::interned::texts")]
     pub meaning: Option<Texts>,
 }
 
-/// What a line means; `view::words` has a sentence for each.
+/// The category of a log line. `i18n` has an explanation for each.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Meaning {
-    /// It follows.
+    /// The member became a follower.
     Follows,
-    /// It asks whether it could win.
+    /// The member became a pre-candidate.
     AsksFirst,
-    /// It stands.
+    /// The member became a candidate.
     Stands,
-    /// It leads.
+    /// The member became the leader.
     Leads,
-    /// Its timer ran out.
+    /// The election timer expired.
     TimerRanOut,
-    /// It may not stand.
+    /// The member cannot campaign: it is not a voter, or a configuration change is pending.
     MayNotStand,
-    /// It asked for a vote.
+    /// The member requested a vote.
     Asked,
-    /// It got a vote.
+    /// The member received a vote.
     GotVote,
-    /// It was refused one.
+    /// The member's vote request was rejected.
     WasRefused,
-    /// It counted.
+    /// The member tallied the votes.
     Counted,
-    /// It gave its vote.
+    /// The member granted its vote.
     GaveVote,
-    /// It refused its vote.
+    /// The member rejected a vote request.
     RefusedVote,
-    /// It hears a leader, and took no notice of a candidate.
+    /// The member ignored a vote request because its leader's lease has not expired.
     KeepsToLeader,
-    /// Its term was over.
+    /// The member received a message with a higher term.
     LaterTerm,
-    /// Someone else's was.
+    /// The member ignored a message with a lower term.
     EarlierTerm,
-    /// Too few answered its heartbeats.
+    /// The leader stepped down because no quorum was active.
     NoQuorum,
-    /// Entries were refused.
+    /// A follower rejected the leader's append.
     EntriesRefused,
-    /// It goes back in a follower's log.
+    /// The leader decreased a follower's next index.
     GoesBack,
-    /// A follower is in step again.
+    /// A follower recovered from its snapshot, and replication resumed.
     InStep,
-    /// A snapshot was sent.
+    /// The leader sent a snapshot.
     SentSnapshot,
-    /// What became of it.
+    /// The result of sending a snapshot was reported.
     SnapshotReported,
-    /// A follower cannot be reached.
+    /// A follower is unreachable.
     Unreachable,
-    /// A proposal had no leader to go to.
+    /// A request was dropped because there is no leader.
     NobodyToAsk,
-    /// A change of the members was not taken.
+    /// A configuration change was ignored.
     ChangeIgnored,
-    /// Leadership is being handed over.
+    /// A leadership transfer is in progress.
     HandsOver,
-    /// The successor is told to stand.
+    /// The leader sent `MsgTimeoutNow` to the transferee.
     TellsHeir,
-    /// The hand-over failed.
+    /// The leadership transfer was aborted.
     HandOverFailed,
-    /// It started.
+    /// The member started.
     Started,
-    /// The members changed.
+    /// The member switched to a new configuration.
     MembersChanged,
-    /// Entries do not fit its log.
+    /// The member rejected an append that does not match its log.
     DoesNotFit,
-    /// Entries of its own are in conflict.
+    /// The member found a conflicting entry in its log.
     Conflict,
-    /// They are overwritten.
+    /// The member overwrote conflicting entries.
     Overwrites,
-    /// A snapshot is taken in.
+    /// The member started restoring a snapshot.
     Restores,
-    /// It has been.
+    /// The member restored a snapshot.
     Restored,
 }

@@ -1,26 +1,25 @@
-//! Names where there is little room: the end of a name is what tells pods apart.
+//! Name truncation. The end of a name is kept, because it distinguishes pods.
 
-/// The width of a letter of the fixed-width family at the smallest size, in pixels.
+/// The width of a monospace character at the smallest font size, in pixels.
 pub const LETTER_PX: f64 = 6.7;
 
-/// The width of a letter of the fixed-width family in the head of a card, in pixels.
+/// The width of a monospace character in a card's header, in pixels.
 pub const HEAD_LETTER_PX: f64 = 7.9;
 
-/// A host's name in `px` pixels of letters `letter_px` wide: both ends where there is room for
-/// them, otherwise the end.
+/// Truncates a host name to `px` pixels, at `letter_px` per character. Keeps both ends if they fit,
+/// otherwise the end.
 pub fn host_name(name: &str, px: f64, letter_px: f64) -> String {
     let max = (px / letter_px).floor().max(2.0) as usize;
     if max < 14 { short_name(name, max) } else { keep_ends(name, max) }
 }
 
-/// How many letters fit into `px` pixels.
+/// Returns the number of characters that fit in `px` pixels.
 pub fn letters(px: f64) -> usize {
     (px / LETTER_PX).floor().max(0.0) as usize
 }
 
-/// `name` in at most `max` letters. What goes first is the front: `…-2xk7p` for
-/// `httpd-frontend-6d4b8f7c9-2xk7p`, because a pod's last part is its own and the rest is its
-/// owner's, which its colour already tells.
+/// Truncates `name` to `max` characters by dropping the front: `…-2xk7p` for
+/// `httpd-frontend-6d4b8f7c9-2xk7p`. A pod's prefix names its owner, which its color already shows.
 pub fn short_name(name: &str, max: usize) -> String {
     let length = name.chars().count();
     if length <= max {
@@ -35,7 +34,7 @@ pub fn short_name(name: &str, max: usize) -> String {
     keep_end(name, max)
 }
 
-/// The last `max - 1` letters of `name` behind an ellipsis.
+/// Truncates `name` to an ellipsis and its last `max - 1` characters.
 pub fn keep_end(name: &str, max: usize) -> String {
     let length = name.chars().count();
     if length <= max {
@@ -45,8 +44,8 @@ pub fn keep_end(name: &str, max: usize) -> String {
     format!("…{kept}")
 }
 
-/// Both ends of `name` around an ellipsis, in at most `max` letters: for hosts, whose front says
-/// what they are and whose end says which.
+/// Truncates `name` to `max` characters with an ellipsis in the middle. A host's prefix names its
+/// pool or role, and its suffix identifies it.
 pub fn keep_ends(name: &str, max: usize) -> String {
     let length = name.chars().count();
     if length <= max {

@@ -1,156 +1,141 @@
-//! Where everything stands: the control plane above, the balancer between, pods without a node in
-//! a lane of their own, the workers below.
+//! The stage layout, top to bottom: control plane, load balancer, unscheduled pods, workers.
 //!
-//! Invariant: no two cards overlap, and everything lies inside of the size that is returned; the
-//! stage scrolls when that is larger than the window.
+//! Invariant: no two cards overlap, and everything lies within the returned size. The stage scrolls
+//! if that exceeds the window.
 
 use super::Rect;
 use super::tiles::TileSize;
 
-/// More workers than this are drawn as a dense grid.
+/// Maximum number of workers drawn as cards; more become a dense grid of cells.
 pub const WORKERS_AS_CARDS_MAX: usize = 10;
-/// More workers than this are drawn as squares.
+/// Maximum number of workers drawn as cells; more become squares.
 const WORKERS_AS_CELLS_MAX: usize = 150;
-/// Wider than this the stage keeps its width and stands in the middle.
+/// Maximum content width. A wider stage centers its content.
 const CONTENT_MAX: f64 = 1240.0;
-/// The height of a master's card, in both of its forms.
+/// The height of a master's card, wide or narrow.
 const MASTER_H: f64 = 174.0;
-/// In a window lower than this everything above the workers moves together, so that pods are in
-/// view without scrolling, …
+/// Below this window height, everything above the workers is compacted so that pods are visible
+/// without scrolling.
 const LOW: f64 = 600.0;
-/// … and in a master its three lines of parts by so much each.
+/// The amount by which a compact layout shrinks each gap between a master's three rows of
+/// components.
 const CLOSER: f64 = 12.0;
-/// A window lower than this shows masters without parts and workers without bars: so low are pages
-/// within others.
+/// Below this window height, typical of embeds, masters have no components and workers no bars.
 const BARE: f64 = 400.0;
-/// The height of a master that only says who it is.
+/// The height of a master without components.
 const MASTER_BARE_H: f64 = 34.0;
-/// A master narrower than this stacks its parts.
+/// Below this width, a master stacks its components.
 const MASTER_WIDE: f64 = 184.0;
-/// The least width of a master; more of them than fit make the stage scroll sideways.
+/// Minimum width of a master. If the masters do not fit, the stage scrolls horizontally.
 const MASTER_MIN: f64 = 96.0;
-/// Between two cards.
+/// The gap between cards.
 const GAP: f64 = 12.0;
-/// A line of Raft traffic above the masters.
+/// The height of one track of Raft traffic above the masters.
 const TRACK: f64 = 22.0;
-/// What a worker's card holds above its tiles: its name, and how full it is.
+/// The height of a worker card's header: its name and resource bars.
 pub const WORKER_HEAD: f64 = 80.0;
-/// The same when it is only the name.
+/// The header's height with only the name.
 const WORKER_BARE_HEAD: f64 = 36.0;
-/// Room around the contents of a card.
+/// The padding inside a card.
 pub const CARD_PAD: f64 = 10.0;
 
-/// The numbers the stage is laid out for.
+/// The inputs to the layout.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct StageInput {
-    /// The width of the window onto the stage.
+    /// The width of the stage's viewport.
     pub width: f64,
-    /// Its height.
+    /// The height of the stage's viewport.
     pub height: f64,
-    /// How many masters there are.
     pub masters: usize,
-    /// How many workers.
     pub workers: usize,
-    /// The most pods that any worker has.
+    /// The largest number of pods on one worker.
     pub pods_most: usize,
-    /// The most workloads that have pods on one worker.
+    /// The largest number of workloads with pods on one worker.
     pub owners_most: usize,
-    /// Pods without a node.
+    /// The number of unscheduled pods.
     pub unscheduled: usize,
 }
 
-/// How a master is drawn.
+/// The drawing style of a master.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MasterForm {
     /// Scheduler and controllers side by side.
     Wide,
-    /// Everything in one column, values shortened.
+    /// One column, with shortened values.
     Narrow,
-    /// The name and the role alone.
+    /// Only the name and role.
     Bare,
 }
 
-/// A master: its card and, in the order of `Part::MASTER`, its parts.
+/// A master's card and its components, in the order of `Part::MASTER`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MasterBox {
-    /// The card.
     pub card: Rect,
     /// etcd, apiserver, scheduler, controllers.
     pub parts: [Rect; 4],
 }
 
-/// How workers are drawn.
+/// The drawing style of workers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WorkerForm {
     /// Cards with tiles.
     Card,
     /// Small cells with counts.
     Cell,
-    /// Squares, coloured by how full they are.
+    /// Squares, colored by how full the node is.
     Square,
 }
 
 /// The lane of unscheduled pods.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LaneBox {
-    /// Its frame.
     pub rect: Rect,
-    /// How many tiles it shows; the rest is a number.
+    /// Maximum number of tiles; the remaining pods are shown as a count.
     pub tiles_max: usize,
-    /// Whether the reason stands below the tiles instead of beside them.
+    /// Whether the scheduling message is below the tiles instead of beside them.
     pub stacked: bool,
 }
 
-/// The stage, laid out.
+/// The computed layout of the stage.
 #[derive(Clone, PartialEq, Debug)]
 pub struct StageLayout {
-    /// The width of all of it.
     pub width: f64,
-    /// The height of all of it.
     pub height: f64,
-    /// The left and right ends of what is on it.
+    /// The left and right edges of the content.
     pub content: (f64, f64),
-    /// The title of the control plane.
     pub masters_title: Rect,
-    /// The lowest track of Raft traffic; the others lie above it.
+    /// The y of the lowest Raft track; the others are above it.
     pub rail_y: f64,
-    /// How many tracks of Raft traffic there are.
+    /// The number of Raft tracks.
     pub tracks: usize,
-    /// How the masters are drawn.
     pub master_form: MasterForm,
-    /// The masters.
     pub masters: Vec<MasterBox>,
-    /// The line that gathers what comes from the masters.
+    /// The y of the horizontal wire that joins the masters.
     pub upper_bus_y: f64,
-    /// The terminal.
     pub terminal: Rect,
-    /// The load balancer.
     pub balancer: Rect,
-    /// The line that spreads to the workers.
+    /// The y of the horizontal wire that fans out to the workers.
     pub lower_bus_y: f64,
-    /// Pods without a node.
+    /// The lane of unscheduled pods.
     pub lane: LaneBox,
-    /// The title of the workers, with the legend beside it.
+    /// The workers' title, with the legend beside it.
     pub workers_title: Rect,
-    /// How the workers are drawn.
     pub worker_form: WorkerForm,
-    /// The workers.
     pub workers: Vec<Rect>,
-    /// How many of them stand side by side.
+    /// The number of workers per row.
     pub columns: usize,
-    /// How pods are drawn.
+    /// The size of pod tiles.
     pub tile: TileSize,
 }
 
 impl StageInput {
-    /// Whether there is no room for what the parts of a master say, and how full a worker is.
+    /// Returns whether the window is too short for masters' components and workers' bars.
     const fn is_bare(&self) -> bool {
         self.height < BARE
     }
 }
 
 impl StageLayout {
-    /// Lays out a stage.
     pub fn new(input: &StageInput) -> Self {
         let bare = input.is_bare();
         let pad = if input.width < 600.0 || bare { 12.0 } else { 20.0 };
@@ -162,10 +147,10 @@ impl StageLayout {
         let tracks = if low { 1 } else { tracks(input.masters, inner) };
 
         let masters_title = Rect::new(left, 10.0, inner, 18.0);
-        // The title stands beside the highest track where the first master is wide enough.
+        // The title goes beside the highest track if the first master is wide enough.
         let first_w = inner / input.masters.max(1) as f64;
         let beside = if first_w > 190.0 { TRACK - 2.0 } else { 0.0 };
-        // On a bare stage the title is only spoken.
+        // On a bare stage, the title is only for screen readers.
         let top = if bare { 4.0 } else { masters_title.bottom() - beside + 4.0 };
         let rail_y = top + TRACK * tracks as f64 - TRACK / 2.0;
         let masters_y = rail_y + TRACK / 2.0 + if bare { 2.0 } else { 8.0 };
@@ -212,14 +197,14 @@ impl StageLayout {
         }
     }
 
-    /// The track of Raft traffic between the masters numbered `from` and `to`: the further apart,
-    /// the higher, so that messages to different members do not cover one another.
+    /// Returns the y of the Raft track between masters `from` and `to`. More distant pairs use
+    /// higher tracks, so that messages to different members do not overlap.
     pub fn track_y(&self, from: usize, to: usize) -> f64 {
         let track = from.abs_diff(to).saturating_sub(1).min(self.tracks - 1);
         self.rail_y - track as f64 * TRACK
     }
 
-    /// How many letters of a part's value fit beside its name, which has so many.
+    /// Returns how many characters of a component's value fit beside a name of `name` characters.
     pub fn part_letters(&self, name: usize) -> usize {
         let part = self.masters.first().map_or(180.0, |master| master.parts[0].w);
         let taken = match self.master_form {
@@ -229,12 +214,12 @@ impl StageLayout {
         super::label::letters(part - taken - name as f64 * 6.0)
     }
 
-    /// How wide the contents of a worker's card are.
+    /// Returns the content width of a worker's card.
     fn worker_inner(&self) -> f64 {
         self.workers.first().map_or(120.0, |card| card.w) - 2.0 * CARD_PAD
     }
 
-    /// How many pods of a worker stand side by side.
+    /// Returns the number of pod tiles per row.
     pub fn tile_columns(&self) -> usize {
         match self.tile {
             TileSize::Count => 1,
@@ -242,7 +227,7 @@ impl StageLayout {
         }
     }
 
-    /// How many letters of a pod's name fit on a tile.
+    /// Returns how many characters of a pod's name fit on a tile.
     pub fn tile_letters(&self) -> usize {
         let inner = self.worker_inner();
         let columns = self.tile_columns() as f64;
@@ -256,8 +241,8 @@ impl StageLayout {
     }
 }
 
-/// How many tracks of Raft traffic there are above so many masters. On a narrow stage height is
-/// dear, and the labels make room for one another.
+/// Returns the number of Raft tracks. A narrow stage has only one, to save height, and its labels
+/// move to avoid overlap.
 fn tracks(masters: usize, inner: f64) -> usize {
     match masters {
         _ if inner < 480.0 => 1,
@@ -267,7 +252,7 @@ fn tracks(masters: usize, inner: f64) -> usize {
     }
 }
 
-/// Places the masters in a row.
+/// Lays out the masters in a row.
 fn place_masters(count: usize, row: Rect) -> (MasterForm, Vec<MasterBox>) {
     let n = count.max(1) as f64;
     let gap = if row.w / n < 140.0 { GAP / 2.0 } else { GAP };
@@ -285,16 +270,16 @@ fn place_masters(count: usize, row: Rect) -> (MasterForm, Vec<MasterBox>) {
     (form, masters.collect())
 }
 
-/// The parts of a master inside of its card: etcd on top, the apiserver below it and alone with a
-/// wire to it, scheduler and controllers below the apiserver.
+/// Lays out a master's components: etcd on top, then the apiserver, which alone is wired to it,
+/// then the scheduler and controllers.
 fn place_parts(form: MasterForm, card: Rect) -> [Rect; 4] {
-    // A lower card has its three lines closer together.
+    // A shorter card has its three rows closer together.
     let closer = (MASTER_H - card.h) / 2.0;
     let row = |y: f64, h: f64, pad: f64| Rect::new(card.x + pad, card.y + y, card.w - 2.0 * pad, h);
     match form {
         MasterForm::Wide => {
             let pair = row(128.0 - 2.0 * closer, 36.0, CARD_PAD);
-            // The middle stays free for the wire to the balancer.
+            // The middle stays free for the wire to the load balancer.
             let half = (pair.w - 14.0) / 2.0;
             [
                 row(36.0, 26.0, CARD_PAD),
@@ -313,7 +298,7 @@ fn place_parts(form: MasterForm, card: Rect) -> [Rect; 4] {
     }
 }
 
-/// What stands between masters and workers.
+/// The layout of the area between masters and workers.
 struct Wires {
     upper: f64,
     lower: f64,
@@ -330,7 +315,7 @@ impl Wires {
         let lower = row + 26.0 + 12.0 * scale + air / 6.0;
         let terminal = Rect::new(left, row, 78.0, 26.0);
         let balancer_w = 132.0;
-        // In the middle, unless that is where the terminal is.
+        // The load balancer is centered unless it would overlap the terminal.
         let balancer_x = (left + (inner - balancer_w) / 2.0).max(terminal.right() + 24.0);
         Self {
             upper,
@@ -342,7 +327,7 @@ impl Wires {
     }
 }
 
-/// Whether the reason of unscheduled pods must stand below them.
+/// Returns whether the scheduling message must go below the unscheduled pods.
 fn lane_is_stacked(inner: f64) -> bool {
     inner < 480.0
 }
@@ -361,7 +346,7 @@ fn place_lane(input: &StageInput, left: f64, inner: f64, y: f64) -> LaneBox {
     let room = if stacked {
         inner - 2.0 * GAP - 40.0
     } else {
-        // The title on the left, at least half of the rest for the reason.
+        // The title is on the left, and the message gets at least half of the rest.
         (inner - 130.0) * 0.5
     };
     let tile = TileSize::Full.cell();
@@ -387,7 +372,7 @@ fn place_workers(input: &StageInput, room: Rect) -> PlacedWorkers {
     let fitting = (((room.w + gap) / (least_w + gap)).floor() as usize).max(1);
     let rows = input.workers.div_ceil(fitting).max(1);
     let columns = match form {
-        // As many in each row as in the others, so that no row is nearly empty.
+        // Cards are balanced across rows, so that no row is nearly empty.
         WorkerForm::Card => input.workers.div_ceil(rows).max(1),
         _ => fitting,
     };
@@ -410,8 +395,8 @@ fn place_workers(input: &StageInput, room: Rect) -> PlacedWorkers {
     PlacedWorkers { form, rects: rects.collect(), columns, tile }
 }
 
-/// The height of a worker's card and the size of its tiles: the largest tiles that fit into the
-/// window, or into a card of moderate height when the window is too small for any.
+/// Returns the height of a worker's card and its tile size: the largest tiles that fit in the
+/// window, or in a card of moderate height if none do.
 fn card_height(
     input: &StageInput,
     room_h: f64,
@@ -530,7 +515,7 @@ mod tests {
 
     #[test]
     fn pods_are_in_view_in_a_low_window() {
-        // What is left for the stage of 1280 × 720 pixels, and of 1366 × 768.
+        // These are the stage's sizes in 1280 × 720 and 1366 × 768 windows.
         for (width, height) in [(544.0, 500.0), (630.0, 548.0)] {
             for unscheduled in [0, 1] {
                 let input = StageInput { height, unscheduled, ..input(width, 3, 3, 4) };

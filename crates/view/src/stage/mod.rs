@@ -1,8 +1,9 @@
-//! The geometry of the stage: from counts and a size to rectangles, wires and pills.
+//! The geometry of the stage (the cluster map): rectangles, wires and message labels, computed from
+//! counts and a size.
 //!
-//! Invariant: nothing here knows the browser. Everything is in pixels from the top left corner of
-//! the stage, computed from the numbers of a [`layout::StageInput`] alone, so the same cluster in
-//! the same window always looks the same.
+//! Invariant: nothing here depends on the browser. Coordinates are pixels from the stage's top left
+//! corner and derive from a [`layout::StageInput`] alone, so the same cluster in the same window
+//! always has the same layout.
 
 pub mod label;
 pub mod layout;
@@ -12,17 +13,14 @@ pub mod route;
 pub mod roving;
 pub mod tiles;
 
-/// A point in pixels.
+/// A point in pixels, with `y` increasing downward.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
-    /// To the right.
     pub x: f64,
-    /// Downwards.
     pub y: f64,
 }
 
 impl Point {
-    /// The point at `x`, `y`.
     pub const fn new(x: f64, y: f64) -> Self {
         Self { x, y }
     }
@@ -31,48 +29,42 @@ impl Point {
 /// A rectangle in pixels.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Rect {
-    /// Its left end.
+    /// The left edge.
     pub x: f64,
-    /// Its top.
+    /// The top edge.
     pub y: f64,
-    /// Its width.
     pub w: f64,
-    /// Its height.
     pub h: f64,
 }
 
 impl Rect {
-    /// The rectangle at `x`, `y` that is `w` wide and `h` high.
     pub const fn new(x: f64, y: f64, w: f64, h: f64) -> Self {
         Self { x, y, w, h }
     }
 
-    /// Its right end.
     pub const fn right(&self) -> f64 {
         self.x + self.w
     }
 
-    /// Its bottom.
     pub const fn bottom(&self) -> f64 {
         self.y + self.h
     }
 
-    /// The middle of its width.
+    /// Returns the horizontal center.
     pub const fn middle(&self) -> f64 {
         self.x + self.w / 2.0
     }
 
-    /// The middle of it.
     pub const fn centre(&self) -> Point {
         Point::new(self.middle(), self.y + self.h / 2.0)
     }
 
-    /// The same rectangle seen from `origin`.
+    /// Returns the rectangle relative to the top left corner of `origin`.
     pub const fn relative_to(&self, origin: &Self) -> Self {
         Self::new(self.x - origin.x, self.y - origin.y, self.w, self.h)
     }
 
-    /// Whether the two share any area.
+    /// Returns whether the two rectangles share any area.
     pub const fn overlaps(&self, other: &Self) -> bool {
         self.x < other.right()
             && other.x < self.right()
@@ -80,7 +72,7 @@ impl Rect {
             && other.y < self.bottom()
     }
 
-    /// How it is placed: the declarations of a `style` attribute.
+    /// Returns the CSS declarations that position the rectangle.
     pub fn style(&self) -> String {
         format!(
             "left:{:.1}px;top:{:.1}px;width:{:.1}px;height:{:.1}px",

@@ -1,24 +1,24 @@
-//! A way along wires: straight pieces, with gaps where a wire runs under something.
+//! Paths along wires: straight segments, with gaps where a wire passes under something.
 
 use std::fmt::Write as _;
 
 use super::Point;
 
-/// One or more polylines that are followed one after the other.
+/// One or more polylines, followed in order.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Path {
     legs: Vec<Vec<Point>>,
 }
 
 impl Path {
-    /// The way through `points`.
+    /// Creates a path through `points`.
     pub fn through(points: &[Point]) -> Self {
         let mut path = Self::default();
         path.leg(points);
         path
     }
 
-    /// Goes on at the first of `points`, without a line from where it ended before.
+    /// Appends a polyline, without connecting it to the previous end.
     pub fn leg(&mut self, points: &[Point]) {
         let mut leg: Vec<Point> = Vec::with_capacity(points.len());
         for &point in points {
@@ -26,7 +26,7 @@ impl Path {
                 leg.push(point);
             }
         }
-        // A leg that continues the last one is the same line.
+        // A leg that starts where the last one ended is merged into it.
         match (self.legs.last_mut(), leg.first()) {
             (Some(last), Some(first)) if last.last() == Some(first) => {
                 last.extend_from_slice(&leg[1..]);
@@ -35,7 +35,7 @@ impl Path {
         }
     }
 
-    /// This way, then `other`.
+    /// Appends `other`.
     #[must_use]
     pub fn then(mut self, other: &Self) -> Self {
         for leg in &other.legs {
@@ -44,7 +44,7 @@ impl Path {
         self
     }
 
-    /// The same way in the other direction.
+    /// Reverses the direction.
     #[must_use]
     pub fn reversed(mut self) -> Self {
         self.legs.reverse();
@@ -54,12 +54,12 @@ impl Path {
         self
     }
 
-    /// Its length in pixels, without the gaps.
+    /// Returns the length in pixels, excluding gaps.
     pub fn length(&self) -> f64 {
         self.pieces().map(|(a, b)| distance(a, b)).sum()
     }
 
-    /// The point after `fraction` of its length, from 0 to 1.
+    /// Returns the point at `fraction` (0 to 1) of the length.
     pub fn at(&self, fraction: f64) -> Point {
         let mut left = self.length() * fraction.clamp(0.0, 1.0);
         let mut end = self.legs.iter().flatten().next().copied().unwrap_or_default();
@@ -75,7 +75,7 @@ impl Path {
         end
     }
 
-    /// The `d` attribute of an SVG path, with corners rounded by `radius`.
+    /// Returns the `d` attribute of an SVG path, with corners rounded by `radius`.
     pub fn svg(&self, radius: f64) -> String {
         let mut out = String::new();
         for leg in &self.legs {
@@ -108,7 +108,7 @@ fn distance(a: Point, b: Point) -> f64 {
     (a.x - b.x).hypot(a.y - b.y)
 }
 
-/// The point `length` pixels from `from` on the way to `to`.
+/// Returns the point `length` pixels from `from` toward `to`.
 fn toward(from: Point, to: Point, length: f64) -> Point {
     let whole = distance(from, to).max(1e-9);
     let share = length / whole;
@@ -127,7 +127,7 @@ mod tests {
     fn a_fraction_is_measured_along_the_lines() {
         let mut path = Path::through(&[p(0.0, 0.0), p(0.0, 10.0), p(30.0, 10.0)]);
         assert_eq!(path.at(0.5), p(10.0, 10.0));
-        // The gap from y 10 to y 50 takes no time.
+        // The gap from y 10 to y 50 adds no length.
         path.leg(&[p(30.0, 50.0), p(30.0, 90.0)]);
         assert_eq!(path.length(), 80.0);
         assert_eq!(path.at(0.75), p(30.0, 70.0));

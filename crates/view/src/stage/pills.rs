@@ -1,4 +1,4 @@
-//! Where the labels of messages in flight stand, so that none covers another.
+//! Collision avoidance for the labels (pills) of messages in flight.
 
 use super::path::Path;
 use super::{Point, Rect};
@@ -8,37 +8,31 @@ use crate::subject::MessageId;
 /// The height of a label.
 pub const PILL_H: f64 = 20.0;
 
-/// A label to be placed.
+/// A label to position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Pill {
-    /// Its message.
     pub id: MessageId,
-    /// Where it would stand by itself.
+    /// The label's center.
     pub at: Point,
-    /// How wide it is.
     pub width: f64,
 }
 
-/// How wide the label `text` is, its arrow included.
+/// Returns the width of the label for `text`, including its arrow.
 pub fn pill_width(text: &str) -> f64 {
     text.chars().count() as f64 * super::label::LETTER_PX + 32.0
 }
 
-/// Which way a message goes at `fraction` of its way, for the arrow of its label.
+/// A message's direction of travel, for the arrow on its label.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Heading {
-    /// To the left.
     Left,
-    /// To the right.
     Right,
-    /// Upwards.
     Up,
-    /// Downwards.
     Down,
 }
 
 impl Heading {
-    /// The heading of a message after `fraction` of `path`.
+    /// Returns the heading at `fraction` of `path`.
     pub fn along(path: &Path, fraction: f64) -> Self {
         let here = path.at((fraction - 0.01).max(0.0));
         let next = path.at((fraction + 0.01).min(1.0));
@@ -51,7 +45,7 @@ impl Heading {
         }
     }
 
-    /// How far an arrow to the right has to be turned, clockwise in degrees.
+    /// Returns the clockwise rotation in degrees for an arrow that points right.
     pub const fn degrees(self) -> u32 {
         match self {
             Self::Right => 0,
@@ -62,8 +56,8 @@ impl Heading {
     }
 }
 
-/// Moves labels up or down until none covers another, the older message keeping its place. What
-/// finds no free place stays where it is: then there are too many to read anyway.
+/// Shifts labels up or down so that none overlap; older messages keep their position. A label with
+/// no free position is not shifted, since there are then too many to read anyway.
 pub fn declutter(mut pills: Vec<Pill>, width: f64) -> Vec<Pill> {
     const SHIFTS: [f64; 5] = [0.0, 1.0, -1.0, 2.0, -2.0];
     order::sort_by_key(&mut pills, |pill| pill.id);

@@ -1,8 +1,8 @@
-//! The way a message takes over the stage.
+//! Routing of messages across the stage.
 //!
-//! Raft messages run above the masters, everything else below them; what stays on one host runs
-//! inside of its card. A wire to a worker runs under the lane of unscheduled pods, so nothing
-//! that travels on it ever covers what is written there.
+//! Raft messages travel above the masters, all others below them, and traffic within a host stays
+//! inside its card. Wires to workers pass under the lane of unscheduled pods, so messages never
+//! cover its text.
 
 use crate::subject::Part;
 
@@ -10,20 +10,18 @@ use super::layout::{MasterForm, StageLayout, WorkerForm};
 use super::path::Path;
 use super::{Point, Rect};
 
-/// Where a message starts or ends, as a place on this stage.
+/// The start or end of a route on the stage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Spot {
-    /// A part of the master with this number.
+    /// A component of the master at this index.
     Master(usize, Part),
-    /// The worker with this number.
+    /// The worker at this index.
     Worker(usize),
-    /// The load balancer.
     Balancer,
-    /// The terminal.
     Terminal,
 }
 
-/// The way from one spot to another; none when they are the same.
+/// Returns the path between two ends, or `None` if they are the same or no wire joins them.
 pub fn route(layout: &StageLayout, from: Spot, to: Spot) -> Option<Path> {
     use Spot::{Balancer, Master, Terminal, Worker};
     match (from, to) {
@@ -38,7 +36,7 @@ pub fn route(layout: &StageLayout, from: Spot, to: Spot) -> Option<Path> {
     }
 }
 
-/// The way from a spot to the load balancer, through which all traffic between hosts goes.
+/// Returns the path from `end` to the load balancer, through which traffic between hosts is drawn.
 fn to_balancer(layout: &StageLayout, spot: Spot) -> Path {
     match spot {
         Spot::Master(index, _) => master_wire(layout, index),
@@ -54,7 +52,7 @@ fn to_balancer(layout: &StageLayout, spot: Spot) -> Path {
     }
 }
 
-/// From the bottom of a master to the load balancer.
+/// Returns the wire from the bottom of a master to the load balancer.
 pub fn master_wire(layout: &StageLayout, index: usize) -> Path {
     let card = card(layout, index);
     let balancer = layout.balancer;
@@ -66,7 +64,7 @@ pub fn master_wire(layout: &StageLayout, index: usize) -> Path {
     ])
 }
 
-/// From the load balancer to the top of a worker, with a gap where it runs under the lane.
+/// Returns the wire from the load balancer to the top of a worker, with a gap under the lane.
 pub fn worker_wire(layout: &StageLayout, index: usize) -> Path {
     let start = layout.balancer.middle();
     let bus = layout.lower_bus_y;
@@ -88,8 +86,8 @@ pub fn worker_wire(layout: &StageLayout, index: usize) -> Path {
     path
 }
 
-/// Where the wire of a card leaves the bus, and its way from the lane to the card. Cards of later
-/// rows are reached between the columns of the rows before.
+/// Returns the x at which a card's wire leaves the bus, and its points from the lane to the card.
+/// Wires to later rows run between the columns of earlier rows.
 fn card_entry(layout: &StageLayout, index: usize) -> (f64, Vec<Point>) {
     let Some(card) = layout.workers.get(index) else {
         return (layout.balancer.middle(), Vec::new());
@@ -98,7 +96,7 @@ fn card_entry(layout: &StageLayout, index: usize) -> (f64, Vec<Point>) {
     if index < layout.columns {
         return (card.middle(), vec![top]);
     }
-    // Between two columns, so that no wire runs along the edge of the stage.
+    // The wire uses an inner gutter, so that none runs along the edge of the stage.
     let gutter = if index.is_multiple_of(layout.columns) && layout.columns > 1 {
         card.right() + 6.0
     } else {
@@ -109,12 +107,12 @@ fn card_entry(layout: &StageLayout, index: usize) -> (f64, Vec<Point>) {
     (gutter, way)
 }
 
-/// From the top of one master to the top of another.
+/// Returns the wire from the top of one master to the top of another.
 pub fn raft(layout: &StageLayout, from: usize, to: usize) -> Path {
     let (a, b) = (card(layout, from), card(layout, to));
     let y = layout.track_y(from, to);
-    // Each end stands to the side where the other member is, so that what comes from the left
-    // and what comes from the right do not meet on the same spot.
+    // Each end is offset toward the other member, so that messages from the left and from the right
+    // do not meet at one point.
     let aside = (a.w / 4.0).min(28.0) * if to > from { 1.0 } else { -1.0 };
     Path::through(&[
         Point::new(a.middle() + aside, a.y),
@@ -124,8 +122,8 @@ pub fn raft(layout: &StageLayout, from: usize, to: usize) -> Path {
     ])
 }
 
-/// Inside of a card: only the apiserver talks to etcd, and the others only to the apiserver. A bare
-/// card has no room for it.
+/// Returns the wire between two components inside a card. Every wire starts or ends at the
+/// apiserver, and a bare card has none.
 pub fn local(layout: &StageLayout, index: usize, from: Part, to: Part) -> Option<Path> {
     let master = layout.masters.get(index)?;
     if layout.master_form == MasterForm::Bare {
@@ -143,7 +141,7 @@ pub fn local(layout: &StageLayout, index: usize, from: Part, to: Part) -> Option
         (Part::Scheduler, _) => Some(below(scheduler)),
         (Part::Controllers, MasterForm::Wide) => Some(below(controllers)),
         (Part::Controllers, _) => {
-            // Around the scheduler, along the edge of the card.
+            // The wire goes around the scheduler, along the edge of the card.
             let x = api.x - 4.0;
             let (top, bottom) = (api.centre().y, controllers.centre().y);
             Some(Path::through(&[
@@ -162,7 +160,8 @@ pub fn local(layout: &StageLayout, index: usize, from: Part, to: Part) -> Option
     }
 }
 
-/// From a master's apiserver down to the bottom of its card, between scheduler and controllers.
+/// Returns the wire from a master's apiserver to the bottom of its card, between the scheduler and
+/// the controllers.
 pub fn master_stem(layout: &StageLayout, index: usize) -> Option<Path> {
     if layout.master_form != MasterForm::Wide {
         return None;
@@ -200,11 +199,11 @@ mod tests {
     fn ways_start_and_end_where_they_should() {
         let layout = layout(712.0, 3);
         let api = Spot::Master(2, Part::Apiserver);
-        let way = route(&layout, api, Spot::Worker(0)).expect("a way");
+        let way = route(&layout, api, Spot::Worker(0)).expect("a route");
         let (start, end) = (way.at(0.0), way.at(1.0));
         assert_eq!(start.y, layout.masters[2].card.bottom());
         assert_eq!(end, Point::new(layout.workers[0].middle(), layout.workers[0].y));
-        let back = route(&layout, Spot::Worker(0), api).expect("a way");
+        let back = route(&layout, Spot::Worker(0), api).expect("a route");
         assert_eq!((back.at(0.0), back.at(1.0)), (end, start));
         assert_eq!(route(&layout, Spot::Balancer, Spot::Balancer), None);
     }
@@ -215,7 +214,7 @@ mod tests {
             let layout = layout(width, workers);
             let lane = layout.lane.rect;
             for index in 0..workers {
-                let way = route(&layout, Spot::Balancer, Spot::Worker(index)).expect("a way");
+                let way = route(&layout, Spot::Balancer, Spot::Worker(index)).expect("a route");
                 for step in 0..=100 {
                     let y = way.at(f64::from(step) / 100.0).y;
                     assert!(y <= lane.y || y >= lane.bottom());
@@ -229,7 +228,7 @@ mod tests {
         let layout = layout(712.0, 3);
         let etcd = |index| Spot::Master(index, Part::Etcd);
         for (a, b) in [(0, 1), (1, 0), (0, 2), (2, 1)] {
-            let way = route(&layout, etcd(a), etcd(b)).expect("a way");
+            let way = route(&layout, etcd(a), etcd(b)).expect("a route");
             for step in 0..=20 {
                 assert!(way.at(f64::from(step) / 20.0).y <= layout.masters[0].card.y);
             }

@@ -1,28 +1,25 @@
-//! Moving the focus over the map with the arrow keys: left and right go through a host and on to
-//! the next one, up and down follow its pods as they stand and then go from host to host.
+//! Roving focus on the map. Left and Right move through a host and on to the next; Up and Down move
+//! through its rows of pods and then between hosts.
 
 use smol_str::SmolStr;
 
 use crate::pod::PodId;
 use crate::subject::{ObjectId, Part};
 
-/// One thing on the map that can have the focus.
+/// A focusable element of the map.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum MapKey {
-    /// A host.
     Host(SmolStr),
-    /// A part of a master.
+    /// A master's component.
     Part(SmolStr, Part),
-    /// The load balancer.
     Balancer,
-    /// A pod.
     Pod(PodId),
-    /// A line of counts: a host and a workload.
+    /// A line of pod counts, by host and workload.
     Count(SmolStr, ObjectId),
 }
 
 impl MapKey {
-    /// The `id` of its element.
+    /// Returns the element's DOM `id`.
     pub fn dom_id(&self) -> String {
         match self {
             Self::Host(name) => format!("map-host-{name}"),
@@ -34,30 +31,26 @@ impl MapKey {
     }
 }
 
-/// A direction of the arrow keys.
+/// The direction of an arrow key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Direction {
-    /// ←
     Left,
-    /// →
     Right,
-    /// ↑
     Up,
-    /// ↓
     Down,
 }
 
-/// Everything on the map, a row for each host, in the order in which it is read.
+/// The map's focusable elements in reading order, one row per host.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Roving {
-    /// The rows; none is empty.
+    /// No row is empty.
     pub rows: Vec<Vec<MapKey>>,
-    /// How many pods of a host stand side by side.
+    /// The number of pod tiles per line on a host.
     pub columns: usize,
 }
 
 impl Roving {
-    /// What has the focus when `wanted` is gone or was never chosen.
+    /// Returns `preferred` if it is on the map, otherwise the first element.
     pub fn settle(&self, wanted: Option<&MapKey>) -> Option<&MapKey> {
         match wanted.and_then(|key| self.find(key)) {
             Some((row, column)) => self.rows[row].get(column),
@@ -65,13 +58,13 @@ impl Roving {
         }
     }
 
-    /// What gets the focus after `from`. At an end it stays.
+    /// Returns the element next to `from` in `direction`, or `None` at the edge.
     pub fn moved(&self, from: &MapKey, direction: Direction) -> Option<&MapKey> {
         let (row, column) = self.find(from)?;
         if let Some(key) = self.among_pods(row, column, direction) {
             return Some(key);
         }
-        // Parts stand in the same order on every master; anywhere else one arrives at the head.
+        // Components have the same order on every master; any other row is entered at its start.
         let to_row = |index: usize| {
             let row = self.rows.get(index)?;
             row.get(column).filter(|key| matches!(key, MapKey::Part(..))).or_else(|| row.first())
@@ -86,7 +79,7 @@ impl Roving {
         }
     }
 
-    /// What stands above or below on the same host: its pods in lines below its head.
+    /// Returns the element above or below on the same host, whose pods form lines under its header.
     fn among_pods(&self, row: usize, column: usize, direction: Direction) -> Option<&MapKey> {
         let keys = &self.rows[row];
         let has_pods = matches!(keys.first()?, MapKey::Host(_))
@@ -142,7 +135,7 @@ mod tests {
         check(pod("5"), Right, Some(host("b")));
         check(host("b"), Left, Some(pod("5")));
         check(pod("6"), Right, None);
-        // Down a host and through the lines of its pods, then on to the next host; and back up.
+        // Down moves through a host's lines of pods, then to the next host; Up goes back.
         check(host("a"), Down, Some(pod("1")));
         check(pod("2"), Down, Some(pod("4")));
         check(pod("4"), Down, Some(pod("5")));
@@ -152,7 +145,7 @@ mod tests {
         check(pod("6"), Down, None);
         check(pod("4"), Up, Some(pod("2")));
         check(pod("2"), Up, Some(host("a")));
-        // What is no host with pods is passed at once.
+        // A row that is not a host with pods is left in one move.
         check(MapKey::Part("m".into(), Part::Etcd), Down, Some(pod("waits")));
         check(pod("too"), Down, Some(host("a")));
         check(host("m"), Up, None);

@@ -1,33 +1,33 @@
-//! How big a pod is drawn, so that all pods of all workers fit in the same size.
+//! Pod tile sizes.
 //!
-//! One size for the whole stage: a node with many pods must look fuller than one with few.
+//! The whole stage uses one size, chosen so that every worker's pods fit: a node with many pods
+//! must appear fuller than one with few.
 
-/// A size of tile, largest first.
+/// A tile size, largest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum TileSize {
     /// Name and state on two lines.
     Full,
-    /// Shape and the end of the name on one line.
+    /// Icon and name suffix on one line.
     Line,
-    /// The shape alone.
+    /// Only the icon.
     Dot,
     /// No tiles: a line of counts for each workload.
     Count,
 }
 
-/// What a size needs.
+/// The dimensions of a tile, in pixels.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Cell {
-    /// The least width.
+    /// The minimum width.
     pub w: f64,
-    /// The height.
     pub h: f64,
-    /// The room between two.
+    /// The gap between tiles.
     pub gap: f64,
 }
 
 impl TileSize {
-    /// What one tile needs. The sizes without a gap are pointer targets of 24 pixels themselves.
+    /// Returns a tile's dimensions. Every size is at least 24 pixels, the minimum pointer target.
     pub const fn cell(self) -> Cell {
         match self {
             Self::Full => Cell { w: 84.0, h: 42.0, gap: 6.0 },
@@ -37,7 +37,7 @@ impl TileSize {
         }
     }
 
-    /// The name of its CSS modifier.
+    /// Returns the CSS modifier.
     pub const fn slug(self) -> &'static str {
         match self {
             Self::Full => "full",
@@ -47,20 +47,20 @@ impl TileSize {
         }
     }
 
-    /// How many stand side by side in `width` pixels.
+    /// Returns the number of tiles that fit side by side in `width` pixels.
     pub fn columns(self, width: f64) -> usize {
         let cell = self.cell();
         (((width + cell.gap) / (cell.w + cell.gap)).floor() as usize).max(1)
     }
 
-    /// How high `pods` of them stand in `width` pixels.
+    /// Returns the height of `pods` tiles wrapped at `width` pixels.
     pub fn height(self, pods: usize, width: f64) -> f64 {
         let cell = self.cell();
         let rows = pods.div_ceil(self.columns(width));
         (rows as f64 * (cell.h + cell.gap) - cell.gap).max(0.0)
     }
 
-    /// The largest size in which `pods` fit into `width` by `height` pixels.
+    /// Returns the largest size at which `pods` tiles fit in `width` by `height` pixels.
     pub fn fitting(pods: usize, width: f64, height: f64) -> Self {
         [Self::Full, Self::Line, Self::Dot]
             .into_iter()

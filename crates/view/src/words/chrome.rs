@@ -1,4 +1,4 @@
-//! The frame of the page: its head, its panels, its widgets, its empty and broken states.
+//! Messages for the page's frame: header, panels, widgets, and empty and error states.
 
 use super::{phrases, words};
 use crate::host::Imported;
@@ -90,7 +90,7 @@ words! {
 }
 
 phrases! {
-    /// The size of the cluster, in the head of the page.
+    /// The cluster's size and seed, in the page header.
     cluster_summary(masters: usize, workers: usize, seed: u64) =
         format!(
             "{masters} {}, {workers} {}, seed {seed}",
@@ -98,7 +98,7 @@ phrases! {
             if workers == 1 { "worker" } else { "workers" }
         ),
         format!("마스터 {masters}대, 워커 {workers}대, 시드 {seed}");
-    /// What was read of a real cluster, and what was left out of it.
+    /// The toast after an import from a real cluster.
     imported(it: Imported) =
         format!(
             "Imported {} objects and {} nodes. Skipped: {} that controllers will recreate, {} \
@@ -110,6 +110,6 @@ phrases! {
              {}개는 제외했습니다.",
             it.objects, it.nodes, it.owned, it.other
         );
-    /// The name of the button that opens the actions of something.
+    /// The accessible name of the button that opens an action menu.
     actions_of(name: &str) = format!("Actions for {name}"), format!("{name} 작업 메뉴");
 }

@@ -1,4 +1,4 @@
-//! Two branches side by side.
+//! Messages for the branch comparison.
 
 use smol_str::SmolStr;
 
@@ -19,7 +19,7 @@ words! {
 }
 
 phrases! {
-    /// How much differs between two branches, and when.
+    /// The number of differences at a given time.
     compared(differing: usize, at: &str) =
         match differing {
             0 => format!("No differences at {at}."),
@@ -30,9 +30,9 @@ phrases! {
             0 => format!("{at}에는 두 브랜치가 같습니다."),
             _ => format!("{at}에 차이가 {differing}개 있습니다."),
         };
-    /// Where two branches part.
+    /// The time at which the branches diverged.
     parted_at(at: &str) = format!("Diverged at {at}"), format!("{at}에 분기");
-    /// How much is the same on both.
+    /// The number of subjects that are the same on both branches.
     compared_same(same: usize) =
         match same {
             1 => "1 other item is identical.".to_string(),
@@ -42,7 +42,7 @@ phrases! {
 }
 
 impl Lang {
-    /// What a mark on a map means.
+    /// Returns the legend text of a difference marker.
     pub const fn sign(self, sign: Sign) -> &'static str {
         match (self, sign) {
             (Self::En, Sign::Only) => "only on this branch",
@@ -52,7 +52,7 @@ impl Lang {
         }
     }
 
-    /// How something is on a branch.
+    /// Returns the label of a subject's state on a branch.
     pub fn state(self, state: &State) -> SmolStr {
         let word = match state {
             State::Said(text) => return text.clone(),

@@ -1,4 +1,4 @@
-//! Keeping, opening, saving, and another cluster.
+//! Messages for saving, opening and creating clusters.
 
 use super::{phrases, words};
 
@@ -34,7 +34,7 @@ words! {
 }
 
 phrases! {
-    /// Files that were not opened.
+    /// The toast that lists the files that were not opened.
     files_refused(names: &[String]) =
         format!("You can open up to 100 text files of 5 MB each. Skipped: {}", few(names)),
         format!(
@@ -43,7 +43,7 @@ phrases! {
         );
 }
 
-/// The first few of many names.
+/// Joins the first few of `names`.
 fn few(names: &[String]) -> String {
     const SHOWN: usize = 3;
     let shown = names[..names.len().min(SHOWN)].join(", ");

@@ -1,10 +1,9 @@
-//! Documents: what went wrong when one was opened.
+//! Messages for errors from opening a document.
 
 use super::phrases;
 use crate::document::{Mistake, Trouble};
 
 phrases! {
-    /// What went wrong when a document was opened.
     trouble(trouble: &Trouble) = in_english(trouble), in_korean(trouble);
 }
 
@@ -48,7 +47,7 @@ fn in_korean(trouble: &Trouble) -> String {
     }
 }
 
-/// What is wrong, and the first place where.
+/// Appends the first diagnostic and its position to `summary`.
 fn told(what: &str, mistakes: &[Mistake]) -> String {
     match mistakes.first() {
         Some(Mistake { file, at, message }) => {

@@ -1,6 +1,7 @@
-//! Korean particles, which follow the sound before them: 노드는, 파드는, but 디플로이먼트를 and 컨테이너를.
+//! Korean particles (josa), whose form depends on the final sound of the preceding word: 노드는 but
+//! 레플리카셋은.
 
-/// A particle in its two forms.
+/// A particle that has two forms.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Josa {
     /// 은/는
@@ -11,11 +12,11 @@ pub enum Josa {
     Object,
     /// 과/와
     With,
-    /// 으로/로, which an ㄹ at the end does not lengthen
+    /// 으로/로, which takes the short form after ㄹ.
     Toward,
 }
 
-/// How a word ends.
+/// The final sound of a word.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Ending {
     Vowel,
@@ -24,7 +25,7 @@ enum Ending {
 }
 
 impl Josa {
-    /// The form that follows `word`.
+    /// Returns the form that follows `word`.
     pub fn after(self, word: &str) -> &'static str {
         let ending = ending(word);
         let closed = ending != Ending::Vowel;
@@ -42,13 +43,13 @@ impl Josa {
         }
     }
 
-    /// `word` with the particle.
+    /// Returns `word` with the particle appended.
     pub fn join(self, word: &str) -> String {
         format!("{word}{}", self.after(word))
     }
 }
 
-/// How the last letter or digit of `word` sounds when it is read aloud in Korean.
+/// Returns the final sound of the last letter or digit of `word`, as pronounced in Korean.
 fn ending(word: &str) -> Ending {
     let is_read = |c: char| c.is_ascii_alphanumeric() || matches!(c, '가'..='힣');
     let word = word.trim_end_matches(|c| !is_read(c));
@@ -58,7 +59,7 @@ fn ending(word: &str) -> Ending {
             8 => Ending::Rieul,
             _ => Ending::Consonant,
         },
-        // 영 일 삼 육 칠 팔 end in a consonant, 이 사 오 구 do not.
+        // 영 일 삼 육 칠 팔 end in a consonant; 이 사 오 구 do not.
         Some('1' | '7' | '8') => Ending::Rieul,
         Some('0' | '3' | '6') => Ending::Consonant,
         Some(c) if c.is_ascii_alphabetic() => latin_ending(word),
@@ -66,17 +67,18 @@ fn ending(word: &str) -> Ending {
     }
 }
 
-/// How a word in Latin letters ends: 서버 and 파드 in a vowel, 웹 and 셋 in a consonant.
+/// Returns the final sound of a word in Latin letters: a vowel for server (서버) and pod (파드), a
+/// consonant for web (웹) and set (셋).
 fn latin_ending(word: &str) -> Ending {
     let lower = word.to_ascii_lowercase();
     let mut back = lower.chars().rev().take_while(char::is_ascii_alphabetic);
     let is_vowel = |c: char| "aeiouy".contains(c);
     match (back.next(), back.next(), back.next()) {
-        // A letter alone is read by its name: 엘, 알, 엠, 엔.
+        // A single letter is pronounced by its name: 엘, 알, 엠, 엔.
         (Some('r'), None, _) | (Some('l'), ..) => Ending::Rieul,
         (Some('m' | 'n'), ..) | (Some('g'), Some('n'), _) => Ending::Consonant,
-        // After a short vowel a stop closes the syllable: web, set, commit. After a long one it
-        // does not: heartbeat.
+        // A stop closes the syllable after a short vowel (web, set, commit), but not after a long
+        // one (heartbeat).
         (Some('b' | 'p' | 't' | 'k' | 'c'), Some(vowel), before)
             if is_vowel(vowel) && !before.is_some_and(is_vowel) =>
         {

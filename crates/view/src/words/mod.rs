@@ -1,10 +1,12 @@
-//! What the page says, in Korean and in English.
+//! Localization: the page's messages in English and Korean.
 //!
-//! Every message is a method of [`Lang`] with both texts side by side, so that a missing one does
-//! not compile. What Kubernetes says stays in Kubernetes' words: kinds, fields, commands, reasons
-//! and the states of pods are never translated. Korean follows the glossary of the Kubernetes
-//! documentation (파드, 노드, 디플로이먼트, 컨트롤 플레인). What happened is told as in a log (…했다),
-//! what explains something to a learner is polite (…합니다), labels and buttons are short nouns.
+//! Every message is a method of [`Lang`] with both texts side by side, so a missing translation
+//! does not compile. Kubernetes' own output is never translated: fields, commands, reasons and pod
+//! statuses.
+//!
+//! Korean follows the glossary of the Kubernetes documentation (파드, 노드, 디플로이먼트, 컨트롤
+//! 플레인). Prose uses one spelling per kind; less common kinds stay in English. All sentences use
+//! the polite style (…합니다); labels and buttons are short nouns.
 
 mod chrome;
 mod compare;
@@ -23,21 +25,19 @@ mod time;
 
 use serde::{Deserialize, Serialize};
 
-/// A text in English and in Korean.
+/// A text in English and Korean.
 pub type Texts = [&'static str; 2];
 
 /// A language of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Lang {
-    /// English.
     #[default]
     En,
-    /// Korean.
     Ko,
 }
 
 impl Lang {
-    /// Its tag, for the `lang` attribute.
+    /// Returns the language tag, for the `lang` attribute.
     pub const fn tag(self) -> &'static str {
         match self {
             Self::En => "en",
@@ -45,7 +45,7 @@ impl Lang {
         }
     }
 
-    /// The other language.
+    /// Returns the other language.
     pub const fn other(self) -> Self {
         match self {
             Self::En => Self::Ko,
@@ -53,7 +53,7 @@ impl Lang {
         }
     }
 
-    /// The language a tag such as `ko-KR` asks for.
+    /// Parses a language tag such as `ko-KR`.
     pub fn from_tag(tag: &str) -> Option<Self> {
         let primary = tag.split(['-', '_']).next().unwrap_or_default();
         match primary.to_ascii_lowercase().as_str() {
@@ -63,8 +63,8 @@ impl Lang {
         }
     }
 
-    /// The language of the page: what its address asks for in `?lang=`, else in its path
-    /// (`/ko/`), else what the browser prefers, else English.
+    /// Chooses the page's language from `?lang=`, then the URL path (`/ko/`), then the browser's
+    /// preference, and defaults to English.
     pub fn choose(query: Option<&str>, path: &str, preferred: &str) -> Self {
         let from_path = || path.split('/').find_map(Self::from_tag);
         (query.and_then(Self::from_tag))
@@ -73,13 +73,13 @@ impl Lang {
             .unwrap_or_default()
     }
 
-    /// The one of two texts that is in this language; texts come in English, then Korean.
+    /// Returns this language's entry of an English and Korean pair.
     pub const fn pick<T>(self, texts: &[T; 2]) -> &T {
         &texts[self as usize]
     }
 }
 
-/// CodeMirror's words, in English as it knows them, then in Korean.
+/// CodeMirror's phrases: its English key, then the Korean translation.
 pub const EDITOR_PHRASES: [Texts; 26] = [
     ["Find", "찾기"],
     ["Replace", "바꿀 내용"],
@@ -109,7 +109,7 @@ pub const EDITOR_PHRASES: [Texts; 26] = [
     ["Esc, then Tab leaves the editor", "편집기에서 나가려면 Esc, Tab"],
 ];
 
-/// Messages without arguments: `name = "English", "한국어";`.
+/// Defines messages without arguments: `name = "English", "한국어";`.
 macro_rules! words {
     ($($name:ident = $en:literal, $ko:literal;)*) => {
         impl $crate::words::Lang {
@@ -126,7 +126,7 @@ macro_rules! words {
     };
 }
 
-/// Messages with arguments: `name(argument: Type) = English, Korean;`, both as expressions.
+/// Defines messages with arguments: `name(argument: Type) = English, Korean;`, both expressions.
 macro_rules! phrases {
     ($($(#[$doc:meta])* $name:ident($($arg:ident: $ty:ty),+) = $en:expr, $ko:expr;)*) => {
         impl $crate::words::Lang {

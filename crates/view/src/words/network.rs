@@ -1,4 +1,4 @@
-//! The network: who serves, who may ask, what became of requests, and what rules say.
+//! Messages for the Network view.
 
 use super::{Lang, phrases, words};
 use crate::format::span;
@@ -32,26 +32,26 @@ words! {
 }
 
 phrases! {
-    /// The button that sends a Service some requests.
+    /// The button that sends test requests to a Service.
     send_requests(count: u32) = format!("Send {count} requests"), format!("요청 {count}개 보내기");
-    /// How many requests came to a pod.
+    /// The number of requests that a pod received.
     got_requests(count: u32) =
         if count == 1 { "1 request".to_string() } else { format!("{count} requests") },
         format!("요청 {count}개");
-    /// Whom a policy turned away.
+    /// The client that a NetworkPolicy blocked.
     turned_away(who: &str) = format!("{who} blocked"), format!("{who} 차단됨");
-    /// What the rules chose.
+    /// The endpoint that the rules chose.
     rules_pick(ip: &str) = format!("picks {ip}"), format!("{ip} 선택");
-    /// The rules of a node, as a heading.
+    /// The heading of a node's rules.
     rules_of_node(node: &str) = format!("Rules on {node}"), format!("{node}의 규칙");
-    /// Pods for which there is no room.
+    /// The number of pods that are not drawn.
     more_pods(count: usize) =
         if count == 1 { "1 more pod".to_string() } else { format!("{count} more pods") },
         format!("파드 {count}개 더");
 }
 
 impl Lang {
-    /// Who asks whom; the first is empty for the person's own machine.
+    /// Formats `client → destination`. An empty `from` is the user's own machine.
     pub fn asks(self, from: &str, to: &str) -> String {
         let from = match (self, from) {
             (Self::En, "") => "you",
@@ -64,7 +64,7 @@ impl Lang {
         }
     }
 
-    /// The head of a column.
+    /// Returns a column's heading.
     pub fn network_column(self, column: &Column) -> String {
         match (self, column.name.as_str()) {
             (Self::En, "") => format!("{} more nodes", column.nodes),
@@ -73,7 +73,7 @@ impl Lang {
         }
     }
 
-    /// What the rules of a node are worth.
+    /// Describes the sync state of a node's rules.
     pub fn rules_freshness(self, rules: Freshness) -> String {
         match (self, rules) {
             (_, Freshness::Same) => self.rules_same().to_string(),
@@ -83,7 +83,7 @@ impl Lang {
         }
     }
 
-    /// Why a Service leads to nobody.
+    /// Explains why a Service has no endpoints.
     pub fn deserted(self, why: &Deserted) -> String {
         match (self, why) {
             (Self::En, Deserted::NoPods(labels)) => {
@@ -99,7 +99,7 @@ impl Lang {
         }
     }
 
-    /// What became of some requests.
+    /// Summarizes the outcome of a row of requests.
     pub fn outcome(self, row: &RequestRow) -> String {
         let one = match (self, &row.outcome) {
             (Self::En, Outcome::UnderWay) => "in flight".to_string(),
@@ -123,7 +123,7 @@ impl Lang {
         }
     }
 
-    /// For which packets a rule is.
+    /// Describes the packets that a rule matches.
     pub fn rule_when(self, when: &When) -> String {
         match (self, when) {
             (Self::En, When::To(ip, port)) => format!("to {ip}, port {port}"),
@@ -139,7 +139,7 @@ impl Lang {
         }
     }
 
-    /// The button that sends requests.
+    /// Returns the label of the button that sends test requests.
     pub fn send_some(self) -> String {
         self.send_requests(SENT)
     }

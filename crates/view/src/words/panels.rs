@@ -1,4 +1,4 @@
-//! The panels around the stage: editor, terminal, record, inspector, objects.
+//! Messages for the panels around the stage: editor, terminal, Activity, Details and Objects.
 
 use super::{Lang, phrases, words};
 use crate::inspector::StageView;
@@ -80,31 +80,30 @@ phrases! {
     messages_count(count: usize) =
         if count == 1 { "1 message".to_string() } else { format!("{count} messages") },
         format!("메시지 {count}개");
-    /// How much there is in a queue.
+    /// The number of queued and in-progress items in a work queue.
     queue_load(waiting: usize, working: usize) =
         format!("{waiting} waiting, {working} in progress"),
         format!("대기 {waiting}개, 처리 중 {working}개");
     and_more(count: usize) = format!("and {count} more"), format!("외 {count}개");
-    /// A place in the text.
+    /// A position in a file.
     at_line(line: u32, col: u32) = format!("line {line}, column {col}"), format!("{line}행 {col}열");
-    /// What a screen reader hears instead of long output.
+    /// The screen reader's substitute for long output.
     lines_printed(lines: usize) = format!("{lines} lines printed"), format!("{lines}줄 출력");
-    /// How many rows the record shows.
+    /// The number of rows in the Activity log.
     record_rows(rows: usize) = format!("{rows} rows"), format!("{rows}행");
-    /// Who reported an event, and how often.
+    /// An Event's source and count.
     event_from(from: &str, count: u32) =
         if count > 1 { format!("{from}, {count} times") } else { from.to_string() },
         if count > 1 { format!("{from}, {count}회") } else { from.to_string() };
-    /// In which namespace.
     in_namespace(namespace: &str) = format!("in {namespace}"), format!("네임스페이스 {namespace}");
-    /// The revision of the store that a write became.
+    /// The etcd revision of a write.
     stored_as(revision: &str) = format!("revision {revision}"), format!("리비전 {revision}");
-    /// Closes a file.
+    /// The accessible name of a file's close button.
     close_named(file: &str) = format!("Close {file}"), format!("{file} 닫기");
 }
 
 impl Lang {
-    /// What a stage of a request is called.
+    /// Returns the name of a request stage.
     pub fn stage(self, stage: StageView) -> &'static str {
         match stage {
             StageView::Authentication => self.stage_authentication(),
@@ -117,7 +116,7 @@ impl Lang {
             StageView::Storage => self.stage_storage(),
         }
     }
-    /// The head of a column of scores: what the plugin `name` looks at.
+    /// Returns the short column heading for the score plugin `name`.
     pub fn plugin(self, name: &str) -> &str {
         let both = match name {
             "NodeResourcesFit" => ["free", "여유"],

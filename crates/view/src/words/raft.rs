@@ -1,4 +1,4 @@
-//! The Raft bench: members, logs, and what must always hold.
+//! Messages for the Raft sandbox.
 
 use super::{phrases, words};
 use crate::raft::{Lamp, MemberDeed, MessageDeed, Unrest};
@@ -74,19 +74,19 @@ words! {
 }
 
 phrases! {
-    /// How many members there are, and how many of them decide.
+    /// The member count and quorum size.
     raft_summary(members: usize, quorum: usize) =
         format!("{members} members, quorum {quorum}"), format!("멤버 {members}개, 쿼럼 {quorum}");
-    /// So many members that are alone.
+    /// The hint for a set of standalone members.
     raft_alone(members: u8) =
         format!("A sandbox of {members} etcd members; your cluster is paused meanwhile"),
         format!("etcd 멤버 {members}개의 샌드박스, 그동안 내 클러스터는 일시 중지");
-    /// A group that a member can be in.
+    /// A partition that a member can be moved to.
     raft_with(names: &str) = format!("{names}"), format!("{names}");
-    /// Nothing gets from one member to another.
+    /// The action that blocks messages in one direction.
     raft_nothing(from: &str, to: &str) =
         format!("Block {from} → {to}"), format!("{from} → {to} 차단");
-    /// Why a leader can hardly last, or be found.
+    /// The warning that the settings may prevent a stable leader.
     raft_unrest(unrest: Unrest) =
         match unrest {
             Unrest::TooSlow(round, wait) => format!(
@@ -119,18 +119,18 @@ phrases! {
                 "모든 팔로워의 선출 타임아웃이 같아 표가 분산됩니다.".into()
             }
         };
-    /// For whom a member voted.
+    /// The candidate that a member voted for.
     raft_voted(name: &str) = format!("voted for {name}"), format!("{name}에 투표");
-    /// How the votes for a candidate stand.
+    /// A candidate's votes, and the number needed.
     raft_votes(yes: usize, needed: usize) =
         format!("votes: {yes} (needs {needed})"), format!("{yes}표 (과반 {needed}표 필요)");
-    /// What a leader knows of a follower.
+    /// A follower's match and next index.
     raft_known(matched: u64, next: u64) =
         format!("{matched} / {next}"), format!("{matched} / {next}");
 }
 
 impl super::Lang {
-    /// What a lamp stands for.
+    /// Returns the statement of a safety invariant.
     pub const fn lamp(self, lamp: Lamp) -> &'static str {
         let both = match lamp {
             Lamp::OneLeader => ["One leader per term", "임기당 리더 하나"],
@@ -147,7 +147,7 @@ impl super::Lang {
         both[self as usize]
     }
 
-    /// Why it holds, in a sentence.
+    /// Returns a one-sentence reason that the invariant holds.
     pub const fn lamp_reason(self, lamp: Lamp) -> &'static str {
         let both = match lamp {
             Lamp::OneLeader => [
@@ -178,7 +178,7 @@ impl super::Lang {
         both[self as usize]
     }
 
-    /// What can be done to a message.
+    /// Returns the label of an action on a message.
     pub const fn message_deed(self, deed: MessageDeed) -> &'static str {
         match deed {
             MessageDeed::Deliver => self.raft_deliver(),
@@ -189,7 +189,7 @@ impl super::Lang {
         }
     }
 
-    /// What can be done to a member.
+    /// Returns the label of an action on a member.
     pub const fn member_deed(self, deed: MemberDeed) -> &'static str {
         match deed {
             MemberDeed::TimeOut => self.raft_time_out(),

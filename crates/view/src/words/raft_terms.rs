@@ -1,12 +1,12 @@
-//! What etcd's log lines and the fields of its messages mean, in plain words. The engine hands
-//! them out, so that they are not loaded with the page.
+//! Explanations of etcd's Raft log lines and message fields. The engine supplies them, which keeps
+//! them out of the page's module.
 
 use crate::raft::{Meaning, MessageField};
 
 use super::Texts;
 
-/// What a line of a member's log means.
-// long: one sentence in two languages a meaning.
+/// Returns the explanation of a category of log line.
+// long: one match arm per category, in two languages.
 pub const fn meaning(meaning: Meaning) -> Texts {
     match meaning {
         Meaning::Follows => ["It is a follower in this term.", "이 임기의 팔로워입니다."],
@@ -133,7 +133,7 @@ pub const fn meaning(meaning: Meaning) -> Texts {
     }
 }
 
-/// What a field of a message means.
+/// Returns the explanation of a message field.
 pub const fn message_field(field: MessageField) -> Texts {
     match field {
         MessageField::Type => ["The message type.", "메시지 유형"],

@@ -1,4 +1,4 @@
-//! Handing a cluster on: links, embeds, pictures.
+//! Messages for the Share dialog: links, embeds and images.
 
 use super::{phrases, words};
 
@@ -34,9 +34,9 @@ words! {
 }
 
 phrases! {
-    /// The moment at which whoever opens the link will stand.
+    /// The option to open the link at the current moment.
     share_moment(moment: &str) = format!("Now, {moment}"), format!("지금, {moment}");
-    /// How long the link is, and what is in it.
+    /// The link's length and contents.
     share_holds(letters: usize, commands: usize, files: usize) =
         format!(
             "{letters} characters. The link holds your whole session: {}, {}.",
@@ -48,7 +48,7 @@ phrases! {
             korean_count(commands),
             korean_count(files)
         );
-    /// The link is too long for some.
+    /// The warning that the link may be truncated.
     share_long(letters: usize) =
         format!("{letters} characters: chat apps may truncate it."),
         format!("{letters}자입니다. 메신저에서 잘릴 수 있습니다.");

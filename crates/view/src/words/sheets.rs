@@ -1,4 +1,4 @@
-//! The words of sheets: machines, drills, tables, use, logs and the cloud.
+//! Messages for the generic panels: machines, drills, tables, usage, logs and the cloud.
 
 use super::josa::Josa;
 use super::{Lang, phrases, words};
@@ -143,55 +143,54 @@ words! {
 }
 
 phrases! {
-    /// Logs in to a machine.
+    /// The action that logs in to a machine.
     hand_log_in(name: &str) = format!("Log in to {name}"), format!("{name}에 접속");
-    /// The person is on a machine.
     machine_logged_in(name: &str) = format!("You are logged in to {name}"), format!("{name}에 접속 중입니다");
-    /// Nothing is wrong with it.
+    /// The headline for a machine without problems.
     machine_well(name: &str) = format!("{name} is healthy"), format!("{name}에 이상이 없습니다");
-    /// Opens a file.
+    /// The link that opens a file at a line.
     machine_go_to(file: &str, line: usize) = format!("{file}, line {line}"), format!("{file} {line}행 열기");
-    /// What the kubelet asks of its runtime.
+    /// The CRI call that the kubelet is making.
     machine_calls(call: &str, pod: &str) =
         format!("The kubelet calls {call} for {pod}."),
         format!("kubelet의 CRI 호출: {call} (파드 {pod})");
-    /// A drill has been solved.
+    /// The headline for a solved drill.
     drill_mended(name: &str) =
         format!("Fixed: {name} has recovered"), format!("복구 완료: {name} 정상 동작");
-    /// Only so many rows are shown.
+    /// The note that a table is truncated.
     sheet_some(shown: usize, all: usize) =
         format!("Showing {shown} of {all}. Filter to see the rest."),
         format!("{all}개 중 {shown}개만 표시합니다. 나머지는 검색해서 확인하세요.");
-    /// What a node has left.
+    /// A node's remaining allocatable resources.
     usage_left(cpu: &str, memory: &str, pods: i64) =
         format!("Available: {cpu} CPU, {memory} memory, {pods} more pods."),
         format!("남은 리소스는 CPU {cpu}, 메모리 {memory}, 파드 {pods}개입니다.");
-    /// Why a pod does not fit.
+    /// The reason that a pod does not fit on a node.
     usage_no_fit(pod: &str, what: &str, asked: &str, left: &str) =
         format!("{pod} does not fit: it requests {asked} ({what}), but only {left} is free."),
         format!("{pod} 배치 불가: {what} 요청량은 {asked}인데 {left}만 남았습니다.");
-    /// The top of a chart.
+    /// The label for a chart's peak.
     usage_peak(amount: &str) = format!("peak usage {amount}"), format!("최대 사용량 {amount}");
-    /// A period of logs.
+    /// A time range of logs.
     logs_last(minutes: u64) = format!("Last {minutes} min"), format!("최근 {minutes}분");
-    /// What the store of logs holds.
+    /// The number of lines in the log store.
     logs_collected(lines: &str) =
         format!("{lines} lines collected. They are kept after their pods are deleted."),
         format!("{lines}줄을 수집했습니다. 수집된 로그는 파드가 삭제되어도 남습니다.");
-    /// There are more lines than are shown.
+    /// The note that the log is truncated.
     logs_latest(shown: usize) =
         format!("Showing the latest {shown} lines. Filter or rewind to see earlier ones."),
         format!("최근 {shown}줄입니다. 이전 로그는 검색하거나 시간을 되돌려 확인하세요.");
-    /// What the cloud costs now.
+    /// The current hourly cost.
     cloud_price(price: &str) = format!("{price} per hour"), format!("시간당 {price}");
-    /// What it has cost.
+    /// The total cost so far.
     cloud_spent(cost: &str) =
         format!("{cost} so far. Stopped instances are free, but disks are still billed."),
         format!("누적 요금은 {cost}입니다. 중지한 인스턴스는 무료지만 디스크는 과금됩니다.");
 }
 
 impl Lang {
-    /// What is wrong with a program on a machine, and what to know about it.
+    /// Returns the title and explanation of a problem with `program` on `host`.
     pub fn ailment(self, ailment: Ailment, program: &str, host: &str) -> (String, &'static str) {
         let (en, ko): ([&str; 2], [&str; 2]) = match ailment {
             Ailment::NotJoined => (

@@ -1,4 +1,4 @@
-//! The stage: the cluster, its parts, and what hands can do to them.
+//! Messages for the stage: hosts, components, pods and their action menus.
 
 use crate::node::RaftRole;
 
@@ -53,62 +53,54 @@ words! {
 }
 
 phrases! {
-    /// The name of a pod for assistive technology.
+    /// The accessible name of a pod.
     pod_name(name: &str, status: &str, owner: &str) =
         format!("Pod {name}, {status}, owned by {owner}"),
         format!("파드 {name}, {status}, 소유자 {owner}");
-    /// The name of a worker for assistive technology.
+    /// The accessible name of a worker.
     worker_name(name: &str, status: &str, pods: usize) =
         format!("Node {name}, {status}, {pods} {}", if pods == 1 { "pod" } else { "pods" }),
         format!("노드 {name}, {status}, 파드 {pods}개");
-    /// The name of a master for assistive technology.
+    /// The accessible name of a master.
     master_name(name: &str, role: &str) =
         format!("Master {name}, {role}"),
         format!("마스터 {name}, {role}");
-    /// How many pods a node has.
     pods_count(pods: usize) =
         format!("{pods} {}", if pods == 1 { "pod" } else { "pods" }),
         format!("파드 {pods}개");
-    /// How many more pods there are than are shown.
+    /// The number of pods that are not shown.
     pods_more(more: usize) = format!("+{more}"), format!("+{more}");
-    /// How full a node is.
+    /// A node's requests against its allocatable amount.
     requested(pair: &str) = format!("{pair} requested"), format!("요청량 {pair}");
-    /// The title of the map.
     map_title(masters: usize, workers: usize, pods: usize) =
         format!("{masters} masters, {workers} workers, {pods} pods"),
         format!("마스터 {masters}대, 워커 {workers}대, 파드 {pods}개");
-    /// Stops a host.
     hand_stop(host: &str) = format!("Stop {host}"), format!("{host} 중지");
-    /// Stops the host whose etcd member leads.
+    /// The action that stops the Raft leader's host.
     hand_stop_leader(host: &str) =
         format!("Stop {host}, the Raft leader"),
         format!("Raft 리더 {host} 중지");
-    /// Starts a host.
     hand_start(host: &str) = format!("Start {host}"), format!("{host} 시작");
-    /// Restarts a host.
     hand_restart(host: &str) = format!("Restart {host}"), format!("{host} 재시작");
-    /// Cuts a host off.
     hand_isolate(host: &str) =
         format!("Isolate {host} from the network"),
         format!("{host} 네트워크 격리");
-    /// Cuts a link.
     hand_cut(a: &str, b: &str) =
         format!("Cut {a} – {b}"),
         format!("{a} – {b} 연결 끊기");
-    /// Mends a link.
     hand_heal(a: &str, b: &str) =
         format!("Reconnect {a} – {b}"),
         format!("{a} – {b} 다시 연결");
-    /// What the live region says of pods: counts by status, in Kubernetes' words.
+    /// The live region's pod counts, by untranslated status.
     pods_live(counts: &str) = format!("Pods: {counts}"), format!("파드 {counts}");
-    /// What the live region says of a pod that waits for a node.
+    /// The live region's note on an unscheduled pod.
     waiting_live(name: &str, message: &str) =
         format!("{name} is unscheduled: {message}"),
         format!("{} 스케줄링 대기 중입니다. {message}", Josa::Topic.join(name));
 }
 
 impl Lang {
-    /// What a member of etcd is in Raft.
+    /// Returns the name of a Raft role.
     pub const fn raft_role(self, role: RaftRole) -> &'static str {
         match role {
             RaftRole::Leader => self.role_leader(),

@@ -1,4 +1,4 @@
-//! Time: the transport, the lanes, the branches, the speed.
+//! Messages for the time bar: playback controls, lanes, branches and speed.
 
 use super::josa::Josa;
 use super::{phrases, words};
@@ -69,7 +69,7 @@ phrases! {
     position_of(at: u64, of: u64) =
         format!("Event {at} of {of}"),
         format!("이벤트 {of}개 중 {at}번째");
-    /// What the handle of the timeline says.
+    /// The accessible value of the timeline's slider.
     timeline_value(at: u64, time: &str, leader: Option<&str>) =
         match leader {
             Some(leader) => format!("Event {at}, {time}, leader {leader}"),
@@ -79,25 +79,24 @@ phrases! {
             Some(leader) => format!("이벤트 {at}, {time}, 리더 {leader}"),
             None => format!("이벤트 {at}, {time}, 리더 없음"),
         };
-    /// How far behind now the page is.
+    /// The distance from the position shown to now.
     rewound_by(events: u64) =
         format!("{events} {} before now", if events == 1 { "event" } else { "events" }),
         format!("현재보다 이벤트 {events}개 전");
-    /// The speed that is really reached.
+    /// The speed actually reached.
     speed_reached(speed: &str) = format!("actual {speed}"), format!("실제 {speed}");
     /// The progress of a long seek.
     seeking(percent: u8) = format!("Seeking, {percent} %"), format!("이동 중, {percent} %");
-    /// A term and who leads in it.
+    /// A term and its leader.
     term_of(term: u64, leader: &str) =
         format!("term {term}, leader {leader}"),
         format!("임기 {term}, 리더 {leader}");
-    /// Ready pods of wanted ones.
+    /// The ready and desired pod counts.
     ready_of(ready: u32, wanted: u32) =
         format!("{ready} of {wanted} pods ready"),
         format!("파드 {wanted}개 중 {ready}개 준비됨");
-    /// A branch by its number.
     branch_number(number: u32) = format!("Branch {number}"), format!("브랜치 {number}");
-    /// A branch that has just begun.
+    /// The toast for a new branch.
     branch_started(name: &str) =
         format!("You changed the past, so {name} starts here. The old history is kept."),
         format!("과거를 변경해 {} 시작되었습니다. 기존 이력은 그대로 남습니다.", Josa::Subject.join(name));

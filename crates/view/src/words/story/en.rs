@@ -1,7 +1,4 @@
-//! What happened, in English.
-//!
-//! The two matches are long because a sentence stands beside the deed it is for; each arm is one
-//! sentence and nothing else.
+//! English sentences for events and explanations.
 
 use crate::story::{Actor, Answer, Deciding, Deed, Errand, Fault};
 use crate::subject::Place;
@@ -55,7 +52,7 @@ pub(super) fn deed(deed: &Deed) -> Line {
         Deed::Woke(Place::Part(host, _), errand @ Errand::WriteRules) => {
             line.text("kube-proxy on ").node(host).text(" ").text(Lang::En.errand(*errand))
         }
-        // One process stands for all kubelets of a bare cluster.
+        // One process stands in for all kubelets of a bare cluster.
         Deed::Woke(_, Errand::SeeToNodes) => {
             line.text("The kubelets ").text(Lang::En.errand(Errand::SeeToNodes))
         }
@@ -84,7 +81,7 @@ pub(super) fn deed(deed: &Deed) -> Line {
     }
 }
 
-// long: a sentence stands beside the answer it is for, and nothing else.
+// long: one match arm per explanation.
 pub(super) fn answer(answer: &Answer) -> Line {
     let line = Line::default();
     match answer {

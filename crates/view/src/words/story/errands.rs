@@ -1,11 +1,11 @@
-//! What components wake up for: what follows the name of the component in a sentence.
+//! Localized descriptions of timers: the phrase that follows a component's name in a sentence.
 
 use crate::story::Errand;
 use crate::words::Lang;
 
 impl Lang {
-    /// What a component does that woke up for `errand`.
-    // long: one phrase in two languages an errand.
+    /// Returns the phrase for what a component does when this timer fires.
+    // long: one match arm per timer, in two languages.
     pub(super) const fn errand(self, errand: Errand) -> &'static str {
         let both = match errand {
             Errand::Tick => ["advances its Raft clock by one tick", "Raft 틱을 1회 진행했습니다"],

@@ -1,7 +1,4 @@
-//! What happened, in Korean.
-//!
-//! The two matches are long because a sentence stands beside the deed it is for; each arm is one
-//! sentence and nothing else.
+//! Korean sentences for events and explanations.
 
 use smol_str::SmolStr;
 
@@ -12,7 +9,7 @@ use crate::words::josa::Josa;
 
 use super::Line;
 
-// long: a sentence stands beside the deed it is for, and nothing else.
+// long: one match arm per event.
 pub(super) fn deed(deed: &Deed) -> Line {
     use Josa::{Object, Subject};
     let line = Line::default();
@@ -63,7 +60,7 @@ pub(super) fn deed(deed: &Deed) -> Line {
         Deed::Woke(Place::Part(host, _), errand @ Errand::WriteRules) => {
             line.node(host).text("의 kube-proxy가 ").text(Lang::Ko.errand(*errand))
         }
-        // One process stands for all kubelets of a bare cluster.
+        // One process stands in for all kubelets of a bare cluster.
         Deed::Woke(_, Errand::SeeToNodes) => {
             line.text("kubelet들이 ").text(Lang::Ko.errand(Errand::SeeToNodes))
         }

@@ -1,4 +1,4 @@
-//! What happened, in words: a sentence for every deed and every answer to "why?".
+//! Localized sentences for events and for the explanations on the "Why" tab.
 
 mod en;
 mod errands;
@@ -11,7 +11,7 @@ use crate::subject::{ObjectId, Part, Place};
 use super::Lang;
 use super::josa::Josa;
 
-/// A sentence being put together.
+/// A sentence builder.
 #[derive(Default)]
 struct Line(Sentence);
 
@@ -47,7 +47,7 @@ impl Line {
         self.link(&ObjectId::node(name))
     }
 
-    /// A Korean particle after what stands last.
+    /// Appends the form of a Korean particle that fits the last span.
     fn josa(self, josa: Josa) -> Self {
         let last = self.0.last().map_or("", |bit| bit.text().as_str());
         let particle = josa.after(last);
@@ -90,7 +90,7 @@ fn resource_name(name: &str) -> &str {
 }
 
 impl Lang {
-    /// The sentence of a deed.
+    /// Returns the sentence that describes an event.
     pub fn deed(self, deed: &Deed) -> Sentence {
         match self {
             Self::En => en::deed(deed),
@@ -99,7 +99,7 @@ impl Lang {
         .0
     }
 
-    /// The sentence of an answer.
+    /// Returns the sentence of an explanation.
     pub fn answer(self, answer: &Answer) -> Sentence {
         match self {
             Self::En => en::answer(answer),
@@ -108,7 +108,7 @@ impl Lang {
         .0
     }
 
-    /// Who somebody is, as the subject of a sentence.
+    /// Returns an actor's name, as the subject of a sentence.
     pub fn actor(self, actor: &Actor) -> String {
         let en = self == Self::En;
         match actor {

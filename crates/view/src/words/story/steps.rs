@@ -1,4 +1,4 @@
-//! The steps of a command's story: what each was, and why it comes to that.
+//! Localized headings and notes for walkthrough steps.
 
 use smol_str::SmolStr;
 
@@ -10,7 +10,7 @@ use crate::words::{Lang, Texts};
 use super::Line;
 
 impl Lang {
-    /// What a step was.
+    /// Returns a step's heading.
     pub fn step(self, told: &Told) -> Sentence {
         match (self, told) {
             (_, Told::Deed(deed)) => self.deed(deed),
@@ -20,7 +20,7 @@ impl Lang {
         }
     }
 
-    /// The same in a word or two, where there is little room.
+    /// Returns a step's label of a word or two, for tight spaces.
     pub fn step_short(self, told: &Told) -> String {
         match told {
             Told::Deed(deed) => plain(&self.deed(deed)),
@@ -34,7 +34,7 @@ impl Lang {
         }
     }
 
-    /// How it comes to that, for a learner; of what went wrong, Kubernetes' own words.
+    /// Returns a step's explanation for learners, or Kubernetes' own message for a failure.
     pub fn step_note(self, told: &Told) -> Sentence {
         match told {
             Told::Deed(_) => Sentence::new(),
@@ -44,7 +44,7 @@ impl Lang {
     }
 }
 
-/// A text in which what a machine says stands between `backticks`.
+/// Parses text in which `backticks` mark monospace spans.
 fn marked(text: &str) -> Line {
     text.split('`').enumerate().fold(Line::default(), |line, (at, part)| match at % 2 {
         0 => line.text(part),
@@ -109,7 +109,7 @@ fn en(beat: &Beat) -> Line {
     }
 }
 
-/// `creates 3 Pods and deletes ReplicaSet web-1`.
+/// Appends a list of writes: `creates 3 Pods and deletes ReplicaSet web-1`.
 fn works_en(line: Line, work: &[Work], before: &str, ending: &str) -> Line {
     let last = work.len().saturating_sub(1);
     let mut verb_before = None;
@@ -143,7 +143,7 @@ fn plural(kind: &str) -> String {
     }
 }
 
-// long: one arm for each beat.
+// long: one match arm per kind of trace step.
 fn ko(beat: &Beat) -> Line {
     let line = Line::default();
     let apiserver = |host: &str| Line::default().node(host).text("의 API 서버가 ");
@@ -222,7 +222,8 @@ fn ko(beat: &Beat) -> Line {
     }
 }
 
-/// `파드 3개를 생성하고 ReplicaSet web-1을 삭제`: what is done to several things is said once.
+/// Appends a list of writes: `파드 3개를 생성하고 레플리카셋 web-1을 삭제`. Consecutive writes with
+/// the same verb share it.
 fn works_ko(line: Line, work: &[Work], ending: fn(Line) -> Line, then: &str) -> Line {
     work.iter().enumerate().fold(line.text(" "), |line, (at, one)| {
         let line = object_ko(line, one);
@@ -244,7 +245,7 @@ fn works_ko(line: Line, work: &[Work], ending: fn(Line) -> Line, then: &str) -> 
     })
 }
 
-/// `ReplicaSet web-1`, `파드 3개`.
+/// Appends the objects of a write: `레플리카셋 web-1`, `파드 3개`.
 fn object_ko(line: Line, work: &Work) -> Line {
     let kind = super::ko::kind(&work.first.kind);
     match work.count {
@@ -266,7 +267,7 @@ fn status(code: u16) -> String {
     format!("{code}{reason}")
 }
 
-/// A beat in a word or two.
+/// Returns a trace step's short label.
 const fn short(beat: &Beat) -> Texts {
     match beat {
         Beat::Asks(_) | Beat::AsksStore(..) => ["request", "요청"],
@@ -292,8 +293,8 @@ const fn short(beat: &Beat) -> Texts {
     }
 }
 
-/// Where the last of these rules that says so sends a packet: with iptables to one endpoint, with
-/// nftables perhaps to one of several.
+/// Returns the targets of the last DNAT rule in `rules`: one endpoint with iptables, possibly
+/// several with nftables.
 fn destinations(rules: &[SmolStr]) -> Vec<String> {
     let word = |text: &str| text.split(' ').next().unwrap_or_default().to_owned();
     let of = |rule: &SmolStr| {
@@ -309,8 +310,8 @@ fn destinations(rules: &[SmolStr]) -> Vec<String> {
     rules.iter().rev().find_map(of).unwrap_or_default()
 }
 
-/// Both languages side by side: the same thing is explained.
-// long: one arm a kind of step.
+/// Returns a trace step's note in English and Korean.
+// long: one match arm per kind of trace step.
 fn notes(beat: &Beat) -> [String; 2] {
     let texts: [&str; 2] = match beat {
         Beat::Refuses(_, why) | Beat::FindsNone(_, why) | Beat::HasNoImage(_, why) => [why, why],
