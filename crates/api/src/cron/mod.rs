@@ -1,7 +1,8 @@
-//! Schedules as cron writes them, and when they come round.
+//! Cron schedules: parses them and computes the next activation time.
 //!
-//! Models github.com/robfig/cron: parser.go, spec.go, constantdelay.go. Invariant: the moment that
-//! is found lies after the one it is sought from.
+//! Models github.com/robfig/cron: parser.go, spec.go, constantdelay.go.
+//!
+//! Invariant: the next activation is strictly later than the time the search starts from.
 
 #[cfg(test)]
 mod tests;
@@ -14,16 +15,17 @@ use std::num::IntErrorKind;
 use super::time::Civil;
 use super::{parse_duration, quote};
 
-/// A schedule that has been read.
+/// A parsed cron schedule.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Schedule {
-    /// At the minutes that fit all fields.
+    /// Activates at each minute that matches the five cron fields.
     Fields(Fields),
-    /// So many seconds after the last time.
+    /// `@every`: a fixed interval, in seconds.
     Every(i64),
 }
 
-/// The minutes that fit: a bit for each number, and [`STAR`].
+/// The five cron fields as bit sets (one bit per matching value, plus [`STAR`]), and their time
+/// zone.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fields {
     minute: u64,
@@ -34,24 +36,24 @@ pub struct Fields {
     zone: Zone,
 }
 
-/// The field is open: it leaves the choice of the day to the other one.
+/// The bit that marks a wildcard field. If one day field has it, only the other selects the day.
 const STAR: u64 = 1 << 63;
-/// How far ahead is looked.
+/// The search horizon, in years.
 const YEARS_MAX: i64 = 5;
 
-/// A field of a schedule: the least and greatest number it may hold, and names for numbers.
+/// The inclusive range of a cron field, and the names of its values.
 struct Part {
     min: u64,
     max: u64,
     names: &'static [&'static str],
 }
 
-/// A field without names.
+/// Returns the bounds of a field without named values.
 const fn part(min: u64, max: u64) -> Part {
     Part { min, max, names: &[] }
 }
 
-/// Minute, hour, day of the month, month, day of the week.
+/// The bounds of minute, hour, day of month, month and day of week.
 const PARTS: [Part; 5] = [
     part(0, 59),
     part(0, 23),
@@ -66,12 +68,12 @@ const PARTS: [Part; 5] = [
 ];
 
 impl Schedule {
-    /// Reads a schedule, whose times are those of `zone` unless it names another itself; or says
-    /// what is wrong with it. Models ParseStandard.
+    /// Parses a schedule in `zone`, unless a `TZ=` or `CRON_TZ=` prefix overrides it. Models
+    /// ParseStandard.
     pub fn parse(text: &str, mut zone: Zone) -> Result<Self, String> {
         let mut rest = text;
         if let Some(zoned) = text.strip_prefix("TZ=").or(text.strip_prefix("CRON_TZ=")) {
-            // There the parser fails, and the server says how.
+            // Upstream's parser panics without the space, and the API server reports the panic.
             let (name, schedule) = zoned
                 .split_once(' ')
                 .ok_or("invalid schedule format: runtime error: slice bounds out of range [:-1]")?;
@@ -111,8 +113,8 @@ impl Schedule {
         }))
     }
 
-    /// The first time after `after`, both in seconds since 1970; `None` if it comes within five
-    /// years no more.
+    /// Returns the first activation after `after`, both in Unix seconds, or `None` if there is none
+    /// within five years.
     pub fn next(&self, after: i64) -> Option<i64> {
         match self {
             Self::Every(seconds) => after.checked_add(*seconds),
@@ -121,7 +123,7 @@ impl Schedule {
     }
 }
 
-/// What is sought one after another.
+/// A calendar unit, in search order.
 #[derive(Clone, Copy)]
 enum Unit {
     Month,
@@ -132,9 +134,9 @@ enum Unit {
 }
 
 impl Fields {
-    /// Goes on in ever smaller steps until everything fits, and begins anew whenever a greater unit
-    /// has changed: so it finds what upstream finds where clocks change, too.
-    /// Models SpecSchedule.Next.
+    /// Advances each unit, largest first, until it matches, and restarts whenever a larger unit
+    /// rolls over. This gives upstream's results across DST transitions too. Models
+    /// SpecSchedule.Next.
     fn next(&self, after: i64) -> Option<i64> {
         if [self.minute, self.hour, self.day, self.month, self.weekday].contains(&0) {
             return None;
@@ -178,7 +180,7 @@ impl Fields {
         }
     }
 
-    /// When the month, day, hour or minute of a moment began.
+    /// Rounds `at` down to the start of its month, day, hour or minute.
     fn start(&self, unit: Unit, at: i64) -> i64 {
         let Civil { year, month, day, second_of_day } = self.zone.clock(at);
         match unit {
@@ -190,14 +192,14 @@ impl Fields {
         }
     }
 
-    /// One month, day, hour or minute later; or the next full minute.
+    /// Advances `at` by one month, day, hour or minute; for `Second`, to the next full minute.
     fn later(&self, unit: Unit, at: i64) -> i64 {
         let Civil { year, month, day, second_of_day } = self.zone.clock(at);
         match unit {
             Unit::Month => self.zone.moment((year, month + 1, day), second_of_day),
             Unit::Day => {
                 let at = self.zone.moment((year, month, day + 1), second_of_day);
-                // Where clocks go forward at midnight there is none.
+                // Midnight does not exist on a day when DST starts at 00:00.
                 match self.zone.clock(at).hour() {
                     hour @ 13.. => at + (24 - hour) * 3600,
                     hour => at - hour * 3600,
@@ -210,7 +212,7 @@ impl Fields {
     }
 }
 
-/// Whether a greater unit has begun with this one.
+/// Returns whether `unit` has wrapped around, so that the next larger unit has changed.
 fn is_first(unit: Unit, clock: &Civil) -> bool {
     match unit {
         Unit::Month => clock.month == 1,

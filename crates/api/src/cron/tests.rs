@@ -1,9 +1,9 @@
-//! What schedules mean and when they come round, as github.com/robfig/cron has it.
+//! Tests of cron parsing and activation times against the behavior of github.com/robfig/cron.
 
 use super::*;
 use crate::{Timestamp, parse_rfc3339};
 
-/// Checks when a schedule comes round after a moment, by the clock of its zone.
+/// Checks the successive activations following `after`, formatted in `zone`.
 #[track_caller]
 fn check(schedule: &str, zone: &str, after: &str, expected: &[&str]) {
     let mut at = parse_rfc3339(after).unwrap() / 1_000_000;
@@ -56,8 +56,8 @@ fn says_what_is_wrong() {
     check("TZ=Mars/Base @daily", "provided bad location Mars/Base: unknown time zone Mars/Base");
 }
 
-/// As robfig/cron finds them: an hour that is left out takes its runs with it, one that comes twice
-/// brings them twice, and where a day begins at one its midnight is left out.
+/// As in robfig/cron: runs in a skipped hour are skipped, runs in a repeated hour happen twice, and
+/// a day that starts at 01:00 has no midnight run.
 #[test]
 fn clocks_that_change_are_followed() {
     let zone = "America/New_York";

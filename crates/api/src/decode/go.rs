@@ -1,11 +1,11 @@
-//! What Go calls the types of fields, for the messages that name them.
+//! Go type names of API fields, for decoding error messages.
 //!
 //! Models staging/src/k8s.io/api types.go.
 
 use crate::schema::{Field, Ty, Type};
 use crate::{Str, Value};
 
-/// The embedded struct that `field` of `ty` comes from. Go names it in its messages.
+/// Returns the embedded struct of `ty` that declares `field`, which Go includes in error paths.
 pub(super) fn embedded(ty: &Type, field: &Field) -> Option<&'static str> {
     if ty.is_root() && matches!(field.name, "kind" | "apiVersion") {
         return Some("TypeMeta");
@@ -13,7 +13,7 @@ pub(super) fn embedded(ty: &Type, field: &Field) -> Option<&'static str> {
     field.embedded
 }
 
-/// What Go calls the type of `field`.
+/// Returns the Go type name of `field`.
 pub(super) fn type_name(field: &Field) -> String {
     match (field.go_type, field.ty) {
         (Some(name), Ty::List(_)) => format!("[]{name}"),
@@ -22,7 +22,7 @@ pub(super) fn type_name(field: &Field) -> String {
     }
 }
 
-/// What Go calls the type of the items of `field`.
+/// Returns the Go type name of the items of a list or map field.
 pub(super) fn item_type_name(field: &Field) -> String {
     let name = type_name(field);
     match name.strip_prefix("[]").or_else(|| name.strip_prefix("map[string]")) {
@@ -31,9 +31,9 @@ pub(super) fn item_type_name(field: &Field) -> String {
     }
 }
 
-/// Why `value`, which JSON calls `given`, cannot be taken over as a `ty`, called `name`. That two
-/// types cannot be converted is only said where Go could; all else is of a type nobody knows.
-/// Models apimachinery/pkg/runtime/converter.go fromUnstructured.
+/// Returns the error for converting `value` (JSON kind `given`) from unstructured to `ty` (Go type
+/// `name`). "cannot convert" appears only for types that Go could convert; other scalars give
+/// "unrecognized type". Models apimachinery/pkg/runtime/converter.go fromUnstructured.
 pub(super) fn conversion(given: &str, value: &Value, ty: &Ty, name: &str) -> Str {
     let kind = match value {
         Value::Null => "nil",
@@ -48,7 +48,7 @@ pub(super) fn conversion(given: &str, value: &Value, ty: &Ty, name: &str) -> Str
         (Ty::Map(_), _) => format!("cannot restore map from {kind}"),
         (Ty::List(_) | Ty::Bytes, _) => format!("cannot restore slice from {kind}"),
         (Ty::Object(_), _) => format!("cannot restore struct from: {kind}"),
-        // These read themselves, from JSON.
+        // These types implement `UnmarshalJSON`.
         (Ty::IntOrString | Ty::Time | Ty::MicroTime, _) => {
             format!("json: cannot unmarshal {given} into Go value of type {name}")
         }
@@ -60,7 +60,7 @@ pub(super) fn conversion(given: &str, value: &Value, ty: &Ty, name: &str) -> Str
     .into()
 }
 
-/// What Go calls a struct: packages are called after their version.
+/// Returns the qualified Go name of a struct; its package is named after the API version.
 pub(super) fn struct_name(ty: &Type) -> String {
     let package = ty.package.rsplit('.').next().unwrap_or_default();
     format!("{package}.{}", ty.name)
@@ -74,7 +74,7 @@ fn plain_type_name(ty: &Ty) -> String {
         Ty::Double => "float64".into(),
         Ty::Text => "string".into(),
         Ty::Bytes => "[]uint8".into(),
-        // These read themselves, from text or a number.
+        // These types unmarshal themselves from a string or a number.
         Ty::Time | Ty::MicroTime => "string".into(),
         Ty::IntOrString => "int32".into(),
         Ty::Quantity | Ty::Any => "interface {}".into(),

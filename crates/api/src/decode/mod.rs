@@ -1,8 +1,8 @@
-//! From the value a client sends to the value the API server works with: types checked, unknown
-//! fields found, everything in canonical form.
+//! Request body decoding: checks types, collects unknown fields and canonicalizes values.
 //!
-//! Nothing here is made for one kind, save the lists in `go`. Models sigs.k8s.io/json
-//! UnmarshalStrict into the Go types, and their encoding back to JSON; the texts are theirs.
+//! Decoding is generic over kinds, except for the Go type names in `go`. Models sigs.k8s.io/json
+//! UnmarshalStrict into the Go types, and their encoding back to JSON, with the same error
+//! messages.
 
 mod go;
 mod moment;
@@ -14,43 +14,44 @@ pub use path::{Path, Step};
 use super::schema::{Field, Ty, Type};
 use super::{Fields, Resource, Str, Value, base64, json, quote};
 
-/// A value as the API server holds it, and what was found on the way.
+/// A decoded object, with its unknown fields and type errors.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Decoded {
-    /// The value: unknown fields and empty ones left out, structs that Go always writes put in,
-    /// quantities, times and bytes in canonical form. What had the wrong type is missing.
+    /// The canonical value. Unknown, empty and mistyped fields are dropped, structs that Go always
+    /// serializes are added, and quantities, times and bytes are normalized.
     pub value: Value,
-    /// The fields that the type does not have, in the order of the text the server reads.
+    /// The paths of unknown fields, in input order.
     pub unknown: Vec<Path>,
-    /// What has the wrong type, in the same order.
+    /// The decoding errors, in input order.
     pub mistakes: Vec<Mistake>,
 }
 
-/// A value that does not fit its field.
+/// An error for a value that cannot be decoded into its field.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Mistake {
-    /// Where it is.
+    /// The path of the value.
     pub path: Path,
-    /// What the server says, such as `json: cannot unmarshal string into Go struct field
+    /// The error message, such as `json: cannot unmarshal string into Go struct field
     /// DeploymentSpec.spec.replicas of type int32`.
     pub text: Str,
-    /// What the server says of it when the value comes of a strategic merge, which it takes over
-    /// field by field: `cannot convert int64 to string`.
+    /// The message used instead for the result of a strategic merge patch, which is converted from
+    /// unstructured field by field: `cannot convert int64 to string`.
     pub conversion: Str,
-    /// Whether decoding stops here, as it does in types that read themselves (quantities, times,
-    /// numbers-or-texts). Such a mistake is told rather than earlier ones of the other kind.
+    /// Whether the error aborts decoding, as in types with their own `UnmarshalJSON` (quantities,
+    /// times, `IntOrString`). A fatal error is reported in preference to earlier non-fatal ones.
     pub fatal: bool,
 }
 
-/// How many unknown fields the server names at most.
+/// The maximum number of unknown fields reported.
 const UNKNOWN_MAX: usize = 100;
 
 /// Decodes `value` as an object of `resource`.
 ///
 /// # Errors
 ///
-/// The message of the server's refusal when a type does not fit. Unknown fields are none: whether
-/// they are refused, warned about or ignored is up to the request, see [`Decoded::strict`].
+/// Returns the API server's message if the kind or a field's type is wrong. Unknown fields are not
+/// errors here: the request decides whether to reject, warn about or ignore them; see
+/// [`Decoded::strict`].
 pub fn decode(resource: Resource, value: &Value) -> Result<Decoded, Str> {
     let (api_version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
     if let Some(why) = other_kind(resource, api_version, kind) {
@@ -64,8 +65,7 @@ pub fn decode(resource: Resource, value: &Value) -> Result<Decoded, Str> {
     }
 }
 
-/// Why an object that says it is of a kind is none of `resource`: nobody knows that kind, or it is
-/// another one.
+/// Returns the error message if the object's kind is unregistered or is not the kind of `resource`.
 fn other_kind(resource: Resource, api_version: &str, kind: &str) -> Option<String> {
     let info = resource.info();
     if kind.is_empty() || kind == info.kind && Resource::of_kind(api_version, kind).is_some() {
@@ -78,7 +78,7 @@ fn other_kind(resource: Resource, api_version: &str, kind: &str) -> Option<Strin
              \"pkg/api/legacyscheme/scheme.go:30\"",
         ));
     };
-    // The form in which the server works with objects is in a package named after their group.
+    // Internal types live in a Go package named after their API group.
     let package = match info.group {
         "" => "core",
         group => group.split('.').next().unwrap_or(group),
@@ -87,8 +87,9 @@ fn other_kind(resource: Resource, api_version: &str, kind: &str) -> Option<Strin
     Some(format!("converting ({version}.{kind}) to ({package}.{wanted}): unknown conversion"))
 }
 
-/// The refusal of an object of `resource` for the reason `why`: `Pod in version "v1" cannot be
-/// handled as a Pod: …`. Models apiserver/pkg/endpoints/handlers/create.go transformDecodeError.
+/// Formats the decoding error for an object of `resource`:
+/// `Pod in version "v1" cannot be handled as a Pod: …`. Models
+/// apiserver/pkg/endpoints/handlers/create.go transformDecodeError.
 pub fn cannot_be_handled(resource: Resource, why: &str) -> Str {
     let info = resource.info();
     refusal(info.kind, info.version, info.kind, why)
@@ -99,7 +100,7 @@ fn refusal(kind: &str, version: &str, expected: &str, why: &str) -> Str {
     format!("{kind} in version {version} cannot be handled as a {expected}: {why}").into()
 }
 
-/// Decodes `value` as a `ty`, whatever is wrong with it.
+/// Decodes `value` as `ty`, collecting errors instead of failing.
 pub fn examine(ty: &'static Type, value: &Value) -> Decoded {
     let mut decoder = Decoder::default();
     let decoded = decoder.any_struct(ty, value).unwrap_or_default();
@@ -107,12 +108,12 @@ pub fn examine(ty: &'static Type, value: &Value) -> Decoded {
 }
 
 impl Decoded {
-    /// The mistake that the server tells: the first that stops decoding, or else the first.
+    /// Returns the error that the API server reports: the first fatal one, or else the first.
     pub fn mistake(&self) -> Option<&Mistake> {
         self.mistakes.iter().find(|mistake| mistake.fatal).or(self.mistakes.first())
     }
 
-    /// What a strict request is refused with when there are unknown fields: `strict decoding
+    /// Returns the error for `fieldValidation=Strict` if there are unknown fields: `strict decoding
     /// error: unknown field "spec.replica", unknown field "spec.foo"`.
     pub fn strict(&self) -> Option<Str> {
         if self.unknown.is_empty() {
@@ -121,7 +122,7 @@ impl Decoded {
         Some(format!("strict decoding error: {}", self.warnings().join(", ")).into())
     }
 
-    /// What a request that warns is answered with, a warning for each unknown field.
+    /// Returns the warnings for `fieldValidation=Warn`, one per unknown field.
     pub fn warnings(&self) -> Vec<String> {
         let unknown = self.unknown.iter().take(UNKNOWN_MAX);
         unknown.map(|path| format!("unknown field {}", quote(&path.to_string()))).collect()
@@ -131,19 +132,19 @@ impl Decoded {
 #[derive(Default)]
 struct Decoder {
     path: Path,
-    /// The fields on the way here as Go names them, embedded structs included.
+    /// The current field path as Go's errors print it, including embedded structs.
     fields: Vec<&'static str>,
-    /// The type of the struct that the last of them belongs to.
+    /// The name of the struct type that declares the current field.
     owner: &'static str,
     unknown: Vec<Path>,
     mistakes: Vec<Mistake>,
 }
 
-/// Where a value is to go: the struct and field whose types the messages name.
+/// The destination of a value, which determines the Go type named in errors.
 #[derive(Clone, Copy)]
 struct Slot {
     field: &'static Field,
-    /// Whether it is an item of the list or map in that field.
+    /// Whether the value is an item of the list or map in `field`.
     item: bool,
 }
 
@@ -159,7 +160,7 @@ impl Slot {
 }
 
 impl Decoder {
-    /// A struct that belongs to no field: the object itself.
+    /// Decodes the top-level object.
     fn any_struct(&mut self, ty: &'static Type, value: &Value) -> Option<Value> {
         match value {
             Value::Map(_) | Value::Null => Some(self.fields_of(ty, value)),
@@ -173,13 +174,13 @@ impl Decoder {
         }
     }
 
-    /// Reads what is given, in the order of the text, and writes what Go writes.
+    /// Decodes a struct's fields in input order, and returns them as Go would serialize them.
     fn fields_of(&mut self, ty: &'static Type, value: &Value) -> Value {
         let mut out = Fields::new();
         let given = value.as_map();
         for (key, item) in given.iter().flat_map(|fields| fields.iter()) {
             let Some(field) = ty.field(key) else {
-                // What else an object has is for its definition to say.
+                // Open types keep undeclared fields; the CRD's schema validates those.
                 if ty.is_open() {
                     out.insert(key.clone(), item.clone());
                     continue;
@@ -198,7 +199,7 @@ impl Decoder {
             self.path.0.pop();
             self.fields.truncate(depth);
             if let Some(value) = read.filter(|value| keeps(field, value)) {
-                // No list comes back empty from the store.
+                // Empty lists and maps come back from storage as null.
                 let is_lost = matches!(field.ty, Ty::List(_) | Ty::Map(_)) && value.is_empty();
                 let value = if is_lost { Value::Null } else { value };
                 out.insert(Str::new_static(field.name), value);
@@ -214,7 +215,7 @@ impl Decoder {
         out.into()
     }
 
-    /// Reads one value, which is not null. `None` when it has the wrong type.
+    /// Decodes a non-null value. Returns `None` after recording an error.
     fn read(&mut self, ty: &'static Ty, value: &Value, slot: Slot) -> Option<Value> {
         match (ty, value) {
             (Ty::Any, _) | (Ty::Bool, Value::Bool(_)) => Some(value.clone()),
@@ -268,7 +269,7 @@ impl Decoder {
         out.into()
     }
 
-    /// An item of a list or map. What has the wrong type leaves the zero of its type.
+    /// Decodes a list or map item. A null or invalid item becomes the zero value of its type.
     fn item(&mut self, ty: &'static Ty, value: &Value, slot: Slot) -> Value {
         let slot = Slot { item: true, ..slot };
         let read = if value.is_null() { None } else { self.read(ty, value, slot) };
@@ -299,7 +300,8 @@ impl Decoder {
         }
     }
 
-    /// Notes that `value`, which the message calls `given`, cannot become a `ty`, called `name`.
+    /// Records that `value` (`given` in the message) cannot be unmarshaled into `ty` (`name` in the
+    /// message).
     fn wrong(
         &mut self,
         given: &str,
@@ -324,18 +326,18 @@ impl Decoder {
     }
 }
 
-/// Whether Go writes a field with this value. It leaves out what is zero under `omitempty`, which
-/// no struct ever is.
+/// Returns whether Go serializes the field with this value. `omitempty` drops zero values, but
+/// never structs.
 fn keeps(field: &Field, value: &Value) -> bool {
     match field.ty {
         Ty::Object(_) | Ty::Time | Ty::MicroTime | Ty::Quantity | Ty::IntOrString => true,
-        // Raw JSON is kept as it is.
+        // Raw JSON is kept even when empty.
         Ty::Any => !value.is_null(),
         _ => field.always || field.pointer || !value.is_empty(),
     }
 }
 
-/// What Go writes for a field that was not given.
+/// Returns the value that Go serializes for an unset field, if any.
 fn absent(field: &'static Field) -> Option<Value> {
     match field.ty {
         Ty::Time | Ty::MicroTime if field.required || !field.pointer => Some(Value::Null),
@@ -348,7 +350,7 @@ fn absent(field: &'static Field) -> Option<Value> {
     }
 }
 
-/// The zero of a Go type that is held by value, in JSON.
+/// Returns the JSON form of the zero value of a non-pointer Go type.
 fn zero(ty: &Ty) -> Value {
     match ty {
         Ty::Bool => Value::Bool(false),
@@ -360,7 +362,7 @@ fn zero(ty: &Ty) -> Value {
     }
 }
 
-/// How Go calls a number that does not fit: `number 3.5`.
+/// Describes a number as Go's unmarshal errors do: `number 3.5`.
 fn number_kind(value: &Value) -> String {
     match value {
         Value::Float(number) => format!("number {}", json::float(*number)),

@@ -1,9 +1,9 @@
-//! Times on their way in. Models apimachinery/pkg/apis/meta/v1 time.go and micro_time.go
-//! UnmarshalJSON, with the complaints of Go's time.Parse.
+//! Decoding of `metav1.Time` and `metav1.MicroTime`. Models apimachinery/pkg/apis/meta/v1 time.go
+//! and micro_time.go UnmarshalJSON, with the errors of Go's time.Parse.
 
 use crate::{MicroTime, Timestamp, Value, parse_rfc3339, quote};
 
-/// A moment as the API server writes it: in UTC, in whole seconds or microseconds.
+/// Normalizes a timestamp to UTC, in whole seconds or, with `micro`, in microseconds.
 pub(super) fn canonical(text: &str, micro: bool) -> Result<Value, String> {
     let fraction_fits = !micro || has_six_decimals(text);
     match parse_rfc3339(text).filter(|_| fraction_fits) {
@@ -18,8 +18,8 @@ fn has_six_decimals(text: &str) -> bool {
     decimals.bytes().take_while(u8::is_ascii_digit).count() == 6
 }
 
-/// The parts of Go's layout for RFC 3339, with the digits each takes and the least and greatest
-/// number that is in range.
+/// The elements of Go's RFC 3339 layout: separator, layout text, digit count, minimum, maximum and
+/// name.
 const PARTS: [(&str, &str, usize, u32, u32, &str); 6] = [
     ("", "2006", 4, 0, 9999, "year"),
     ("-", "01", 2, 1, 12, "month"),

@@ -1,25 +1,25 @@
-//! The path to a field, as the API writes it: `spec.containers[0].image`.
+//! Field paths, such as `spec.containers[0].image`.
 
 use std::fmt;
 
 use crate::Str;
 
-/// One step of a [`Path`].
+/// One segment of a [`Path`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Step {
-    /// Into the entry of a map or the field of a struct.
+    /// A map key or struct field name.
     Key(Str),
-    /// Into the item of a list.
+    /// A list index.
     Index(usize),
 }
 
-/// The way from a value to something in it.
+/// The path to a field within a value.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Path(pub Vec<Step>);
 
 impl Path {
-    /// Reads a path as validation writes them: a key after a dot or in brackets
-    /// (`metadata.labels[app]`), a number in brackets for an item.
+    /// Parses a path as it appears in validation errors: keys after a dot or in brackets
+    /// (`metadata.labels[app]`), and indexes in brackets.
     pub fn parse(text: &str) -> Self {
         let mut steps = Vec::new();
         let mut rest = text;
@@ -42,7 +42,7 @@ impl Path {
         Self(steps)
     }
 
-    /// This path and one step into the field or entry `key`.
+    /// Returns this path with `key` appended.
     #[must_use]
     pub fn key(&self, key: impl Into<Str>) -> Self {
         let mut steps = self.0.clone();

@@ -1,4 +1,4 @@
-//! Quantities on their way in. Models apimachinery/pkg/api/resource quantity.go UnmarshalJSON.
+//! Decoding of `resource.Quantity`. Models apimachinery/pkg/api/resource quantity.go UnmarshalJSON.
 
 use crate::{Quantity, Value, json};
 
@@ -6,7 +6,7 @@ const WRONG_FORMAT: &str = "quantities must match the regular expression \
                             '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
 const WRONG_SUFFIX: &str = "unable to parse quantity's suffix";
 
-/// The canonical text of a quantity given as text or number.
+/// Returns the canonical form of a quantity given as a string or number.
 pub(super) fn canonical(value: &Value) -> Result<Value, String> {
     let text = match value {
         Value::Str(text) => text.trim().to_owned(),
@@ -20,8 +20,8 @@ pub(super) fn canonical(value: &Value) -> Result<Value, String> {
     }
 }
 
-/// Whether only the suffix is unknown: sign, digits, point, digits, letters of suffixes, and an
-/// exponent.
+/// Returns whether `text` has quantity syntax (sign, digits, point, digits, suffix letters,
+/// exponent), so that only its suffix can be invalid.
 fn is_well_formed(text: &str) -> bool {
     let is_digit = |c: char| c.is_ascii_digit();
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);

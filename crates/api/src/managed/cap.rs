@@ -1,17 +1,18 @@
-//! Keeps the managers of an object few. Models apimachinery/pkg/util/managedfields capmanagers.go.
+//! Caps the number of `managedFields` entries. Models apimachinery/pkg/util/managedfields
+//! capmanagers.go.
 
 use super::{Entry, Managers};
 use crate::Str;
 use orrery_sim::{SharedSort, VecMap};
 
-/// How many managers may have updated an object, those who apply to it not counted.
+/// The maximum number of Update entries. Apply entries are not limited.
 const UPDATERS_MAX: usize = 10;
 
-/// Who stands for those who updated an object long ago.
+/// The name of the manager into which the oldest updaters are merged.
 const ANCIENT: &str = "ancient-changes";
 
 impl Managers {
-    /// Gives what the oldest updaters have to one manager a version, until few enough are left.
+    /// Merges the oldest updaters into one entry per API version, until the limit is met.
     pub(super) fn cap(&mut self) {
         let updaters = self.0.iter().filter(|entry| !entry.applies);
         let mut updaters: Vec<(Option<Str>, String)> =

@@ -1,7 +1,7 @@
-//! Whether what is applied can be of its type at all, in the words of the server.
+//! Schema validation of apply configurations, with the API server's error messages.
 //!
-//! Models structured-merge-diff/typed validate.go. Unlike decoding, it knows only a few sorts of
-//! values, and minds items of a list that nothing tells apart.
+//! Models structured-merge-diff/typed validate.go. Unlike decoding, it distinguishes only a few
+//! scalar types, and rejects duplicate keys in associative lists.
 
 use super::element::Element;
 use super::shape::{Form, Shape, Sort};
@@ -9,7 +9,7 @@ use crate::patch::printed;
 use crate::{Value, quote};
 use orrery_sim::VecSet;
 
-/// What is wrong with `value`; `None` if it is as its type allows.
+/// Returns the combined error message for `value`, or `None` if it is valid.
 pub(super) fn mistakes(value: &Value, shape: Shape<'_>) -> Option<String> {
     let mut found = Vec::new();
     examine(value, shape, "", &mut found);
@@ -60,7 +60,7 @@ fn examine(value: &Value, shape: Shape<'_>, path: &str, found: &mut Vec<String>)
     }
 }
 
-/// Why a value is none of this sort. Models validateScalar.
+/// Returns the error message if `value` is not of the given scalar type. Models validateScalar.
 fn refusal(sort: Sort, value: &Value) -> Option<String> {
     let is_number = matches!(value, Value::Int(_) | Value::Float(_));
     let is_plain = !matches!(value, Value::Map(_) | Value::List(_));
@@ -77,7 +77,7 @@ fn refusal(sort: Sort, value: &Value) -> Option<String> {
     (!fits).then(|| format!("expected {wanted}, got {given}"))
 }
 
-/// What Go calls the type of a value that was read from JSON.
+/// Returns the Go type name of an unmarshaled JSON value.
 fn type_of(value: &Value) -> &'static str {
     match value {
         Value::Null => "<nil>",
@@ -90,7 +90,7 @@ fn type_of(value: &Value) -> &'static str {
     }
 }
 
-/// A value as it would be written in Go (`%#v`).
+/// Formats a value as Go's `%#v` does.
 fn literal(value: &Value) -> String {
     match value {
         Value::Null => "interface {}(nil)".into(),

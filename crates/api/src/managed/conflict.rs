@@ -1,28 +1,26 @@
-//! What is said when something is applied that others manage.
-//! Models apimachinery/pkg/util/managedfields conflict.go.
+//! Server-side apply conflict errors. Models apimachinery/pkg/util/managedfields conflict.go.
 
 use super::Entry;
 use super::set::FieldSet;
 use crate::{Cause, Reason, Status, Value, quote};
 use orrery_sim::{SharedSort, VecSet};
 
-/// Fields of one manager that would change.
+/// The fields of one manager that an apply would change.
 #[derive(Clone, Debug)]
 pub(super) struct Conflict {
-    /// What tells the manager from others; conflicts are in this order.
+    /// The manager's identifier, by which conflicts are sorted.
     identity: String,
-    /// How messages call it.
+    /// The manager as printed in messages.
     manager: String,
     fields: Vec<String>,
 }
 
 impl Conflict {
-    /// The conflict about these fields of a manager.
     pub fn new(entry: &Entry, fields: &FieldSet) -> Self {
         Self { identity: entry.identity(), manager: described(entry), fields: fields.paths() }
     }
 
-    /// The conflict without what is allowed to change; `None` when that is all of it.
+    /// Removes the `allowed` fields. Returns `None` if no conflict remains.
     pub fn without(mut self, allowed: &VecSet<String>) -> Option<Self> {
         self.fields.retain(|field| !allowed.contains(field));
         (!self.fields.is_empty()).then_some(self)
@@ -41,7 +39,7 @@ fn described(entry: &Entry) -> String {
     text
 }
 
-/// The refusal for these conflicts. Models NewConflictError.
+/// Builds the 409 status for `conflicts`. Models NewConflictError.
 pub(super) fn refusal(mut conflicts: Vec<Conflict>) -> Status {
     conflicts.shared_sort_by(|a, b| a.identity.cmp(&b.identity));
     let cause = |manager: &str, field: &String| Cause {
@@ -67,7 +65,7 @@ pub(super) fn refusal(mut conflicts: Vec<Conflict>) -> Status {
     Status { causes: causes.into(), ..Status::new(409, Reason::Conflict, message) }
 }
 
-/// What tells one manager of an object from another, as the server writes it to itself.
+/// Returns the JSON string that the API server uses internally to identify a manager.
 pub(super) fn identity(entry: &Entry) -> String {
     let operation = if entry.applies { "Apply" } else { "Update" };
     let mut parts = vec![("manager", &*entry.manager), ("operation", operation)];

@@ -1,33 +1,35 @@
-//! One step on the way to a field, as `fieldsV1` writes it: `f:NAME` a field, `k:{KEYS}` an item of
-//! a list by its keys, `v:VALUE` an item of a set, `i:NUMBER` an item by its place.
+//! Path elements of `fieldsV1`: `f:NAME` is a field, `k:{KEYS}` a list item by its keys, `v:VALUE`
+//! a set item, and `i:NUMBER` a list item by index.
 //!
-//! Models structured-merge-diff/fieldpath PathElement. Invariant: elements are in the order in
-//! which conflicts name them: fields, then keys, then values, and numbers as numbers.
+//! Models structured-merge-diff/fieldpath PathElement.
+//!
+//! Invariant: elements sort in the order in which conflicts list them: fields, then keys, then
+//! values, with numbers compared numerically.
 
 use std::cmp::Ordering;
 use std::fmt;
 
 use crate::{Fields, Str, Value, quote};
 
-/// One step on the way to a field.
+/// One element of a field path.
 #[derive(Clone, Debug)]
 pub enum Element {
-    /// A field or the entry of a map, by name.
+    /// A struct field or map entry, by name.
     Field(Str),
-    /// The item of a list, by the values of its keys.
+    /// An associative list item, by the values of its keys.
     Keys(Fields),
-    /// The item of a set.
+    /// A set item, by value.
     Item(Value),
-    /// The item of a list, by its place.
+    /// A list item, by index.
     Index(i64),
 }
 
-/// What is said of a text that is no element.
+/// The error for an invalid path element or field set.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Malformed;
 
 impl Element {
-    /// Reads an element; `None` if it is of a sort that nobody knows yet.
+    /// Parses an element. Returns `None` for an unknown type prefix.
     pub fn parse(text: &str) -> Result<Option<Self>, Malformed> {
         let (sort, rest) = text.split_at_checked(2).ok_or(Malformed)?;
         Ok(Some(match sort {
@@ -40,7 +42,7 @@ impl Element {
         }))
     }
 
-    /// The element as `fieldsV1` writes it.
+    /// Serializes the element as a `fieldsV1` key.
     pub fn text(&self) -> Str {
         match self {
             Self::Field(name) => ["f:", name].concat().into(),
@@ -60,7 +62,7 @@ impl Element {
     }
 }
 
-/// An element as messages show it: `.name`, `[name="nginx"]`, `[="a/b"]`, `[0]`.
+/// Formats the element for messages: `.name`, `[name="nginx"]`, `[="a/b"]`, `[0]`.
 impl fmt::Display for Element {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -112,7 +114,7 @@ impl PartialEq for Element {
 
 impl Eq for Element {}
 
-/// Numbers, then texts, then what is true or false, then all else.
+/// Orders numbers before strings, then booleans, then everything else.
 fn compare(a: &Value, b: &Value) -> Ordering {
     let number = |value: &Value| match value {
         Value::Int(number) => Some(*number as f64),
@@ -138,7 +140,7 @@ fn compare(a: &Value, b: &Value) -> Ordering {
     }
 }
 
-/// Reads the little JSON that elements hold: plain values, and a map of them.
+/// A parser for the JSON subset in path elements: scalars, and flat maps of scalars.
 struct Reader<'a>(&'a str);
 
 impl Reader<'_> {

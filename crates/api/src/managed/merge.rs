@@ -1,4 +1,4 @@
-//! One object merged into another by its type. Models structured-merge-diff/typed merge.go.
+//! Schema-aware merging of objects. Models structured-merge-diff/typed merge.go.
 
 use super::check;
 use super::element::Element;
@@ -8,12 +8,12 @@ use super::walk::{field, forms, is_nothing, names};
 use crate::{Fields, Value};
 use orrery_sim::{VecMap, VecSet};
 
-/// `live` with everything that `config` says, whoever manages it.
+/// Merges `config` into `live`, ignoring field ownership.
 ///
 /// # Errors
 ///
-/// That `config` cannot be of the kind, or that it says only a part of what is managed as a whole:
-/// the rest would be lost. Models ApplyStructuredMergeDiff of
+/// Fails if `config` does not match the schema, or if it sets an atomic list, map or struct, whose
+/// other contents would be lost. Models ApplyStructuredMergeDiff of
 /// apiserver/pkg/admission/plugin/policy/mutating/patch/smd.go.
 pub fn overlaid(versions: Versions<'_>, live: &Value, config: &Value) -> Result<Value, String> {
     let shape = versions.shape(&versions.asked()).unwrap_or(Shape::Free);
@@ -29,8 +29,8 @@ pub fn overlaid(versions: Versions<'_>, live: &Value, config: &Value) -> Result<
     Err(format!("invalid ApplyConfiguration: {what}: {}", wholes.join(", ")))
 }
 
-/// The lists, maps and structs in `value` that are managed as a whole. Models findAtomics, which
-/// does not look into the entries of maps.
+/// Collects the paths of the atomic lists, maps and structs in `value`. Models findAtomics, which
+/// does not descend into map entries.
 fn find_wholes(value: &Value, shape: Shape<'_>, path: &str, found: &mut Vec<String>) {
     let form = shape.form(value);
     let is_whole = shape.is_whole(form);
@@ -52,12 +52,12 @@ fn find_wholes(value: &Value, shape: Shape<'_>, path: &str, found: &mut Vec<Stri
     }
 }
 
-/// `live` with everything that `config` says.
+/// Merges `config` into `live`.
 pub(super) fn merged(live: &Value, config: &Value, shape: Shape<'_>) -> Value {
     merge(Some(live), Some(config), shape).unwrap_or_default()
 }
 
-/// One place of both; what is in neither of them is nothing.
+/// Merges the two values at one path. Returns `None` if both are absent.
 fn merge(old: Option<&Value>, new: Option<&Value>, shape: Shape<'_>) -> Option<Value> {
     let form = forms(old, new, shape).last()?;
     if shape.is_whole(form) || is_nothing(old, form) && is_nothing(new, form) {
@@ -73,7 +73,7 @@ fn merge(old: Option<&Value>, new: Option<&Value>, shape: Shape<'_>) -> Option<V
     Some(merged.collect::<Fields>().into())
 }
 
-/// The items of a list by what tells them apart. Of several that nothing does, none can be merged.
+/// Indexes list items by path element. Duplicates map to `None`, since they cannot be merged.
 fn observed<'v>(steps: &[Element], list: &'v [Value]) -> VecMap<Element, Option<&'v Value>> {
     let mut observed = VecMap::new();
     for (step, item) in steps.iter().zip(list) {
@@ -85,8 +85,8 @@ fn observed<'v>(steps: &[Element], list: &'v [Value]) -> VecMap<Element, Option<
     observed
 }
 
-/// Both lists as one: what both have is in the order of `new`, and what only one has keeps its
-/// place between its neighbours as well as it can. Models visitListItems.
+/// Merges two lists. Shared items take the order of `new`; the others stay next to their neighbors
+/// where possible. Models visitListItems.
 fn items(old: &[Value], new: &[Value], shape: Shape<'_>) -> Value {
     let steps = |list: &[Value]| -> Vec<Element> {
         list.iter().map(|item| shape.step(item).unwrap_or(Element::Index(0))).collect()

@@ -1,9 +1,10 @@
-//! Who manages which fields of an object: `metadata.managedFields`, and server-side apply.
+//! Server-side apply and field ownership (`metadata.managedFields`).
 //!
-//! Models sigs.k8s.io/structured-merge-diff/merge and apimachinery/pkg/util/managedfields. Pure:
-//! objects and managers give managers, or the conflict in which it ends. Invariant: a field that
-//! one manager changes is taken from all others, and what applying leaves out of an object is what
-//! its manager alone had put in.
+//! Models sigs.k8s.io/structured-merge-diff/merge and apimachinery/pkg/util/managedfields. This
+//! module is pure: it maps objects and managers to new managers, or to a conflict.
+//!
+//! Invariant: a manager that changes a field takes it from all other managers, and an apply prunes
+//! only fields that its manager alone owned.
 
 mod cap;
 mod check;
@@ -25,18 +26,18 @@ use conflict::Conflict;
 use orrery_sim::{SharedSort, Time, VecMap, VecSet};
 use walk::Comparison;
 
-/// Who makes a change, and by which door.
+/// The field manager of a request.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Manager {
-    /// Its name, such as `kubectl-client-side-apply`.
+    /// The manager's name, such as `kubectl-client-side-apply`.
     pub name: Str,
-    /// Whether it applies; otherwise it updates.
+    /// Whether the operation is `Apply` rather than `Update`.
     pub applies: bool,
-    /// The part of the object it writes to; empty for all of it.
+    /// The subresource being written; empty for the main resource.
     pub subresource: &'static str,
 }
 
-/// The fields one manager has.
+/// One entry of `metadata.managedFields`.
 #[derive(Clone, PartialEq, Debug)]
 struct Entry {
     manager: Str,
@@ -47,32 +48,32 @@ struct Entry {
     fields: FieldSet,
 }
 
-/// All managers of one object.
+/// The `managedFields` entries of one object.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Managers(Vec<Entry>);
 
-/// What is applied, and how.
+/// The arguments of a server-side apply.
 #[derive(Clone, Copy, Debug)]
 pub struct Apply<'a> {
-    /// What the applier wants of the object.
+    /// The applied configuration.
     pub config: &'a Value,
-    /// Whether fields of others are taken over.
+    /// Whether to take ownership of conflicting fields.
     pub force: bool,
-    /// What `kubectl apply` applied when it still was the client who did so: what still is as it
-    /// says may be taken over.
+    /// The last configuration from client-side `kubectl apply`. Fields that still match it can be
+    /// taken over without `force`.
     pub last_applied: Option<&'a Value>,
 }
 
-/// What came of applying.
+/// The result of a server-side apply.
 #[derive(Clone, Debug)]
 pub struct Applied {
-    /// The object as it is to be.
+    /// The merged object.
     pub object: Value,
-    /// Who manages it then.
+    /// The updated field managers.
     pub managers: Managers,
 }
 
-/// The metadata that nobody manages. Models NewStripMetaManager.
+/// The fields that never have a manager. Models NewStripMetaManager.
 const STRIPPED: [&[&str]; 10] = [
     &["apiVersion"],
     &["kind"],
@@ -86,13 +87,15 @@ const STRIPPED: [&[&str]; 10] = [
     &["metadata", "resourceVersion"],
 ];
 
-/// What is wrong with a configuration that is to be applied; `None` if it can be one of its kind.
+/// Validates an apply configuration against its schema. Returns the error message, or `None` if it
+/// is valid.
 pub fn mistakes(versions: Versions<'_>, config: &Value) -> Option<String> {
     check::mistakes(config, versions.shape(&versions.asked())?)
 }
 
 impl Managers {
-    /// Reads `metadata.managedFields`; `None` if they are broken. Models DecodeManagedFields.
+    /// Parses `metadata.managedFields`, or returns `None` if it is malformed. Models
+    /// DecodeManagedFields.
     pub fn load(list: &Value) -> Option<Self> {
         let mut managers = Self::default();
         for entry in list.items() {
@@ -106,19 +109,19 @@ impl Managers {
         Some(managers)
     }
 
-    /// The list as it is stored: appliers first, the oldest of each first.
+    /// Encodes `metadata.managedFields`: appliers before updaters, each oldest first.
     pub fn to_value(&self) -> Value {
         let mut sorted: Vec<&Entry> = self.0.iter().collect();
         sorted.shared_sort_by(|a, b| a.order().cmp(&b.order()));
         sorted.into_iter().map(Entry::dump).collect()
     }
 
-    /// Whether there are none.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Notes that `by` made `new` of `old`. Models the Update of managedFieldsUpdater.
+    /// Records that `manager` updated the object from `old` to `new`. Models the Update of
+    /// managedFieldsUpdater.
     pub fn update(
         &mut self,
         versions: Versions<'_>,
@@ -140,11 +143,11 @@ impl Managers {
         self.cap();
     }
 
-    /// Applies something to `live` as `by`.
+    /// Applies a configuration to `live` as `manager`.
     ///
     /// # Errors
     ///
-    /// The fields that others manage and that would change.
+    /// Returns a conflict if the apply would change fields that other managers own.
     pub fn apply(
         &self,
         versions: Versions<'_>,
@@ -204,11 +207,12 @@ impl Managers {
         Ok(Applied { object, managers })
     }
 
-    /// Takes all that changes from everybody but `by`, and tells what was theirs.
+    /// Removes the changed fields from every entry but the Apply entry of `manager`, and returns
+    /// the conflicts.
     fn take(&mut self, changes: &mut Changes<'_>, by: Option<&Manager>) -> Vec<Conflict> {
         let mut conflicts = Vec::new();
         for entry in self.0.iter_mut().filter(|entry| !by.is_some_and(|by| entry.is_applier(by))) {
-            // What is no longer served is nobody's.
+            // An entry for a version that is no longer served loses its fields.
             let Some(found) = changes.seen_in(&entry.api_version) else {
                 entry.fields = FieldSet::default();
                 continue;
@@ -223,8 +227,8 @@ impl Managers {
         conflicts
     }
 
-    /// Drops who managed fields of versions that are gone, and lets what has become one whole be
-    /// managed as one. Models reconcileManagedFieldsWithSchemaChanges.
+    /// Drops entries for versions that no longer exist, and collapses ownership of fields that have
+    /// become atomic. Models reconcileManagedFieldsWithSchemaChanges.
     fn reconcile(&mut self, versions: Versions<'_>) {
         self.0.retain_mut(|entry| {
             let shape = versions.shape(&entry.api_version);
@@ -235,7 +239,7 @@ impl Managers {
         });
     }
 
-    /// `merged` without what its applier had applied the last time and nobody manages now.
+    /// Removes from `merged` the fields that the applier last applied and that no manager owns now.
     /// Models Updater.prune.
     fn pruned(
         &self,
@@ -264,13 +268,14 @@ impl Managers {
             let gone = walk::set_of(&whole, shape).with_parents(shape).without(&kept);
             left = walk::removed(&whole, &gone, shape);
         }
-        // Nothing goes that its applier had not had.
+        // Only fields that the applier previously owned may be pruned.
         let kept = walk::set_of(&versions.shown(left, last_version), shape).with_parents(shape);
         let gone = walk::set_of(&whole, shape).with_parents(shape).without(&kept);
         versions.shown(walk::removed(&whole, &gone.intersection(&last), shape), &asked)
     }
 
-    /// What `by` has in this version.
+    /// Returns the entry of `manager`, creating it if needed. Updaters have one entry per API
+    /// version.
     fn entry(&mut self, by: &Manager, api_version: &Str) -> &mut Entry {
         let is_it = |entry: &Entry| match by.applies {
             true => entry.is_applier(by),
@@ -296,7 +301,7 @@ impl Managers {
     }
 }
 
-/// What differs between two states of an object, in every version in which that is asked.
+/// The diff between two states of an object, computed lazily per API version.
 struct Changes<'a> {
     versions: Versions<'a>,
     by: &'a Manager,
@@ -306,7 +311,7 @@ struct Changes<'a> {
 }
 
 impl Changes<'_> {
-    /// The changes in a version; `None` if there is no such version.
+    /// Returns the diff in `version`, or `None` if that version does not exist.
     fn seen_in(&mut self, version: &Str) -> Option<&Comparison> {
         let known = self.known.entry(version.clone()).or_insert_with(|| {
             let shape = self.versions.shape(version)?;
@@ -376,8 +381,8 @@ impl Entry {
     }
 }
 
-/// The list with what `from` updates given to `to`, which applies; `None` where there is nothing
-/// of that kind. Models client-go/util/csaupgrade UpgradeManagedFields.
+/// Migrates the fields of updater `from` to applier `to`. Returns `None` if `list` is malformed or
+/// has no such updater. Models client-go/util/csaupgrade UpgradeManagedFields.
 pub fn upgraded(list: &Value, from: &str, to: &str) -> Option<Value> {
     let mut managers = Managers::load(list)?;
     let is_old = |e: &Entry| e.manager == from && !e.applies && e.subresource.is_empty();
@@ -399,8 +404,8 @@ fn stripped(mut set: FieldSet) -> FieldSet {
     set
 }
 
-/// The fields of what `kubectl apply` applied last that `live` still has as it says; `None` if that
-/// was nothing of this kind. Models allowedConflictsFromLastApplied.
+/// Returns the paths of the last-applied fields that are unchanged in `live`, or `None` if
+/// `applied` is invalid or has another API version. Models allowedConflictsFromLastApplied.
 fn unchanged(versions: Versions<'_>, applied: &Value, live: &Value) -> Option<VecSet<String>> {
     let asked = versions.asked();
     let shape = versions.shape(&asked).filter(|_| applied.at("apiVersion").text() == asked)?;
@@ -412,7 +417,7 @@ fn unchanged(versions: Versions<'_>, applied: &Value, live: &Value) -> Option<Ve
     Some(set.without(&changes.added).paths().into_iter().collect())
 }
 
-/// The annotation in which a client remembers what it applied.
+/// The annotation in which client-side apply stores the last applied configuration.
 pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
-//! Who manages the number of replicas, as far as the `scale` of a workload is applied.
-//! Models apimachinery/pkg/util/managedfields scalehandler.go.
+//! Ownership of the replicas field for writes to the `scale` subresource. Models
+//! apimachinery/pkg/util/managedfields scalehandler.go.
 
 use super::conflict::{self, Conflict};
 use super::set::FieldSet;
@@ -7,12 +7,12 @@ use super::{Manager, Managers, Versions};
 use crate::Status;
 
 impl Managers {
-    /// Lets `by` write the number at `path` of the workload, if it says one, and tells who manages
-    /// it then. Since when is not noted.
+    /// Returns the managers after `manager` writes the `scale` subresource. `manager` owns the
+    /// replicas field at `path` only if `sets_replicas`. No timestamp is recorded.
     ///
     /// # Errors
     ///
-    /// That others manage the number and it would change.
+    /// Returns a conflict if the count `changes`, another manager owns it, and `force` is off.
     pub fn scaled(
         &self,
         versions: Versions<'_>,

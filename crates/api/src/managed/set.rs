@@ -1,27 +1,27 @@
-//! A set of fields, as `fieldsV1` writes it: `{"f:data":{".":{},"f:a":{}}}`.
+//! Field sets and their `fieldsV1` encoding: `{"f:data":{".":{},"f:a":{}}}`.
 //!
-//! Models structured-merge-diff/fieldpath Set. Invariant: no place below the top is there that
-//! neither is in the set nor has something in the set below it.
+//! Models structured-merge-diff/fieldpath Set.
+//!
+//! Invariant: every node below the root is a member or has a member below it.
 
 use super::element::{Element, Malformed};
 use super::shape::{Form, Shape};
 use crate::{Fields, Value};
 use orrery_sim::VecMap;
 
-/// A set of fields of an object.
+/// A set of field paths, stored as a trie.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct FieldSet {
-    /// Whether the place itself is in the set.
+    /// Whether this node itself is in the set.
     pub(super) member: bool,
-    /// What lies below it.
     below: VecMap<Element, FieldSet>,
 }
 
-/// The member that stands for the place itself.
+/// The `fieldsV1` key that marks a node with children as a member.
 const ITSELF: &str = ".";
 
 impl FieldSet {
-    /// Reads `fieldsV1`.
+    /// Parses `fieldsV1`.
     pub fn load(value: &Value) -> Result<Self, Malformed> {
         Ok(Self { member: false, ..Self::node(value)? })
     }
@@ -44,7 +44,7 @@ impl FieldSet {
         Ok(set)
     }
 
-    /// The set as `fieldsV1`.
+    /// Encodes the set as `fieldsV1`.
     pub fn dump(&self) -> Value {
         let below = self.below.iter().map(|(element, set)| (element.text(), set.dump()));
         let mut fields: Fields = below.collect();
@@ -54,12 +54,11 @@ impl FieldSet {
         fields.into()
     }
 
-    /// Whether nothing is in it.
     pub fn is_empty(&self) -> bool {
         !self.member && self.below.is_empty()
     }
 
-    /// Puts a place in. Nobody manages an object as a whole.
+    /// Inserts `path`. The empty path is ignored, since the root object has no manager.
     pub fn insert(&mut self, path: &[Element]) {
         if !path.is_empty() {
             let node =
@@ -68,19 +67,19 @@ impl FieldSet {
         }
     }
 
-    /// Puts in what is in the set at a step.
+    /// Sets the subtree at `step`, unless `set` is empty.
     pub fn put(&mut self, step: Element, set: Self) {
         if !set.is_empty() {
             self.below.insert(step, set);
         }
     }
 
-    /// Takes out the field at a path, with everything below it.
+    /// Removes the field at `path` and its descendants.
     pub fn forget(&mut self, path: &[&str]) {
         self.change(path, &|set| *set = Self::default());
     }
 
-    /// Takes out the field at a path, and leaves what is below it.
+    /// Removes the field at `path`, but keeps its descendants.
     pub fn dismiss(&mut self, path: &[&str]) {
         self.change(path, &|set| set.member = false);
     }
@@ -96,8 +95,7 @@ impl FieldSet {
         }
     }
 
-    /// Takes out all fields but those at these paths, with everything below them. A `*` stands for
-    /// any step.
+    /// Retains only the fields at `paths` and their descendants. `*` matches any element.
     pub fn keep_only(&mut self, paths: &[&[&str]]) {
         if paths.iter().any(|path| path.is_empty()) {
             return;
@@ -114,24 +112,23 @@ impl FieldSet {
         });
     }
 
-    /// What is in the set at and below a step.
+    /// Returns the subtree at `step`.
     pub fn step(&self, step: &Element) -> Option<&Self> {
         self.below.get(step)
     }
 
-    /// Whether there is something in the set below this place.
+    /// Returns whether this node has children.
     pub fn is_parent(&self) -> bool {
         !self.below.is_empty()
     }
 
-    /// Whether the field at a path is in the set.
+    /// Returns whether the field at `path` is a member.
     pub fn has(&self, path: &[&str]) -> bool {
         let below =
             path.iter().try_fold(self, |set, name| set.below.get(&Element::Field((*name).into())));
         below.is_some_and(|set| set.member)
     }
 
-    /// What is in one of both.
     #[must_use]
     pub fn union(&self, other: &Self) -> Self {
         let mut all = self.clone();
@@ -143,13 +140,12 @@ impl FieldSet {
         all
     }
 
-    /// What is in both.
     #[must_use]
     pub fn intersection(&self, other: &Self) -> Self {
         self.combined(Some(other), |own, other| own && other)
     }
 
-    /// What is not in `other`.
+    /// Returns the set difference: the members that are not in `other`.
     #[must_use]
     pub fn without(&self, other: &Self) -> Self {
         self.combined(Some(other), |own, other| own && !other)
@@ -165,8 +161,8 @@ impl FieldSet {
         }
     }
 
-    /// The set with every field of a struct that is on the way to something in the set.
-    /// Models EnsureNamedFieldsAreMembers.
+    /// Returns the set with every named struct field on the path to a member added. Models
+    /// EnsureNamedFieldsAreMembers.
     #[must_use]
     pub fn with_parents(&self, shape: Shape<'_>) -> Self {
         let below = self.below.iter().map(|(step, set)| {
@@ -178,8 +174,8 @@ impl FieldSet {
         Self { member: self.member, below: below.collect() }
     }
 
-    /// The set as it is where a place that had been managed by its parts is one whole now.
-    /// Models ReconcileFieldSetWithSchema.
+    /// Returns the set with each subtree that the schema now marks atomic collapsed into one
+    /// member. Models ReconcileFieldSetWithSchema.
     #[must_use]
     pub fn reconciled(&self, shape: Shape<'_>) -> Self {
         let form = shape.form(Value::null());
@@ -191,8 +187,8 @@ impl FieldSet {
         Self { member: self.member, below: below.collect() }
     }
 
-    /// Its members as paths, such as `.spec.containers[name="nginx"].image`: those of one place
-    /// before those below them.
+    /// Returns the members as paths, such as `.spec.containers[name="nginx"].image`. A node's
+    /// direct members come before deeper ones.
     pub fn paths(&self) -> Vec<String> {
         let mut paths = Vec::new();
         self.collect("", &mut paths);

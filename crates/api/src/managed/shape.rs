@@ -1,15 +1,14 @@
-//! What is known of the type of a place, as far as management asks: whether it is managed as a
-//! whole, field by field, or item by item.
+//! Merge schemas for server-side apply: whether a value is atomic, or managed per field or per
+//! item.
 //!
-//! Models the schema that kube-openapi/pkg/schemaconv makes of the OpenAPI document. Kinds of the
-//! API are in the field table, custom ones in their definitions.
+//! Models the schema that kube-openapi/pkg/schemaconv derives from the OpenAPI document. Built-in
+//! kinds use the field table; custom resources use their CRD.
 
 use super::element::Element;
 use crate::schema::{Field, ListType, Ty, Type, named};
 use crate::{Fields, Str, Value};
 
-/// Types that are managed as a whole wherever they are (`x-kubernetes-map-type: atomic`), by their
-/// names in the field table.
+/// The types marked `x-kubernetes-map-type: atomic`, by their names in the field table.
 pub(super) const ATOMIC: [&str; 27] = [
     "ConfigMapKeySelector",
     "EndpointAddress",
@@ -40,59 +39,52 @@ pub(super) const ATOMIC: [&str; 27] = [
     "core.v1.EndpointPort",
 ];
 
-/// The one field that is managed by its parts although its type is not: the claim of a volume.
+/// The only field that is granular although its type is atomic: a PersistentVolume's `claimRef`.
 const GRANULAR: &str = "claimRef";
 
-/// How a place is managed.
+/// The merge schema of a value.
 #[derive(Clone, Copy, Debug)]
 pub enum Shape<'a> {
-    /// As the plain value it is.
+    /// A scalar.
     Plain(Sort),
-    /// Whatever it is, as a whole.
+    /// An untyped value, managed atomically.
     Whole,
-    /// Whatever it is, field by field as far as there are fields.
+    /// An untyped value: maps are granular, everything else is atomic.
     Free,
-    /// As a struct; as a whole if so marked.
+    /// A struct, and whether it is atomic.
     Struct(&'static Type, bool),
-    /// As a map; as a whole if so marked.
+    /// A map's value type, and whether the map is atomic.
     Map(&'static Ty, bool),
-    /// As a list.
+    /// A list's item type and list type.
     List(&'static Ty, &'static ListType),
-    /// As a custom resource's schema says.
+    /// A value described by a CRD schema.
     Custom(Node<'a>),
 }
 
-/// A plain value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Sort {
-    /// A number.
     Number,
-    /// Text.
     Text,
-    /// True or false.
     Truth,
-    /// Any of them.
     Any,
 }
 
-/// A place in the schema of a custom resource.
+/// A node of a CRD's OpenAPI schema.
 #[derive(Clone, Copy, Debug)]
 pub struct Node<'a> {
     schema: &'a Value,
-    /// Whether fields that no schema names are kept here and below.
+    /// Whether unknown fields are preserved in this node and below.
     keeps_unknown: bool,
-    /// Whether it is a whole object, which has a kind and metadata.
+    /// Whether the node is a root or embedded resource, with `kind` and `metadata`.
     is_object: bool,
 }
 
-/// What a value is taken for.
+/// The structural kind that a value is treated as (an atom in structured-merge-diff).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Form {
-    /// A plain value.
     Plain,
-    /// Fields, of a struct or a map.
+    /// A struct or a map.
     Fields,
-    /// The items of a list.
     Items,
 }
 
@@ -146,11 +138,11 @@ impl<'a> Node<'a> {
     }
 }
 
-/// What every object has, whatever its schema says.
+/// The fields that every object has, regardless of its schema.
 const OF_OBJECTS: [&str; 3] = ["apiVersion", "kind", "metadata"];
 
 impl<'a> Shape<'a> {
-    /// The shape of custom objects of this schema.
+    /// Returns the shape of custom resources with this schema.
     pub fn custom(schema: &'a Value, keeps_unknown: bool) -> Self {
         if schema.is_null() {
             return Self::Free;
@@ -162,7 +154,8 @@ impl<'a> Shape<'a> {
         Self::Struct(crate::schema::TypeId::CUSTOM.get(), false)
     }
 
-    /// What a value is taken for here. Models deduceAtom.
+    /// Returns the atom kind from the schema, or from `value` if the schema is untyped. Models
+    /// deduceAtom.
     pub fn form(self, value: &Value) -> Form {
         let known = match self {
             Self::Plain(_) => Some(Form::Plain),
@@ -178,7 +171,7 @@ impl<'a> Shape<'a> {
         })
     }
 
-    /// Whether what is taken for this form is managed as a whole.
+    /// Returns whether a value of this atom kind is managed atomically.
     pub fn is_whole(self, form: Form) -> bool {
         match (self, form) {
             (_, Form::Plain) | (Self::Whole, _) => true,
@@ -195,7 +188,7 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// What a plain value may be here.
+    /// Returns the scalar type that this shape accepts.
     pub fn sort(self) -> Sort {
         match self {
             Self::Plain(sort) => sort,
@@ -204,7 +197,7 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// The shape of the field `name`; `None` where there can be no such field.
+    /// Returns the shape of the field `name`, or `None` if the schema does not allow it.
     pub fn field(self, name: &str) -> Option<Self> {
         match self {
             Self::Struct(ty, _) => ty.field(name).map(Self::of_field),
@@ -215,7 +208,7 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// Whether the type has a field of this name, so that it is more than a key in a map.
+    /// Returns whether `name` is a declared field rather than a map key.
     pub fn names(self, name: &str) -> bool {
         match self {
             Self::Struct(ty, _) => ty.field(name).is_some(),
@@ -227,7 +220,7 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// The shape of the items of a list.
+    /// Returns the shape of a list's items.
     pub fn item(self) -> Self {
         match self {
             Self::List(item, _) => Self::of_type(item, false),
@@ -238,7 +231,7 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// The shape of what is one step below.
+    /// Returns the shape of the child at `step`.
     pub fn below(self, step: &Element) -> Self {
         match step {
             Element::Field(name) => self.field(name).unwrap_or(Self::Whole),
@@ -246,7 +239,7 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// The keys that tell the items of a list apart; none where the items themselves do.
+    /// Returns the key fields of an associative list; empty for a set.
     pub fn keys(self) -> Vec<&'a str> {
         match self {
             Self::List(_, ListType::Map(keys)) => keys.clone(),
@@ -258,7 +251,7 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// What an item has at a key that it does not say, if the schema knows.
+    /// Returns the default for a key field that an item omits, if the schema has one.
     fn default_of(self, key: &str) -> Option<Value> {
         match self {
             Self::Struct(ty, _) => {
@@ -280,11 +273,11 @@ impl<'a> Shape<'a> {
         }
     }
 
-    /// What tells an item of this list from others. Models listItemToPathElement.
+    /// Returns the path element that identifies `item` in this list. Models listItemToPathElement.
     ///
     /// # Errors
     ///
-    /// That nothing does.
+    /// Fails if the item has the wrong type for the list, or has none of its key fields.
     pub fn step(self, item: &Value) -> Result<Element, String> {
         let keys = self.keys();
         if keys.is_empty() {
@@ -348,12 +341,12 @@ impl<'a> Shape<'a> {
         Self::Struct(ty, !granular && ATOMIC.binary_search(&ty.key).is_ok())
     }
 
-    /// The shape of whole objects of a type.
+    /// Returns the shape of top-level objects of type `ty`.
     pub fn object(ty: &'static Type) -> Self {
         Self::Struct(ty, false)
     }
 
-    /// The shape of the `scale` that many kinds have.
+    /// Returns the shape of the `scale` subresource.
     pub fn scale() -> Self {
         named("Scale").map_or(Self::Free, Self::object)
     }

@@ -1,4 +1,5 @@
-//! What managers have after updates and applies. Everything here was seen at a real server.
+//! Tests of field ownership after updates and applies. All expectations were observed on a real API
+//! server.
 
 use super::element::Element;
 use super::shape::{ATOMIC, Shape};
@@ -102,7 +103,7 @@ fn who_scales_takes_the_number_over() {
          .spec.replicas"
     );
     check(&scaled(&one, &scaler("b", true), true, true).unwrap(), &[("b", NUMBER)]);
-    // A Scale leaves out that there are to be none.
+    // A Scale omits `replicas` when it is zero.
     check(&scaled(&one, &scaler("b", false), false, true).unwrap(), &[]);
 }
 
@@ -137,7 +138,7 @@ fn broken_notes_are_none() {
     assert_eq!(load("[{operation: Nope, apiVersion: v1, fieldsType: FieldsV1}]"), None);
 }
 
-/// A pod with one container of these fields.
+/// Returns a pod with the given container.
 fn pod(container: &str) -> Value {
     document(&format!("{{apiVersion: v1, spec: {{containers: [{container}]}}}}"))
 }
@@ -164,7 +165,7 @@ fn items_of_lists_are_managed_by_their_keys() {
     assert!(changes.added.is_empty() && changes.removed.is_empty());
 }
 
-/// The schema of a custom resource with every sort of list and map.
+/// Returns a CRD schema with every list type and map type.
 fn schema() -> Value {
     document(
         "type: object

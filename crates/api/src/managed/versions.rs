@@ -1,21 +1,22 @@
-//! The versions in which the objects of a kind are served, with what is managed in each.
+//! API version conversion and reset fields for field management.
 //!
 //! Models the converter of apimachinery/pkg/util/managedfields and the strategies' GetResetFields.
-//! Invariant: who manages what is noted in the version in which it was written.
+//!
+//! Invariant: ownership is recorded in the API version in which the fields were written.
 
 use super::set::FieldSet;
 use super::shape::Shape;
 use crate::{Fields, Resource, Str, Value, convert};
 
-/// A kind as a request speaks of it.
+/// The served versions of a kind, and the version that a request uses.
 #[derive(Clone, Copy, Debug)]
 pub struct Versions<'a> {
-    /// The resource that is asked for; `None` for the `scale` of any.
+    /// The requested resource; `None` for the `scale` subresource.
     asked: Option<Resource>,
     definition: Option<&'a Value>,
 }
 
-/// Kinds whose metadata cannot be written along with their status.
+/// The resources whose metadata cannot be changed through the `status` subresource.
 const FIXED_METADATA: [Resource; 7] = [
     Resource::APISERVICES,
     Resource::FLOWSCHEMAS,
@@ -27,23 +28,22 @@ const FIXED_METADATA: [Resource; 7] = [
 ];
 
 impl<'a> Versions<'a> {
-    /// The versions of a resource that is asked for; for a custom one its definition says which
-    /// there are.
+    /// Creates the versions for a request to `requested`. `definition` is the CRD of a custom
+    /// resource.
     pub fn new(asked: Resource, definition: Option<&'a Value>) -> Self {
         Self { asked: Some(asked), definition }
     }
 
-    /// The one version of the `scale` that many kinds have.
+    /// Returns the single version of the `scale` subresource.
     pub fn scale() -> Self {
         Self { asked: None, definition: None }
     }
 
-    /// The kind of the objects.
     pub fn kind(self) -> &'static str {
         self.asked.map_or("Scale", |asked| asked.info().kind)
     }
 
-    /// The version that is asked for.
+    /// Returns the `apiVersion` of the request.
     pub fn asked(self) -> Str {
         self.asked.map_or(Str::new_static("autoscaling/v1"), |asked| asked.api_version().into())
     }
@@ -54,7 +54,7 @@ impl<'a> Versions<'a> {
         spec.at("versions").items().iter().find(|version| version.at("name").text() == name)
     }
 
-    /// How objects are managed in a version; `None` if there is none like it.
+    /// Returns the merge schema for `version`, or `None` if that version does not exist.
     pub fn shape(self, version: &str) -> Option<Shape<'a>> {
         let Some(definition) = self.definition else {
             return match self.asked {
@@ -76,7 +76,7 @@ impl<'a> Versions<'a> {
         (other.stored() == asked.stored()).then_some(other)
     }
 
-    /// An object in another of its versions.
+    /// Converts `object` to `version`.
     pub fn shown(self, object: Value, version: &str) -> Value {
         let from = object.at("apiVersion").text();
         if from == version {
@@ -93,7 +93,7 @@ impl<'a> Versions<'a> {
         }
     }
 
-    /// Takes out of a set what a write to this part of an object never changes.
+    /// Removes from `set` the fields that a write to `subresource` cannot change.
     pub fn reset(self, set: &mut FieldSet, part: &str) {
         let Some(resource) = self.asked.map(Resource::stored) else { return };
         match part {
@@ -136,7 +136,7 @@ impl<'a> Versions<'a> {
         }
     }
 
-    /// Whether the status is written by itself.
+    /// Returns whether the resource has a `status` subresource.
     fn has_status(self) -> bool {
         let custom = self.custom_version(&self.asked());
         let parts = custom.map(|version| version.at("subresources"));

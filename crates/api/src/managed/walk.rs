@@ -1,4 +1,4 @@
-//! Walks through objects by their types: the fields they have, what differs, fields taken out.
+//! Schema-aware object traversals: listing fields, comparing objects and removing fields.
 //!
 //! Models structured-merge-diff/typed: tofieldset.go, compare.go and remove.go.
 
@@ -8,18 +8,18 @@ use super::shape::{Form, Shape};
 use crate::{Fields, Str, Value};
 use orrery_sim::{VecMap, VecSet};
 
-/// What differs between two objects.
+/// The differences between two objects.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Comparison {
-    /// What only the new one has.
+    /// The fields only in the new object.
     pub added: FieldSet,
-    /// What both have, and differently.
+    /// The fields in both objects, with different values.
     pub modified: FieldSet,
-    /// What only the old one has.
+    /// The fields only in the old object.
     pub removed: FieldSet,
 }
 
-/// The fields that `value` has. Models ToFieldSet.
+/// Returns the set of fields in `value`. Models ToFieldSet.
 pub(super) fn set_of(value: &Value, shape: Shape<'_>) -> FieldSet {
     let form = shape.form(value);
     let mut set = FieldSet::default();
@@ -36,7 +36,7 @@ pub(super) fn set_of(value: &Value, shape: Shape<'_>) -> FieldSet {
     for (step, items) in grouped(Some(value), shape) {
         let mut inner = match items[..] {
             [item] => set_of(item, shape.item()),
-            // Of items that nothing tells apart, no more can be said than that they are there.
+            // Items with duplicate keys are recorded as one member, without their fields.
             _ => FieldSet::default(),
         };
         inner.member = true;
@@ -45,7 +45,7 @@ pub(super) fn set_of(value: &Value, shape: Shape<'_>) -> FieldSet {
     set
 }
 
-/// The items of a list by what tells them apart.
+/// Groups list items by path element.
 fn grouped<'v>(list: Option<&'v Value>, shape: Shape<'_>) -> VecMap<Element, Vec<&'v Value>> {
     let mut groups: VecMap<Element, Vec<&Value>> = VecMap::new();
     for item in list.map_or(&[][..], Value::items) {
@@ -56,7 +56,7 @@ fn grouped<'v>(list: Option<&'v Value>, shape: Shape<'_>) -> VecMap<Element, Vec
     groups
 }
 
-/// What differs between `old` and `new`. Models Compare.
+/// Compares `old` with `new`. Models Compare.
 pub(super) fn compare(old: &Value, new: &Value, shape: Shape<'_>) -> Comparison {
     let mut found = Comparison::default();
     differ(Some(old), Some(new), shape, &mut Vec::new(), &mut found);
@@ -91,7 +91,7 @@ fn differ(
     }
 }
 
-/// What the values of one place are taken for: of two of different kinds, each for its own.
+/// Returns the distinct atom kinds of the two values, old first.
 pub(super) fn forms(
     old: Option<&Value>,
     new: Option<&Value>,
@@ -101,7 +101,7 @@ pub(super) fn forms(
     old.filter(|_| old != new).into_iter().chain(new)
 }
 
-/// Whether a value has no fields or no items, as far as this is what it should have.
+/// Returns whether `value` is absent, empty, or not a map or list of the expected kind.
 pub(super) fn is_nothing(value: Option<&Value>, form: Form) -> bool {
     match (form, value) {
         (Form::Fields, Some(Value::Map(fields))) => fields.is_empty(),
@@ -110,13 +110,13 @@ pub(super) fn is_nothing(value: Option<&Value>, form: Form) -> bool {
     }
 }
 
-/// The names of all fields that one of both has.
+/// Returns the union of both values' field names.
 pub(super) fn names<'v>(old: Option<&'v Value>, new: Option<&'v Value>) -> VecSet<&'v Str> {
     let maps = [old, new].into_iter().flatten().filter_map(Value::as_map);
     maps.flat_map(|map| map.iter().map(|(name, _)| name)).collect()
 }
 
-/// The field of a value that may have none.
+/// Returns the field `name`, if `value` is a map that has it.
 pub(super) fn field<'v>(value: Option<&'v Value>, name: &str) -> Option<&'v Value> {
     value.and_then(Value::as_map).and_then(|fields| fields.get(name))
 }
@@ -155,7 +155,7 @@ fn differ_items(
             groups.get(step).and_then(|items| items.first().map(|item| (*item).clone()))
         };
         path.push(step.clone());
-        // Items that nothing tells apart are one whole.
+        // Items with duplicate keys are compared as one atomic value.
         match (had, has) {
             (0..=1, 0..=1) => {
                 let (old, new) = (first(&before), first(&after));
@@ -180,8 +180,8 @@ fn differ_items(
     }
 }
 
-/// `value` without the members of `set`. What is emptied by that stays, and is empty.
-/// Models RemoveItems.
+/// Returns `value` without the members of `set`. Maps and lists that become empty are kept. Models
+/// RemoveItems.
 pub(super) fn removed(value: &Value, set: &FieldSet, shape: Shape<'_>) -> Value {
     let keep = |step: &Element, item: &Value| match set.step(step) {
         Some(below) if below.member => None,

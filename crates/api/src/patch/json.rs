@@ -1,22 +1,23 @@
-//! RFC 6902: a list of operations.
+//! JSON patch (RFC 6902).
 //!
-//! Models github.com/evanphx/json-patch patch.go, whose words its refusals are, at the version the
-//! server uses (v4): list indexes may count from the end, `test` of what is missing passes for
-//! `null`, and a map has every key, as far as `replace` and `copy` are concerned.
+//! Models github.com/evanphx/json-patch patch.go and its error messages, at the version the API
+//! server uses (v4): negative indexes count from the end, `test` treats a missing value as `null`,
+//! and `replace` and `copy` accept missing map keys.
 
 use super::PatchError;
 use crate::{Str, Value, quote};
 
-/// How many operations a patch may have. Models apiserver maxJSONPatchOperations.
+/// The maximum number of operations in a patch. Models apiserver maxJSONPatchOperations.
 pub const OPERATIONS_MAX: usize = 10_000;
 
-/// How much all copies of a patch may come to, in bytes of JSON. Models JSONPatchMaxCopyBytes.
+/// The maximum total size of a patch's `copy` operations, in bytes of JSON. Models
+/// JSONPatchMaxCopyBytes.
 const COPIED_MAX: usize = 3 * 1024 * 1024;
 
-/// How deep a document may become: as deep as one that is read.
+/// The maximum nesting depth of the patched document, the same as for parsed documents.
 const DEPTH_MAX: usize = 100;
 
-/// The document after all operations of the patch.
+/// Applies the operations of `patch` to `document`.
 pub fn apply(document: &Value, patch: &Value) -> Result<Value, PatchError> {
     let Value::List(operations) = patch else {
         return Err(undecodable(patch, "jsonpatch.Patch"));
@@ -39,7 +40,7 @@ pub fn apply(document: &Value, patch: &Value) -> Result<Value, PatchError> {
     Ok(document)
 }
 
-/// What is said of `value` where a patch has to have a `wanted`.
+/// Returns the error for a `value` that cannot be unmarshaled into `go_type`.
 fn undecodable(value: &Value, wanted: &str) -> PatchError {
     let kind = value.go_kind();
     PatchError::malformed(format!("json: cannot unmarshal {kind} into Go value of type {wanted}"))
@@ -62,7 +63,7 @@ fn perform(document: &mut Value, operation: &Value, copied: &mut usize) -> Resul
     }
 }
 
-/// Refuses a value that would make the document too deep at `path`.
+/// Fails if inserting `value` at `path` would exceed the depth limit.
 fn check_depth(path: &str, value: &Value) -> Result<(), String> {
     fn fits(value: &Value, levels: usize) -> bool {
         match value {
@@ -121,7 +122,7 @@ fn replace(document: &mut Value, path: &str, value: Value) -> Result<(), String>
     Ok(())
 }
 
-/// `move` and `copy`.
+/// Performs a `move` or `copy` operation.
 fn relocate(
     document: &mut Value,
     kind: &str,
@@ -168,7 +169,7 @@ fn test(document: &mut Value, path: &str, expected: &Value) -> Result<(), String
     if same(found, expected) { Ok(()) } else { Err(failed()) }
 }
 
-/// Equal as JSON is: 1 and 1.0 are one number.
+/// Compares values as JSON does, so that 1 equals 1.0.
 fn same(a: &Value, b: &Value) -> bool {
     match (a, b) {
         (Value::Int(whole), Value::Float(other)) | (Value::Float(other), Value::Int(whole)) => {
@@ -184,11 +185,11 @@ fn same(a: &Value, b: &Value) -> bool {
     }
 }
 
-/// What holds the place that `path` means, and the place's own name; `None` when there is no such
-/// holder.
+/// Resolves a JSON pointer to its parent container and last token, or `None` if there is no such
+/// container.
 fn holder<'a>(document: &'a mut Value, path: &str) -> Option<(&'a mut Value, String)> {
     let mut parts = path.split('/').map(|part| part.replace("~1", "/").replace("~0", "~"));
-    // Before the first slash there is nothing.
+    // A pointer starts with a slash, so the first segment is skipped.
     parts.next()?;
     let mut parts = parts.peekable();
     let mut place = document;
@@ -252,7 +253,7 @@ fn take(holder: &mut Value, key: &str) -> Result<Value, String> {
     }
 }
 
-/// The index that `key` means in a list; negative ones count back from `len`.
+/// Parses a list index. Negative indexes count back from `len`.
 fn index(key: &str, len: usize, max: usize) -> Result<usize, String> {
     let unreadable = |_| format!("strconv.Atoi: parsing {}: invalid syntax", quote(key));
     let number: i64 = key.parse().map_err(unreadable)?;

@@ -1,13 +1,12 @@
-//! RFC 7386: a patch has the form of the document, and `null` takes away.
+//! JSON merge patch (RFC 7386): the patch mirrors the document, and `null` deletes a field.
 //!
-//! Models github.com/evanphx/json-patch merge.go and
-//! apimachinery/pkg/util/jsonmergepatch/patch.go.
+//! Models github.com/evanphx/json-patch merge.go and apimachinery/pkg/util/jsonmergepatch/patch.go.
 
 use std::sync::Arc;
 
 use crate::{Fields, Value};
 
-/// The document changed as the patch says.
+/// Applies `patch` to `document`.
 pub fn apply(document: &Value, patch: &Value) -> Value {
     let Value::Map(changes) = patch else {
         return patch.clone();
@@ -24,7 +23,7 @@ pub fn apply(document: &Value, patch: &Value) -> Value {
     fields.into()
 }
 
-/// The patch that makes `modified` of `original`.
+/// Creates the patch that turns `original` into `modified`.
 pub fn create(original: &Value, modified: &Value) -> Value {
     let (Value::Map(before), Value::Map(after)) = (original, modified) else {
         return modified.clone();
@@ -48,9 +47,9 @@ pub fn create(original: &Value, modified: &Value) -> Value {
     patch.into()
 }
 
-/// The patch for kinds whose lists nobody knows how to merge: additions and changes from what is
-/// there to what is wanted, removals from what was applied last to what is wanted.
-/// Models CreateThreeWayJSONMergePatch.
+/// Creates a three-way patch for kinds without strategic merge metadata: additions and changes from
+/// `current` to `modified`, and deletions from `original` to `modified`. Models
+/// CreateThreeWayJSONMergePatch.
 pub fn three_way(original: &Value, modified: &Value, current: &Value) -> Value {
     let additions = only(&create(current, modified), false);
     let removals = only(&create(original, modified), true);
@@ -61,15 +60,16 @@ fn empty() -> Value {
     Fields::new().into()
 }
 
-/// The removals of a patch, or everything else in it; nothing if there is nothing of the sort.
-/// Models keepOrDeleteNullInObj.
+/// Keeps only the deletions of a patch if `removals`, or else everything but them. Returns `None`
+/// if nothing remains. Models keepOrDeleteNullInObj.
 fn only(patch: &Value, removals: bool) -> Option<Value> {
     let mut kept = Fields::new();
     for (key, value) in patch.as_map().into_iter().flat_map(Fields::iter) {
         match value {
             Value::Null if removals => _ = kept.insert(key.clone(), Value::Null),
             Value::Null => {}
-            // A map that is empty of itself says something; one that has become so does not.
+            // An explicitly empty map is a value and is kept; a map emptied by filtering is
+            // dropped.
             Value::Map(inner) => {
                 let inner = if inner.is_empty() && !removals {
                     Some(value.clone())
@@ -87,7 +87,7 @@ fn only(patch: &Value, removals: bool) -> Option<Value> {
     (!kept.is_empty()).then(|| kept.into())
 }
 
-/// Two patches as one; what `more` says of a field stands.
+/// Merges two patches; `overlay` takes precedence.
 fn join(patch: &Value, more: &Value) -> Value {
     let (Value::Map(_), Value::Map(added)) = (patch, more) else {
         return more.clone();

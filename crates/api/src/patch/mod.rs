@@ -1,8 +1,8 @@
-//! Changes to objects, written down: the three kinds of patch a server takes, and the patch a
-//! client makes of what it applied last, what it finds and what it wants.
+//! JSON patch, JSON merge patch and strategic merge patch, and the three-way patches of client-side
+//! apply.
 //!
 //! Models apimachinery/pkg/util/{strategicpatch,jsonmergepatch} and github.com/evanphx/json-patch.
-//! Pure: a patch and a document give a document, or the words in which it is refused.
+//! This module is pure: it maps a patch and a document to a new document or an error.
 
 mod json;
 mod merge;
@@ -16,18 +16,18 @@ pub use strategic::{apply as apply_strategic, three_way, two_way};
 
 use super::{Str, Value};
 
-/// Why a patch does not apply.
+/// An error from creating or applying a patch.
 #[derive(Clone, PartialEq, Debug)]
 pub enum PatchError {
-    /// It is no patch of its kind.
+    /// The patch is not valid for its patch type.
     Malformed(Str),
-    /// It is one, but not for this document.
+    /// The patch is well formed, but cannot be applied to this document.
     Inapplicable(Str),
-    /// What it would change has been changed by someone else.
+    /// Another client has changed the same fields.
     Conflict {
-        /// What was to be done.
+        /// The intended patch.
         patch: Value,
-        /// What was done in the meantime.
+        /// The changes from the original object to the current one.
         changed: Value,
     },
 }
@@ -56,7 +56,7 @@ impl fmt::Display for PatchError {
     }
 }
 
-/// A value as Go's `%v` prints it: `map[a:1 b:[x y]]`. Complaints about a whole patch show it so.
+/// Formats a value as Go's `%v` does, for error messages: `map[a:1 b:[x y]]`.
 pub fn printed(value: &Value) -> String {
     match value {
         Value::Null => "<nil>".into(),

@@ -1,5 +1,5 @@
-//! Patches against the crate `json-patch`, against the laws that hold between making and applying
-//! them, and against examples of upstream's own behaviour.
+//! Patch tests: comparisons with the `json-patch` crate, create/apply round-trip properties, and
+//! examples of upstream behavior.
 
 use proptest::prelude::*;
 
@@ -129,7 +129,7 @@ fn follows_directives_for_plain_lists_order_and_keys() {
     );
 }
 
-/// Two protocols on one port are told apart by nothing that a patch knows.
+/// The merge key cannot distinguish two protocols on the same port.
 #[test]
 fn items_with_one_key_are_left_alone() {
     const PORTS: &str = "[{containerPort: 53, protocol: UDP}, {containerPort: 53, protocol: TCP}]";
@@ -142,7 +142,7 @@ fn items_with_one_key_are_left_alone() {
     assert_eq!(spec.at("containers").to_json(), r#"[{"image":"y","name":"a"}]"#);
 }
 
-/// What `kubectl apply` sends for a changed manifest.
+/// Checks the patches that `kubectl apply` sends for a changed manifest.
 #[test]
 fn three_way_patches_are_kubectl_s() {
     let check = |original: &str, modified: &str, current: &str, expected: &str| {
@@ -293,8 +293,8 @@ fn any_object() -> impl Strategy<Value = serde_json::Value> {
         .prop_map(|map| serde_json::Value::Object(map.into_iter().collect()))
 }
 
-/// A Deployment with every sort of list and map a patch must know: merged by key, by value, not at
-/// all, and with keys to retain.
+/// Generates Deployments that cover every patch strategy: merge by key, merge by value, replace and
+/// `retainKeys`.
 fn any_deployment() -> impl Strategy<Value = Value> {
     let text = || "[a-c]{1,2}".prop_map(Value::from);
     let labels = prop::collection::btree_map("[a-d]", text(), 0..4).prop_map(to_map);
@@ -374,7 +374,7 @@ fn fields<const N: usize>(entries: [(&str, Option<Value>); N]) -> Value {
     given.collect::<Fields>().into()
 }
 
-/// Whether everything `wanted` says is so in `found`; lists that merge may hold more.
+/// Returns whether `found` contains everything in `desired`; lists may have extra items.
 fn reached(wanted: &Value, found: &Value) -> bool {
     match (wanted, found) {
         (Value::Map(wanted), Value::Map(_)) => {
@@ -416,8 +416,8 @@ proptest! {
     ) {
         let patch = serde_json::to_value(json_patch::diff(&a, &b)).unwrap();
         prop_assert_eq!(apply_json(&from_json(&a), &from_json(&patch)), Ok(from_json(&b)));
-        // The same patch on a stranger fails where the crate fails, but for what is to be replaced
-        // and is not there: the server's library puts it there.
+        // On an unrelated document the patch fails when the crate fails, except that the API
+        // server's library lets `replace` add a missing key.
         let replaces = patch.as_array().is_some_and(|all| all.iter().any(|op| op["op"] == "replace"));
         let mut expected = c.clone();
         let operations: json_patch::Patch = serde_json::from_value(patch.clone()).unwrap();
@@ -448,7 +448,8 @@ proptest! {
         let result = apply_strategic(resource, &current, &patch).unwrap();
         prop_assert!(reached(&modified, &result), "{} of {}", patch.to_json(), result.to_json());
         let again = three_way(resource, &modified, &modified, &result, true).unwrap();
-        // Lists that others have added to are put in order each time; that changes nothing.
+        // The patch may be non-empty, since lists with other clients' items are reordered each
+        // time, but applying it changes nothing.
         prop_assert_eq!(apply_strategic(resource, &result, &again), Ok(result));
     }
 

@@ -1,8 +1,8 @@
-//! Resources that a cluster serves because a CustomResourceDefinition says so.
+//! Custom resources, as defined by CustomResourceDefinitions.
 //!
-//! Models what apiextensions-apiserver adds to discovery. A custom resource is the same resource
-//! for as long as its group, version, kind, plural and scope are, none of which can change once it
-//! is established; what can (short names, columns, schema) is asked of its definition.
+//! Models what apiextensions-apiserver adds to discovery. A custom resource is identified by its
+//! group, version, kind, plural and scope, none of which can change once it is established. Mutable
+//! properties (short names, columns, schema) are read from the CRD.
 
 use std::sync::RwLock;
 
@@ -11,25 +11,24 @@ use crate::schema::TypeId;
 use crate::{List, Str, Value};
 use orrery_sim::{Fingerprint, VecMap};
 
-/// A custom resource, as discovery tells of it.
+/// The discovery entry of a custom resource.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Served {
-    /// The resource.
     pub resource: Resource,
-    /// Its name for one object.
     pub singular: Str,
-    /// Abbreviations kubectl takes.
+    /// The abbreviations that kubectl accepts.
     pub short_names: List<Str>,
-    /// Groups of resources kubectl takes, such as `all`.
+    /// The categories that kubectl accepts, such as `all`.
     pub categories: List<Str>,
-    /// Its subresources, such as `status`.
+    /// The subresources, such as `status`.
     pub subresources: List<Str>,
-    /// The kind of lists of its objects.
+    /// The `kind` of list responses.
     pub list_kind: Str,
 }
 
 impl Served {
-    /// Whether a person may mean it by `name`: plural, singular or short, alone or with a group.
+    /// Returns whether `name` is this resource's plural, singular, kind or short name, with an
+    /// optional group.
     pub fn is_called(&self, name: &str) -> bool {
         let lower = name.to_ascii_lowercase();
         let (name, group) = match lower.split_once('.') {
@@ -45,22 +44,22 @@ impl Served {
     }
 }
 
-/// What custom resources there have been, by a number that is made of what they are: it is the same
-/// whoever was here first, so nothing can be seen of this table but that a resource takes four
-/// bytes. They live as long as the program, as those of the other table do.
+/// The interned custom resources, which let a `Resource` fit in four bytes. An ID is a hash of the
+/// resource's identity, so it does not depend on registration order and this global state is not
+/// observable. Entries are never freed, like those of the built-in table.
 static KNOWN: RwLock<VecMap<u32, &'static ResourceInfo>> = RwLock::new(VecMap::new());
 
-/// What can be done with them, in the order in which discovery tells it.
+/// The verbs of custom resources, in discovery order.
 const VERBS: &[&str] =
     &["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
 
 impl Resource {
-    /// The custom resource of a kind and plural in one version of a group.
+    /// Returns the custom resource for a `(group, version)` and `(kind, plural)`.
     pub fn custom(api: (&str, &str), names: (&str, &str), namespaced: bool) -> Self {
         Self::added(api, names, namespaced, VERBS)
     }
 
-    /// The same of a resource that another server has, and that can only be read.
+    /// Like [`Self::custom`], for a read-only resource of an aggregated API server.
     pub fn aggregated(api: (&str, &str), names: (&str, &str), namespaced: bool) -> Self {
         Self::added(api, names, namespaced, &["get", "list"])
     }
@@ -78,7 +77,7 @@ impl Resource {
         let mut hash = Fingerprint::new();
         [group, version, kind, plural].iter().for_each(|text| hash.str(text));
         hash.u64(u64::from(namespaced) | u64::from(verbs != VERBS) << 1);
-        // All of the upper half are custom: the others are far fewer.
+        // IDs with the top bit set are custom; built-in indexes are far smaller.
         let mut number = hash.finish() as u32 | 1 << 31;
         let mut known = KNOWN.write().unwrap_or_else(|broken| broken.into_inner());
         while let Some(info) = known.get(&number) {
@@ -106,7 +105,7 @@ impl Resource {
         Self(number)
     }
 
-    /// The resource that a CustomResourceDefinition is about, in one of its versions.
+    /// Returns the resource that the CRD `definition` defines in `version`.
     pub fn defined(definition: &Value, version: &str) -> Self {
         let (spec, names) = (definition.at("spec"), definition.at_path(&["spec", "names"]));
         Self::custom(
@@ -116,14 +115,14 @@ impl Resource {
         )
     }
 
-    /// Whether a CustomResourceDefinition serves it.
+    /// Returns whether this is a custom or aggregated resource rather than a built-in one.
     pub fn is_custom(self) -> bool {
         self.0 >> 31 == 1
     }
 
     pub(super) fn custom_info(self) -> &'static ResourceInfo {
         let known = KNOWN.read().unwrap_or_else(|broken| broken.into_inner());
-        known.get(&self.0).copied().expect("numbers are handed out with what they mean")
+        known.get(&self.0).copied().expect("custom resource IDs are interned")
     }
 }
 

@@ -1,8 +1,7 @@
-//! What is served: one entry for every resource, in the order of discovery, and whatever a cluster
-//! adds to it.
+//! API discovery: the built-in resources in discovery order, and those that a cluster adds.
 //!
-//! Generated from the discovery documents (`cargo xtask schema`); lookups are by hand. Models
-//! what `kubectl api-resources` lists.
+//! The table is generated from the discovery documents (`cargo xtask schema`); the lookups are not.
+//! Models what `kubectl api-resources` lists.
 
 mod custom;
 mod table;
@@ -13,60 +12,55 @@ use std::fmt;
 
 use super::schema::{Type, TypeId};
 
-/// A served resource, such as `deployments.apps`: its place in the table, or for one that is not in
-/// it a number made of what it is.
+/// A served resource, such as `deployments.apps`: an index into the built-in table, or a hash for a
+/// custom or aggregated resource.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Resource(u32);
 
-/// What discovery tells of a resource.
+/// The discovery information of a resource.
 #[derive(Debug)]
 pub struct ResourceInfo {
-    /// The API group; empty for the core.
+    /// The API group; empty for the core group.
     pub group: &'static str,
-    /// The version.
     pub version: &'static str,
-    /// The kind of its objects.
     pub kind: &'static str,
-    /// Its name in paths.
+    /// The name used in URL paths.
     pub plural: &'static str,
-    /// Its name for one object.
     pub singular: &'static str,
-    /// Abbreviations kubectl takes.
+    /// The abbreviations that kubectl accepts.
     pub short_names: &'static [&'static str],
-    /// Groups of resources kubectl takes, such as `all`.
+    /// The categories that kubectl accepts, such as `all`.
     pub categories: &'static [&'static str],
-    /// Whether its objects live in namespaces.
     pub namespaced: bool,
-    /// What can be done with it.
+    /// The supported API verbs.
     pub verbs: &'static [&'static str],
-    /// Its subresources, such as `status`.
+    /// The subresources, such as `status`.
     pub subresources: &'static [&'static str],
-    /// The type of its objects.
+    /// The type of the resource's objects in the field table.
     pub ty: TypeId,
-    /// Where the store keeps it, below `/registry/`.
+    /// The etcd key prefix, below `/registry/`.
     pub storage: &'static str,
 }
 
 impl Resource {
-    /// Every resource whose objects are stored in its own form, in the order of discovery: each
-    /// object belongs to exactly one of them.
+    /// Returns the built-in storage resources, in discovery order. Each stored built-in object
+    /// belongs to exactly one of them.
     pub fn all() -> impl Iterator<Item = Self> {
         Self::served().filter(|resource| resource.is_stored() && resource.stored() == *resource)
     }
 
-    /// Every resource that can be asked for, in the order of discovery: beside [`Self::all`] those
-    /// that show the objects of another in another form, and the one whose objects are made up when
-    /// somebody asks.
+    /// Returns every built-in resource, in discovery order: [`Self::all`], plus alternate versions
+    /// of those and the virtual `componentstatuses`.
     pub fn served() -> impl Iterator<Item = Self> {
         (0..table::RESOURCES.len() as u32).map(Self)
     }
 
-    /// Whether its objects are stored: those of one are made up when somebody asks.
+    /// Returns whether objects are persisted. Only `componentstatuses` is computed per request.
     pub fn is_stored(self) -> bool {
         self != Self::COMPONENTSTATUSES
     }
 
-    /// The resource in whose form its objects are stored: its own, but for what is served in two
+    /// Returns the storage version of this resource, which is itself unless it is served in two
     /// forms. Models the storage versions of pkg/controlplane/storageversionhashdata.
     pub fn stored(self) -> Self {
         match self {
@@ -76,7 +70,7 @@ impl Resource {
         }
     }
 
-    /// What discovery tells of it.
+    /// Returns the discovery information.
     pub fn info(self) -> &'static ResourceInfo {
         match table::RESOURCES.get(self.0 as usize) {
             Some(info) => info,
@@ -84,12 +78,12 @@ impl Resource {
         }
     }
 
-    /// The resource of `kind` in `api_version`, such as `Deployment` in `apps/v1`.
+    /// Looks up a built-in resource by API version and kind, such as `apps/v1` and `Deployment`.
     pub fn of_kind(api_version: &str, kind: &str) -> Option<Self> {
         Self::served().find(|r| r.info().kind == kind && r.api_version_is(api_version))
     }
 
-    /// The resource a person means by `name`: plural, singular or short, alone or with a group
+    /// Looks up a built-in resource by plural, singular or short name, with an optional group
     /// (`deploy`, `deployments.apps`, `deployment.v1.apps`). Models the REST mapper of kubectl.
     pub fn named(name: &str) -> Option<Self> {
         let lower = name.to_ascii_lowercase();
@@ -100,7 +94,7 @@ impl Resource {
         Self::served().find(|r| r.info().is_called(name) && group.is_none_or(|g| r.info().is_in(g)))
     }
 
-    /// `apps/v1`, or `v1` for the core.
+    /// Returns the `apiVersion`: `apps/v1`, or `v1` for the core group.
     pub fn api_version(self) -> String {
         let info = self.info();
         if info.group.is_empty() {
@@ -110,7 +104,8 @@ impl Resource {
         }
     }
 
-    /// `/apis/apps/v1/namespaces/default/deployments`; of all namespaces if none is named.
+    /// Returns the collection URL path, such as `/apis/apps/v1/namespaces/default/deployments`. An
+    /// empty `namespace` means all namespaces.
     pub fn path(self, namespace: &str) -> String {
         let (info, version) = (self.info(), self.api_version());
         let root = if info.group.is_empty() { "/api" } else { "/apis" };
@@ -120,12 +115,13 @@ impl Resource {
         }
     }
 
-    /// `deployments.apps`, or `pods` for the core: how the API names it in messages.
+    /// Returns the group-qualified name used in API messages: `deployments.apps`, or `pods` for the
+    /// core group.
     pub fn qualified(self) -> String {
         self.info().with_group(self.info().plural)
     }
 
-    /// The type of its objects.
+    /// Returns the type of the resource's objects.
     pub fn ty(self) -> &'static Type {
         self.info().ty.get()
     }
@@ -140,7 +136,7 @@ impl Resource {
 }
 
 impl ResourceInfo {
-    /// `name`, followed by the group where there is one: `deployment.apps`.
+    /// Appends the API group, if any, to `name`: `deployment.apps`.
     pub fn with_group(&self, name: &str) -> String {
         if self.group.is_empty() { name.into() } else { format!("{name}.{}", self.group) }
     }

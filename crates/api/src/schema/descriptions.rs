@@ -1,17 +1,19 @@
-//! What the API reference says of types and fields.
+//! OpenAPI descriptions of types and fields, for `kubectl explain`.
 //!
-//! Generated beside the field table. A type is a line, its name and what is said of it; its fields
-//! follow, a space before each. Within a text `\n` ends a line and `\\` is a backslash; `=PLACE`
-//! says that the same is said of a type or field further up. Native programs hold the texts; the
-//! page loads them after its first paint and [`provide`]s them. Invariant: the simulation reads
-//! none of them, only what `explain` prints does, and what real clients are told.
+//! Generated with the field table. Each type is a line with its name and description, followed by
+//! one line per field, indented by a space. In a description, `\n` is a newline and `\\` a
+//! backslash; `=KEY` reuses the description of an earlier type or field. Native builds embed the
+//! file; the page fetches it after first paint and calls [`provide`].
+//!
+//! Invariant: the simulation never reads descriptions; only `explain` output and responses to real
+//! clients use them.
 
 use std::sync::OnceLock;
 
 use super::{TYPES, Ty, Type};
 use orrery_sim::VecMap;
 
-/// The texts by place: `PodSpec`, `PodSpec.containers`.
+/// The descriptions by key: `PodSpec`, `PodSpec.containers`.
 type Texts = VecMap<String, &'static str>;
 
 static TEXTS: OnceLock<Texts> = OnceLock::new();
@@ -26,23 +28,24 @@ fn texts() -> Option<&'static Texts> {
     TEXTS.get()
 }
 
-/// Takes the file of descriptions, once it has been loaded.
+/// Installs the descriptions file after it has been fetched.
 pub fn provide(file: String) {
-    // Whoever loads it twice brings the same.
+    // A second call has the same content, so it can be ignored.
     let _ = TEXTS.set(read(file.leak()));
 }
 
-/// What is said of a type; empty where nothing is, or where the texts have not been loaded.
+/// Returns the description of a type; empty if it has none or the descriptions are not loaded.
 pub fn of_type(ty: &Type) -> String {
     text(ty.key)
 }
 
-/// What is said of a field of a type.
+/// Returns the description of a field.
 pub fn of_field(ty: &Type, field: &str) -> String {
     text(&format!("{}.{field}", ty.key))
 }
 
-/// What is said of the plain value that a field holds; `go_type` is what Go calls it.
+/// Returns the description of a non-struct type such as `Time` or `Quantity`. `go_type` identifies
+/// a `Ty::Any`.
 pub fn of_plain(ty: Ty, go_type: Option<&str>) -> String {
     match ty {
         Ty::Time => text("Time"),
@@ -54,7 +57,7 @@ pub fn of_plain(ty: Ty, go_type: Option<&str>) -> String {
     }
 }
 
-/// What is said of a type and of its fields, by the name that OpenAPI has for it.
+/// Returns the descriptions of a type and its fields, given its OpenAPI definition name.
 pub fn of_definition(name: &str) -> (String, Vec<(&'static str, String)>) {
     let (package, short) = name.rsplit_once('.').unwrap_or_default();
     let Some(ty) = TYPES.iter().find(|ty| ty.name == short && ty.package == package) else {

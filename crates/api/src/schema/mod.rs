@@ -1,7 +1,7 @@
-//! The field table: what fields every type has, and how lists and maps in them merge.
+//! The API schema ("field table"): the fields of every type, and how its lists and maps merge.
 //!
-//! Generated from the API's own OpenAPI document (`cargo xtask schema`), so that decoding, unknown
-//! fields, patches, `explain` and completion all read one table. Models the types of
+//! Generated from the OpenAPI document (`cargo xtask schema`), so that decoding, unknown field
+//! detection, patches, `explain` and completion share one table. Models the types of
 //! staging/src/k8s.io/api and apimachinery.
 
 pub mod descriptions;
@@ -9,114 +9,107 @@ mod read;
 
 use std::sync::LazyLock;
 
-/// A type of the API, such as `PodSpec`.
+/// An API type, such as `PodSpec`.
 #[derive(Clone, Debug)]
 pub struct Type {
-    /// Its name without the package, such as `PodSpec`.
+    /// The name without the package, such as `PodSpec`.
     pub name: &'static str,
-    /// Its name in the table: the same, or with group and version before it where several types
-    /// go by that name.
+    /// The unique name in the table: `name`, prefixed with group and version if several types share
+    /// it.
     pub key: &'static str,
-    /// The package it is from, as OpenAPI writes it: `io.k8s.api.core.v1`.
+    /// The OpenAPI package, such as `io.k8s.api.core.v1`.
     pub package: &'static str,
-    /// Its fields, sorted by name.
+    /// The fields, sorted by name.
     pub fields: Vec<Field>,
 }
 
 /// A field of a [`Type`].
 #[derive(Clone, Debug)]
 pub struct Field {
-    /// Its name in JSON.
+    /// The JSON name.
     pub name: &'static str,
-    /// What it holds.
     pub ty: Ty,
-    /// Whether the API lists it as required.
+    /// Whether OpenAPI lists the field as required.
     pub required: bool,
-    /// Whether Go writes it even when it is empty.
+    /// Whether Go serializes the field even when it is empty (no `omitempty`).
     pub always: bool,
-    /// Whether Go holds it by pointer: what was given is kept then, be it zero. What is held by
-    /// value is left out when it is zero, unless it is a struct or always written.
+    /// Whether the Go field is a pointer, which preserves an explicit zero. A non-pointer zero is
+    /// omitted, unless it is a struct or `always` is set.
     pub pointer: bool,
-    /// What Go calls its type, or that of its items, where that is no plain type.
+    /// The Go name of the field's type or item type, unless that is a primitive.
     pub go_type: Option<&'static str>,
-    /// The embedded struct it comes from in Go.
+    /// The embedded Go struct that declares the field.
     pub embedded: Option<&'static str>,
-    /// How a list or map in it merges.
+    /// The merge behavior of a list or map field.
     pub merge: Merge,
-    /// The values allowed, where the API lists them.
+    /// The enum values, if OpenAPI lists any.
     pub values: Vec<&'static str>,
 }
 
-/// What a field holds.
+/// The type of a field's value.
 #[derive(Clone, Copy, Debug)]
 pub enum Ty {
-    /// `true` or `false`.
     Bool,
-    /// A whole number of 32 bits.
     Int32,
-    /// A whole number of 64 bits.
     Int64,
-    /// A floating-point number.
     Double,
-    /// Text.
+    /// A string.
     Text,
-    /// Bytes, in base64.
+    /// Base64-encoded bytes.
     Bytes,
-    /// A timestamp in whole seconds.
+    /// A timestamp with second precision.
     Time,
-    /// A timestamp in microseconds.
+    /// A timestamp with microsecond precision.
     MicroTime,
     /// A [`super::Quantity`].
     Quantity,
-    /// A number or text.
     IntOrString,
-    /// Anything at all.
+    /// Arbitrary JSON.
     Any,
-    /// A value of another type.
+    /// A struct of another API type.
     Object(TypeId),
-    /// A list of items.
     List(&'static Ty),
-    /// A map from text to values.
+    /// A map with string keys.
     Map(&'static Ty),
 }
 
-/// How a list or map field merges.
+/// The merge behavior of a list or map field.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Merge {
-    /// What identifies an item under server-side apply.
+    /// The list type, for server-side apply.
     pub list: ListType,
-    /// What identifies an item under strategic merge; `None` replaces the list, an empty key
-    /// merges plain values as a set.
+    /// The strategic merge key. `None` replaces the list, and an empty key merges scalars as a set.
     pub patch_key: Option<&'static str>,
-    /// Whether a strategic merge keeps only the keys the patch names (`retainKeys`).
+    /// Whether the patch strategy includes `retainKeys`, which drops the keys that a patch does not
+    /// list.
     pub retain_keys: bool,
-    /// Whether a map is replaced as a whole under server-side apply.
+    /// Whether server-side apply treats the map as atomic.
     pub atomic_map: bool,
 }
 
 /// `x-kubernetes-list-type`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ListType {
-    /// Replaced as a whole.
+    /// A list that is replaced as a whole.
     Atomic,
-    /// A set of plain values.
+    /// A set of scalars.
     Set,
-    /// Items with identifying keys.
+    /// An associative list with these key fields.
     Map(Vec<&'static str>),
 }
 
-/// The place of a type in the table.
+/// The index of a type in the field table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct TypeId(pub(crate) u16);
 
-/// The table, read when it is first asked for: as text it is a fraction of what it would be as
-/// data, and the page has to be loaded. It never changes, so nothing depends on when that is.
+/// The field table, parsed on first use: as text it is a fraction of its size as static data, which
+/// keeps the page's download small. It is immutable, so the time of parsing has no effect.
 static TYPES: LazyLock<Vec<Type>> =
     LazyLock::new(|| read::types(include_str!("table.txt"), include_str!("packages.txt")));
 
-/// What all custom resources have in common: everything else is up to their definitions.
+/// The fields common to all custom resources; CRDs define the rest.
 static CUSTOM: LazyLock<Type> = LazyLock::new(|| {
-    let mut ty = named("Namespace").expect("there are namespaces").clone();
+    let mut ty = named("Namespace").expect("Namespace is in the table").clone();
     ty.fields.retain(|field| matches!(field.name, "apiVersion" | "kind" | "metadata"));
     Type { name: "CustomResource", key: "CustomResource", ..ty }
 });
@@ -125,7 +118,6 @@ impl TypeId {
     /// The type of custom resources.
     pub const CUSTOM: Self = Self(u16::MAX);
 
-    /// The type itself.
     pub fn get(self) -> &'static Type {
         if self == Self::CUSTOM {
             return &CUSTOM;
@@ -134,24 +126,24 @@ impl TypeId {
     }
 }
 
-/// The type called `name`.
+/// Looks up a type by its [`Type::key`].
 pub fn named(name: &str) -> Option<&'static Type> {
     TYPES.iter().find(|ty| ty.key == name)
 }
 
 impl Type {
-    /// The field called `name`.
+    /// Looks up a field by its JSON name.
     pub fn field(&self, name: &str) -> Option<&Field> {
         let at = self.fields.binary_search_by(|field| field.name.cmp(name)).ok()?;
         Some(&self.fields[at])
     }
 
-    /// Whether a value may have more fields than the type knows.
+    /// Returns whether values may have undeclared fields, as custom resources do.
     pub fn is_open(&self) -> bool {
         self.key == CUSTOM.key
     }
 
-    /// Whether it is the type of a whole object.
+    /// Returns whether this is a top-level object type, with `apiVersion`, `kind` and `metadata`.
     pub fn is_root(&self) -> bool {
         ["apiVersion", "kind", "metadata"].iter().all(|name| self.field(name).is_some())
     }

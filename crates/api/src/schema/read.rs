@@ -1,21 +1,26 @@
-//! Reads the field table.
+//! The parser for the field table.
 //!
-//! A line is a type: its name, then its fields with a space before each. A field is
-//! `name:type`, then signs: `!` required, `?` always written, `*` a pointer in Go, `~T` called `T`
-//! in Go, `^S` from the embedded struct `S`, `+map=a,b`, `+set`, `+patch=key`, `+retain` and
-//! `+atomic` for how it merges, and `|value` for each value allowed. Types are `b` a boolean, `i`
-//! and `l` numbers of 32 and 64 bits, `d` a floating-point number, `s` text, `y` bytes, `t` and `m`
-//! times in seconds and microseconds, `q` a quantity, `n` a number or text, `a` anything, `=T` a
-//! value of type `T`, `[x]` a list and `{x}` a map of such. Invariant: the table is generated, so a
-//! line that does not read is a bug of ours.
+//! Each line is a type: its name, then its fields, separated by spaces. A field is `name:type`
+//! followed by markers:
+//!
+//! - `!` required, `?` always serialized, `*` a pointer in Go
+//! - `~T` Go type `T`, `^S` from the embedded struct `S`
+//! - `+map=a,b`, `+set`, `+patch=key`, `+retain` and `+atomic` for the merge behavior
+//! - `|value` for each enum value
+//!
+//! Types are `b` boolean, `i` int32, `l` int64, `d` double, `s` string, `y` bytes, `t` and `m`
+//! times in seconds and microseconds, `q` quantity, `n` int-or-string, `a` any, `=T` an object of
+//! type `T`, `[x]` a list of `x` and `{x}` a map of `x`.
+//!
+//! Invariant: the table is generated, so a line that fails to parse is a bug in Orrery.
 
 use super::{Field, ListType, Merge, Ty, Type, TypeId};
 use orrery_sim::VecMap;
 
 type Places = VecMap<&'static str, TypeId>;
 
-/// The types of a table, in its order; the lines of `packages` say of how many types after one
-/// another each is the package.
+/// Parses the types of `table`, in order. Each line of `packages` is a package and the number of
+/// consecutive types in it.
 pub(super) fn types(table: &'static str, packages: &'static str) -> Vec<Type> {
     let name = |line: &'static str| line.split(' ').next().unwrap_or_default();
     let places = table.lines().zip(0..).map(|(line, at)| (name(line), TypeId(at))).collect();
@@ -33,7 +38,7 @@ pub(super) fn types(table: &'static str, packages: &'static str) -> Vec<Type> {
 
 fn field(text: &'static str, places: &Places) -> Field {
     let (name, rest) = text.split_once(':').expect("a field has a type");
-    // The values come last: there may be any sign in them.
+    // Enum values come last, because they may contain marker characters.
     let (rest, values) = rest.split_once('|').map_or((rest, None), |(it, all)| (it, Some(all)));
     let (ty, mut rest) = ty(rest, places);
     let mut field = Field {
@@ -62,13 +67,13 @@ fn field(text: &'static str, places: &Places) -> Field {
             '~' => field.go_type = Some(word),
             '^' => field.embedded = Some(word),
             '+' => merge(word, &mut field.merge),
-            _ => unreachable!("no such sign: {text}"),
+            _ => unreachable!("unknown marker: {text}"),
         }
     }
     field
 }
 
-/// The text up to the next sign, and the rest.
+/// Splits `text` at the next marker.
 fn word(text: &'static str) -> (&'static str, &'static str) {
     let end = text.find(['!', '?', '*', '~', '^', '+']).unwrap_or(text.len());
     text.split_at(end)
@@ -86,12 +91,12 @@ fn merge(word: &'static str, merge: &mut Merge) {
     }
 }
 
-/// Reads a type; what is behind it comes back.
+/// Parses a type, and returns it with the remaining text.
 fn ty(text: &'static str, places: &Places) -> (Ty, &'static str) {
     let rest = &text[1..];
     let inner = || {
         let (item, rest) = ty(rest, places);
-        // The table lives as long as the program, and so do the types in it.
+        // The table is static, so its item types can be leaked.
         (&*Box::leak(Box::new(item)), &rest[1..])
     };
     let plain = match text.as_bytes()[0] {

@@ -1,4 +1,5 @@
-//! Workloads. Models staging/src/k8s.io/api/apps/v1/types.go and core/v1 ReplicationController.
+//! Workload API types. Models staging/src/k8s.io/api/apps/v1/types.go and core/v1
+//! ReplicationController.
 
 use std::sync::Arc;
 
@@ -6,35 +7,29 @@ use super::{Condition, LabelSelector, PodTemplateSpec};
 use crate::codec::{List, StrMap, object};
 use crate::{IntOrString, Str};
 
-/// Pods of one template, replaced step by step when the template changes.
+/// A workload that rolls out new pods when its template changes.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Deployment {
-    /// What is wanted.
     pub spec: Arc<DeploymentSpec>,
-    /// What is.
     pub status: Arc<DeploymentStatus>,
 }
 
-/// A number of equal pods.
+/// A workload that maintains a number of identical pods.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ReplicaSet {
-    /// What is wanted.
     pub spec: Arc<ReplicaSetSpec>,
-    /// What is.
     pub status: Arc<ReplicaSetStatus>,
 }
 
-/// A number of equal pods, as it was before ReplicaSets.
+/// The predecessor of ReplicaSet.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ReplicationController {
-    /// What is wanted.
     pub spec: Arc<ReplicationControllerSpec>,
-    /// What is.
     pub status: Arc<ReplicaSetStatus>,
 }
 
 object! {
-    /// What a Deployment is to keep up.
+    /// The desired state of a Deployment.
     DeploymentSpec {
         "minReadySeconds" min_ready_seconds: i32,
         "paused" paused: bool,
@@ -46,19 +41,19 @@ object! {
         "template"! template: PodTemplateSpec,
     }
 
-    /// How old pods give way to new ones.
+    /// The strategy for replacing old pods with new ones.
     DeploymentStrategy {
         "rollingUpdate" rolling_update: Option<RollingUpdateDeployment>,
         "type" kind: Str,
     }
 
-    /// How many pods more or fewer there may be on the way.
+    /// The surge and unavailability limits of a rolling update.
     RollingUpdateDeployment {
         "maxSurge" max_surge: Option<IntOrString>,
         "maxUnavailable" max_unavailable: Option<IntOrString>,
     }
 
-    /// How far a Deployment has come.
+    /// The observed state of a Deployment.
     DeploymentStatus {
         "availableReplicas" available_replicas: i32,
         "collisionCount" collision_count: Option<i32>,
@@ -71,7 +66,7 @@ object! {
         "updatedReplicas" updated_replicas: i32,
     }
 
-    /// What a ReplicaSet is to keep up.
+    /// The desired state of a ReplicaSet.
     ReplicaSetSpec {
         "minReadySeconds" min_ready_seconds: i32,
         "replicas" replicas: Option<i32>,
@@ -79,7 +74,7 @@ object! {
         "template" template: PodTemplateSpec,
     }
 
-    /// What a ReplicationController is to keep up.
+    /// The desired state of a ReplicationController.
     ReplicationControllerSpec {
         "minReadySeconds" min_ready_seconds: i32,
         "replicas" replicas: Option<i32>,
@@ -87,7 +82,7 @@ object! {
         "template" template: Option<PodTemplateSpec>,
     }
 
-    /// How far a ReplicaSet or ReplicationController has come.
+    /// The observed state of a ReplicaSet or ReplicationController.
     ReplicaSetStatus {
         "availableReplicas" available_replicas: i32,
         "conditions" conditions: List<Condition>,

@@ -1,5 +1,4 @@
-//! Events: what a component has to say about an object. Models staging/src/k8s.io/api/core/v1
-//! Event, which events.k8s.io shares.
+//! Event API types. Models staging/src/k8s.io/api/core/v1 Event, which events.k8s.io shares.
 
 use std::sync::Arc;
 
@@ -7,15 +6,15 @@ use super::ObjectReference;
 use crate::codec::object;
 use crate::{MicroTime, Str, Timestamp};
 
-/// What a component has to say about an object.
+/// A component's report about an object.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Event {
-    /// The event itself.
+    /// The top-level fields other than the metadata.
     pub body: Arc<EventBody>,
 }
 
 object! {
-    /// Who says what about which object, and how often.
+    /// The top-level fields of an Event.
     EventBody with EventClass {
         "eventTime"! event_time: Option<MicroTime>,
         "involvedObject"! involved_object: ObjectReference,
@@ -23,7 +22,7 @@ object! {
         "message" message: Str,
     }
 
-    /// What events have in common that say the same of other objects.
+    /// The Event fields that similar events about different objects can share.
     EventClass {
         "action" action: Str,
         "count" count: i32,
@@ -36,13 +35,13 @@ object! {
         "type" kind: Str,
     }
 
-    /// Who reported the event.
+    /// The component and host that reported an event.
     EventSource {
         "component" component: Str,
         "host" host: Str,
     }
 
-    /// How often an event came again.
+    /// The count and last occurrence of a repeated event.
     EventSeries {
         "count" count: i32,
         "lastObservedTime" last_observed_time: Option<MicroTime>,
@@ -50,8 +49,8 @@ object! {
 }
 
 impl EventBody {
-    /// The value of a field that field selectors may ask about.
-    /// Models pkg/registry/core/event/strategy.go ToSelectableFields.
+    /// Returns the value of a field that field selectors support. Models
+    /// pkg/registry/core/event/strategy.go ToSelectableFields.
     pub fn field(&self, path: &str) -> Option<Str> {
         let object = &self.involved_object;
         Some(match path {

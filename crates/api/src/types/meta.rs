@@ -1,12 +1,12 @@
-//! What every object has. Models apimachinery/pkg/apis/meta/v1/types.go.
+//! Object metadata types. Models apimachinery/pkg/apis/meta/v1/types.go.
 
 use super::Uid;
 use crate::codec::{List, StrMap, object};
 use crate::{Str, Timestamp};
 
 object! {
-    /// Metadata of an object. `resourceVersion` is not in here: it is the revision at which the
-    /// store wrote the object, and belongs to the [handle](crate::Object).
+    /// The metadata of an object, without `resourceVersion`: that is the storage revision of the
+    /// last write, and is kept in the [handle](crate::Object).
     ObjectMeta {
         "name" name: Str,
         "generateName" generate_name: Str,
@@ -22,7 +22,7 @@ object! {
         "finalizers" finalizers: List<Str>,
     }
 
-    /// Who owns an object.
+    /// A reference to an object's owner.
     OwnerReference {
         "apiVersion"! api_version: Str,
         "kind"! kind: Str,
@@ -32,20 +32,20 @@ object! {
         "blockOwnerDeletion" block_owner_deletion: Option<bool>,
     }
 
-    /// Which objects are meant, by label.
+    /// A label query over objects.
     LabelSelector {
         "matchLabels" match_labels: StrMap,
         "matchExpressions" match_expressions: List<LabelSelectorRequirement>,
     }
 
-    /// One requirement of a selector.
+    /// One `matchExpressions` entry of a label selector.
     LabelSelectorRequirement {
         "key"! key: Str,
         "operator"! operator: Str,
         "values" values: List<Str>,
     }
 
-    /// A condition as most kinds have them.
+    /// The status condition type shared by most kinds.
     Condition {
         "type"! kind: Str,
         "status"! status: Str,
@@ -56,7 +56,7 @@ object! {
         "lastTransitionTime"! last_transition_time: Option<Timestamp>,
     }
 
-    /// An object pointed at, as events do.
+    /// A reference to an object, such as an event's `involvedObject`.
     ObjectReference {
         "kind" kind: Str,
         "namespace" namespace: Str,
@@ -69,22 +69,21 @@ object! {
 }
 
 impl ObjectMeta {
-    /// Whether the object is being deleted.
+    /// Returns whether `deletionTimestamp` is set.
     pub fn is_deleting(&self) -> bool {
         self.deletion_timestamp.is_some()
     }
 
-    /// The owner that manages the object. Models apimachinery/pkg/apis/meta/v1 GetControllerOf.
+    /// Returns the controlling owner reference. Models apimachinery/pkg/apis/meta/v1
+    /// GetControllerOf.
     pub fn controller(&self) -> Option<&OwnerReference> {
         self.owner_references.iter().find(|owner| owner.controller == Some(true))
     }
 
-    /// The value of a label.
     pub fn label(&self, key: &str) -> Option<&str> {
         self.labels.get(key).map(Str::as_str)
     }
 
-    /// The value of an annotation.
     pub fn annotation(&self, key: &str) -> Option<&str> {
         self.annotations.get(key).map(Str::as_str)
     }

@@ -1,7 +1,7 @@
-//! Rust structs for the kinds that the simulation reads.
+//! Typed structs for the API kinds that the simulation reads.
 //!
-//! Each struct names the fields some component reads or writes; the rest of its type is carried
-//! along. Models staging/src/k8s.io/api.
+//! Each struct declares only the fields that some component reads or writes; other fields are
+//! preserved untyped. Models staging/src/k8s.io/api.
 
 mod apps;
 mod event;
@@ -26,8 +26,8 @@ mod tests {
     use super::*;
     use crate::schema::{Field, Type};
 
-    /// Fields that Go writes although the API does not list them as required: structs and times
-    /// that are no pointers.
+    /// The fields that Go always serializes although OpenAPI does not require them, such as
+    /// non-pointer structs and times.
     const WRITTEN_EMPTY: [&str; 5] = [
         "Container.resources",
         "EndpointSlice.endpoints",
@@ -42,7 +42,7 @@ mod tests {
             let known: &Field =
                 ty.field(field).unwrap_or_else(|| panic!("{name} has no field {field}"));
             let path = format!("{name}.{field}");
-            assert!(!known.required || *always, "{path} is required: write it always");
+            assert!(!known.required || *always, "{path} is required but may be omitted");
             let allowed = known.required
                 || is_struct_or_time(known)
                 || WRITTEN_EMPTY.contains(&path.as_str());

@@ -1,4 +1,4 @@
-//! Services and who stands behind them. Models staging/src/k8s.io/api/core/v1/types.go and
+//! Service and EndpointSlice API types. Models staging/src/k8s.io/api/core/v1/types.go and
 //! discovery/v1/types.go.
 
 use std::sync::Arc;
@@ -7,24 +7,22 @@ use super::ObjectReference;
 use crate::codec::{List, StrMap, object};
 use crate::{IntOrString, Str, Value};
 
-/// One address for many pods.
+/// A stable address for a set of pods.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Service {
-    /// What is wanted.
     pub spec: Arc<ServiceSpec>,
-    /// What is.
     pub status: Arc<ServiceStatus>,
 }
 
-/// Some of the addresses behind a Service.
+/// A subset of a Service's endpoints.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct EndpointSlice {
-    /// The slice itself.
+    /// The top-level fields other than the metadata.
     pub body: Arc<EndpointSliceBody>,
 }
 
 object! {
-    /// What a Service offers, and to whom it leads.
+    /// The addresses, ports and selector of a Service.
     ServiceSpec {
         "clusterIP" cluster_ip: Str,
         "clusterIPs" cluster_ips: List<Str>,
@@ -37,7 +35,7 @@ object! {
         "type" kind: Str,
     }
 
-    /// A port of a Service.
+    /// A port that a Service exposes.
     ServicePort {
         "appProtocol" app_protocol: Option<Str>,
         "name" name: Str,
@@ -47,25 +45,25 @@ object! {
         "targetPort"! target_port: IntOrString,
     }
 
-    /// What a load balancer has given the Service.
+    /// The observed state of a Service.
     ServiceStatus {
         "conditions" conditions: List<Value>,
         "loadBalancer"! load_balancer: LoadBalancerStatus,
     }
 
-    /// Where a load balancer takes traffic in.
+    /// The ingress points of a load balancer.
     LoadBalancerStatus {
         "ingress" ingress: List<Value>,
     }
 
-    /// The addresses of a slice, with the ports they share.
+    /// The endpoints of an EndpointSlice, and the ports they share.
     EndpointSliceBody {
         "addressType"! address_type: Str,
         "endpoints"! endpoints: List<Endpoint>,
         "ports"! ports: List<EndpointPort>,
     }
 
-    /// One endpoint.
+    /// One backend of a Service.
     Endpoint {
         "addresses"! addresses: List<Str>,
         "conditions"! conditions: EndpointConditions,
@@ -75,14 +73,14 @@ object! {
         "zone" zone: Option<Str>,
     }
 
-    /// Whether an endpoint is to be used.
+    /// The readiness and termination state of an endpoint.
     EndpointConditions {
         "ready" ready: Option<bool>,
         "serving" serving: Option<bool>,
         "terminating" terminating: Option<bool>,
     }
 
-    /// A port of the endpoints.
+    /// A port of an EndpointSlice.
     EndpointPort {
         "appProtocol" app_protocol: Option<Str>,
         "name" name: Option<Str>,

@@ -1,4 +1,4 @@
-//! Nodes, their leases and namespaces. Models staging/src/k8s.io/api/core/v1/types.go and
+//! Node, Lease and Namespace API types. Models staging/src/k8s.io/api/core/v1/types.go and
 //! coordination/v1/types.go.
 
 use std::sync::Arc;
@@ -10,30 +10,25 @@ use crate::{MicroTime, Str, Timestamp};
 /// A machine that runs pods.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Node {
-    /// What is wanted.
     pub spec: Arc<NodeSpec>,
-    /// What is.
     pub status: Arc<NodeStatus>,
 }
 
-/// A claim on something, renewed by its holder.
+/// A time-limited lock or heartbeat that its holder renews.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Lease {
-    /// Who holds it, and until when.
     pub spec: Arc<LeaseSpec>,
 }
 
-/// A scope for names.
+/// A scope for object names.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Namespace {
-    /// What keeps it from vanishing.
     pub spec: Arc<NamespaceSpec>,
-    /// Whether it is going.
     pub status: Arc<NamespaceStatus>,
 }
 
 object! {
-    /// How a node is to be used.
+    /// The pod CIDRs, provider ID and scheduling constraints of a node.
     NodeSpec {
         "podCIDR" pod_cidr: Str,
         "podCIDRs" pod_cidrs: List<Str>,
@@ -42,7 +37,7 @@ object! {
         "unschedulable" unschedulable: bool,
     }
 
-    /// A mark that keeps pods away which do not tolerate it.
+    /// A node taint, which repels pods that do not tolerate it.
     Taint {
         "effect"! effect: Str,
         "key"! key: Str,
@@ -50,7 +45,7 @@ object! {
         "value" value: Str,
     }
 
-    /// What a node says of itself.
+    /// The observed state of a node.
     NodeStatus {
         "addresses" addresses: List<NodeAddress>,
         "allocatable" allocatable: ResourceList,
@@ -60,7 +55,7 @@ object! {
         "nodeInfo" node_info: Option<Arc<NodeSystemInfo>>,
     }
 
-    /// Where a node can be reached.
+    /// An IP address or hostname of a node.
     NodeAddress {
         "address"! address: Str,
         "type"! kind: Str,
@@ -76,13 +71,13 @@ object! {
         "type"! kind: Str,
     }
 
-    /// An image on a node.
+    /// A container image present on a node.
     ContainerImage {
         "names" names: List<Str>,
         "sizeBytes" size_bytes: i64,
     }
 
-    /// What a node is made of.
+    /// The machine IDs and software versions of a node.
     NodeSystemInfo {
         "architecture"! architecture: Str,
         "bootID"! boot_id: Str,
@@ -96,7 +91,7 @@ object! {
         "systemUUID"! system_uuid: Str,
     }
 
-    /// Who holds a lease, and until when.
+    /// The holder and timing of a lease.
     LeaseSpec {
         "acquireTime" acquire_time: Option<MicroTime>,
         "holderIdentity" holder_identity: Option<Str>,
@@ -105,12 +100,12 @@ object! {
         "renewTime" renew_time: Option<MicroTime>,
     }
 
-    /// What keeps a namespace from vanishing.
+    /// The finalizers that block a namespace's removal.
     NamespaceSpec {
         "finalizers" finalizers: List<Str>,
     }
 
-    /// Whether a namespace is going.
+    /// The phase and conditions of a namespace.
     NamespaceStatus {
         "conditions" conditions: List<Condition>,
         "phase" phase: Str,
@@ -118,12 +113,12 @@ object! {
 }
 
 impl Node {
-    /// The condition of this type.
+    /// Returns the condition of type `kind`.
     pub fn condition(&self, kind: &str) -> Option<&NodeCondition> {
         self.status.conditions.iter().find(|condition| condition.kind == kind)
     }
 
-    /// Whether the node takes pods.
+    /// Returns whether the `Ready` condition is `True`.
     pub fn is_ready(&self) -> bool {
         self.condition("Ready").is_some_and(|ready| ready.status == "True")
     }

@@ -1,4 +1,4 @@
-//! Pods. Models staging/src/k8s.io/api/core/v1/types.go.
+//! Pod API types. Models staging/src/k8s.io/api/core/v1/types.go.
 
 use std::sync::Arc;
 
@@ -10,14 +10,12 @@ use orrery_sim::SharedSort;
 /// A group of containers on one node.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Pod {
-    /// What is wanted.
     pub spec: Arc<PodSpec>,
-    /// What is.
     pub status: Arc<PodStatus>,
 }
 
 object! {
-    /// What a pod is to run, and where it may.
+    /// The desired state of a pod.
     PodSpec with PodSettings {
         "containers"! containers: List<Container>,
         "ephemeralContainers" ephemeral_containers: List<Container>,
@@ -26,7 +24,7 @@ object! {
         "volumes" volumes: List<Value>,
     }
 
-    /// What the pods of one template have in common.
+    /// The `PodSpec` fields that pods from one template can share.
     PodSettings {
         "activeDeadlineSeconds" active_deadline_seconds: Option<i64>,
         "affinity" affinity: Option<Arc<Affinity>>,
@@ -57,7 +55,7 @@ object! {
         "volumeMounts" volume_mounts: List<Value>,
     }
 
-    /// What a container has in common with those of other pods of its template.
+    /// The `Container` fields that pods from one template can share.
     ContainerSettings {
         "args" args: List<Str>,
         "command" command: List<Str>,
@@ -70,19 +68,19 @@ object! {
         "restartPolicyRules" restart_policy_rules: List<ContainerRestartRule>,
     }
 
-    /// What a container needs to get another amount of a resource.
+    /// The restart policy for an in-place resize of one resource.
     ContainerResizePolicy {
         "resourceName"! resource_name: Str,
         "restartPolicy"! restart_policy: Str,
     }
 
-    /// What follows when a container ends in some way.
+    /// A rule for the action to take when a container exits.
     ContainerRestartRule {
         "action"! action: Str,
         "exitCodes" exit_codes: Option<ContainerRestartRuleOnExitCodes>,
     }
 
-    /// Codes with which a container ends.
+    /// The exit codes that a restart rule matches.
     ContainerRestartRuleOnExitCodes {
         "operator"! operator: Str,
         "values" values: List<i32>,
@@ -97,56 +95,56 @@ object! {
         "protocol" protocol: Str,
     }
 
-    /// What a container asks for and may use.
+    /// Resource requests and limits.
     ResourceRequirements {
         "limits" limits: ResourceList,
         "requests" requests: ResourceList,
     }
 
-    /// Where a pod may or would rather run.
+    /// The affinity scheduling rules of a pod.
     Affinity {
         "nodeAffinity" node_affinity: Option<NodeAffinity>,
         "podAffinity" pod_affinity: Option<PodAffinity>,
         "podAntiAffinity" pod_anti_affinity: Option<PodAffinity>,
     }
 
-    /// Rules about nodes.
+    /// Required and preferred node affinity rules.
     NodeAffinity {
         "requiredDuringSchedulingIgnoredDuringExecution" required: Option<NodeSelector>,
         "preferredDuringSchedulingIgnoredDuringExecution" preferred: List<PreferredSchedulingTerm>,
     }
 
-    /// Alternatives, one of which must hold.
+    /// Node selector terms, which are ORed.
     NodeSelector {
         "nodeSelectorTerms"! node_selector_terms: List<NodeSelectorTerm>,
     }
 
-    /// Requirements that must all hold.
+    /// Node selector requirements, which are ANDed.
     NodeSelectorTerm {
         "matchExpressions" match_expressions: List<NodeSelectorRequirement>,
         "matchFields" match_fields: List<NodeSelectorRequirement>,
     }
 
-    /// One requirement on a node.
+    /// A requirement on a node label or field.
     NodeSelectorRequirement {
         "key"! key: Str,
         "operator"! operator: Str,
         "values" values: List<Str>,
     }
 
-    /// A preference about nodes, with its weight.
+    /// A weighted node affinity preference.
     PreferredSchedulingTerm {
         "weight"! weight: i32,
         "preference"! preference: NodeSelectorTerm,
     }
 
-    /// Rules about being near other pods, or away from them.
+    /// Inter-pod affinity or anti-affinity rules.
     PodAffinity {
         "requiredDuringSchedulingIgnoredDuringExecution" required: List<PodAffinityTerm>,
         "preferredDuringSchedulingIgnoredDuringExecution" preferred: List<WeightedPodAffinityTerm>,
     }
 
-    /// Which pods, and what counts as near.
+    /// A pod selector, and the topology key that defines co-location.
     PodAffinityTerm {
         "labelSelector" label_selector: Option<LabelSelector>,
         "matchLabelKeys" match_label_keys: List<Str>,
@@ -156,18 +154,18 @@ object! {
         "topologyKey"! topology_key: Str,
     }
 
-    /// A preference about other pods, with its weight.
+    /// A weighted inter-pod affinity preference.
     WeightedPodAffinityTerm {
         "weight"! weight: i32,
         "podAffinityTerm"! term: PodAffinityTerm,
     }
 
-    /// A condition outside the containers that readiness waits for.
+    /// An extra pod condition required for readiness.
     PodReadinessGate {
         "conditionType"! condition_type: Str,
     }
 
-    /// A taint a pod puts up with.
+    /// A pod's toleration of matching taints.
     Toleration {
         "effect" effect: Str,
         "key" key: Str,
@@ -176,7 +174,7 @@ object! {
         "value" value: Str,
     }
 
-    /// How evenly pods are to be spread.
+    /// A constraint on how evenly pods spread across topology domains.
     TopologySpreadConstraint {
         "labelSelector" label_selector: Option<LabelSelector>,
         "matchLabelKeys" match_label_keys: List<Str>,
@@ -188,7 +186,7 @@ object! {
         "whenUnsatisfiable"! when_unsatisfiable: Str,
     }
 
-    /// What has become of a pod.
+    /// The observed state of a pod.
     PodStatus {
         "conditions" conditions: List<PodCondition>,
         "containerStatuses" container_statuses: List<ContainerStatus>,
@@ -207,7 +205,7 @@ object! {
         "startTime" start_time: Option<Timestamp>,
     }
 
-    /// An address in a list of them.
+    /// An entry of `hostIPs` or `podIPs`.
     HostIp {
         "ip"! ip: Str,
     }
@@ -223,7 +221,7 @@ object! {
         "type"! kind: Str,
     }
 
-    /// What has become of a container.
+    /// The observed state of a container.
     ContainerStatus {
         "containerID" container_id: Str,
         "image"! image: Str,
@@ -236,19 +234,19 @@ object! {
         "state"! state: ContainerState,
     }
 
-    /// One of three states.
+    /// The state of a container: running, terminated or waiting.
     ContainerState {
         "running" running: Option<ContainerStateRunning>,
         "terminated" terminated: Option<ContainerStateTerminated>,
         "waiting" waiting: Option<ContainerStateWaiting>,
     }
 
-    /// Since when a container runs.
+    /// The start time of a running container.
     ContainerStateRunning {
         "startedAt" started_at: Option<Timestamp>,
     }
 
-    /// How a container ended.
+    /// The exit details of a terminated container.
     ContainerStateTerminated {
         "containerID" container_id: Str,
         "exitCode"! exit_code: i32,
@@ -259,13 +257,13 @@ object! {
         "startedAt" started_at: Option<Timestamp>,
     }
 
-    /// Why a container does not run yet.
+    /// The reason that a container is not running yet.
     ContainerStateWaiting {
         "message" message: Str,
         "reason" reason: Str,
     }
 
-    /// The pods that a workload makes.
+    /// The template from which a workload creates pods.
     PodTemplateSpec {
         "metadata" metadata: ObjectMeta,
         "spec" spec: Arc<PodSpec>,
@@ -273,7 +271,7 @@ object! {
 }
 
 impl PodStatus {
-    /// Writes a condition. When it began is kept if its status was the same before.
+    /// Adds or replaces a condition, keeping `lastTransitionTime` if the status is unchanged.
     /// Models pkg/api/v1/pod/util.go UpdatePodCondition.
     pub fn set_condition(&mut self, mut condition: PodCondition, now: Timestamp) {
         let mut conditions = self.conditions.to_vec();
@@ -293,18 +291,18 @@ impl PodStatus {
 }
 
 impl Pod {
-    /// The condition of this type.
+    /// Returns the condition of type `kind`.
     pub fn condition(&self, kind: &str) -> Option<&PodCondition> {
         self.status.conditions.iter().find(|condition| condition.kind == kind)
     }
 
-    /// Whether the pod serves. Models pkg/api/v1/pod/util.go IsPodReady.
+    /// Returns whether the `Ready` condition is `True`. Models pkg/api/v1/pod/util.go IsPodReady.
     pub fn is_ready(&self) -> bool {
         self.condition("Ready").is_some_and(|ready| ready.status == "True")
     }
 
-    /// Whether the pod has been ready for `min_ready_seconds` at `now` (both in seconds).
-    /// Models pkg/api/v1/pod/util.go IsPodAvailable.
+    /// Returns whether the pod has been ready for at least `min_ready_seconds` at `now`. Models
+    /// pkg/api/v1/pod/util.go IsPodAvailable.
     pub fn is_available(&self, min_ready_seconds: i32, now: Timestamp) -> bool {
         let Some(ready) = self.condition("Ready").filter(|ready| ready.status == "True") else {
             return false;
@@ -313,34 +311,32 @@ impl Pod {
         min_ready_seconds == 0 || since.0 + i64::from(min_ready_seconds) <= now.0
     }
 
-    /// Whether all containers have ended for good.
+    /// Returns whether the phase is `Succeeded` or `Failed`.
     pub fn is_terminal(&self) -> bool {
         self.status.phase == "Succeeded" || self.status.phase == "Failed"
     }
 
-    /// Whether the pod has a node.
+    /// Returns whether the pod is bound to a node.
     pub fn is_assigned(&self) -> bool {
         !self.spec.node_name.is_empty()
     }
 }
 
-/// Amounts by resource name, sorted by name.
+/// Quantities by resource name, sorted by name.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ResourceList(List<(Str, Quantity)>);
 
 impl ResourceList {
-    /// The amount of one resource.
     pub fn get(&self, name: &str) -> Option<Quantity> {
         let at = self.0.binary_search_by(|(n, _)| n.as_str().cmp(name)).ok()?;
         Some(self.0[at].1)
     }
 
-    /// All amounts in the order of their names.
+    /// Iterates over the quantities in name order.
     pub fn iter(&self) -> impl Iterator<Item = (&Str, Quantity)> {
         self.0.iter().map(|(name, quantity)| (name, *quantity))
     }
 
-    /// Whether nothing is listed.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -1,4 +1,5 @@
-//! Plain data and limits. Models staging/src/k8s.io/api/core/v1 ConfigMap and ResourceQuota.
+//! ConfigMap and ResourceQuota API types. Models staging/src/k8s.io/api/core/v1 ConfigMap and
+//! ResourceQuota.
 
 use std::sync::Arc;
 
@@ -6,38 +7,36 @@ use super::ResourceList;
 use crate::codec::{List, StrMap, object};
 use crate::{Str, Value};
 
-/// Plain data.
+/// Key-value configuration data.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ConfigMap {
-    /// The map itself.
+    /// The top-level fields other than the metadata.
     pub body: Arc<ConfigMapBody>,
 }
 
-/// How much a namespace may use.
+/// Aggregate resource limits for a namespace.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct ResourceQuota {
-    /// What is allowed.
     pub spec: Arc<ResourceQuotaSpec>,
-    /// What is used.
     pub status: Arc<ResourceQuotaStatus>,
 }
 
 object! {
-    /// Texts by key.
+    /// The top-level fields of a ConfigMap.
     ConfigMapBody {
         "binaryData" binary_data: StrMap,
         "data" data: StrMap,
         "immutable" immutable: Option<bool>,
     }
 
-    /// What is allowed, and which pods count.
+    /// The hard limits of a quota, and the scopes that select what it counts.
     ResourceQuotaSpec {
         "hard" hard: ResourceList,
         "scopeSelector" scope_selector: Value,
         "scopes" scopes: List<Str>,
     }
 
-    /// What is allowed and what is used.
+    /// The enforced limits and current usage of a quota.
     ResourceQuotaStatus {
         "hard" hard: ResourceList,
         "used" used: ResourceList,

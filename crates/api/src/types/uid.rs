@@ -1,8 +1,9 @@
-//! What tells one object from all others over its whole life.
+//! Object UIDs.
 //!
-//! Models apimachinery/pkg/types UID, which is any text. Those that the server makes are UUIDs, and
-//! nearly all others are: a UUID is kept as the number it writes, so that it takes 16 bytes and can
-//! be copied. Invariant: an identity is written as it was read.
+//! Models apimachinery/pkg/types UID, which is an arbitrary string. Server-generated UIDs and
+//! nearly all others are UUIDs, so a UID is stored as a number that takes 16 bytes and is `Copy`.
+//!
+//! Invariant: a UID formats as the string it was parsed from.
 
 use std::fmt;
 use std::sync::RwLock;
@@ -11,44 +12,44 @@ use crate::Value;
 use crate::codec::{Codec, Measure};
 use orrery_sim::{Fingerprint, VecMap};
 
-/// The identity of one object over its whole life. Zero is none.
+/// The unique ID of an object over its lifetime. Zero means unset.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
-// Aligned like a pointer: else whatever has one in it is rounded up to 16 bytes.
+// Pointer alignment avoids padding every containing struct to a multiple of 16 bytes.
 #[repr(Rust, packed(8))]
 pub struct Uid(pub u128);
 
-/// The texts that are no UUIDs, by the numbers that stand for them. A number is made of its text,
-/// so it is the same whoever was here first, and nothing can be seen of this table. Such texts come
-/// from people and are few; they live as long as the program.
+/// The interned non-UUID strings, by ID. An ID is a hash of its string, so it does not depend on
+/// insertion order and this global state is not observable. Such strings come from users and are
+/// rare; they are never freed.
 static TEXTS: RwLock<Texts> = RwLock::new(Texts { known: VecMap::new(), bytes: 0 });
 
 struct Texts {
     known: VecMap<u128, &'static str>,
-    /// How long all of them are, each with what its place in the table takes.
+    /// The total size of the strings, including the overhead per entry.
     bytes: usize,
 }
 
-/// How much the texts may take. A program that sends ever new ones reaches it: what comes after is
-/// told apart as before, but is written as a UUID.
+/// The size limit of the intern table, which a client sending ever new UIDs can reach. Later
+/// strings still get distinct IDs, but format as UUIDs.
 const TEXTS_BYTES_MAX: usize = 16 << 20;
 const PLACE_BYTES: usize = 64;
 
-/// The bits of a UUID that say of which version and variant it is, all set: there is no such UUID.
+/// The marker of an interned string: all version and variant bits set, which no valid UUID has.
 const OTHER: u128 = 0xf << 76 | 0xf << 60;
 
 impl Uid {
-    /// The random (version 4) UUID made of `high` and `low`.
+    /// Builds a version 4 UUID from the random bits `high` and `low`.
     pub fn random(high: u64, low: u64) -> Self {
         let bits = u128::from(high) << 64 | u128::from(low);
         Self(bits & !(0xf << 76) & !(0x3 << 62) | 0x4 << 76 | 0x2 << 62)
     }
 
-    /// Whether this is no identity.
+    /// Returns whether the UID is unset.
     pub fn is_none(self) -> bool {
         self.0 == 0
     }
 
-    /// The identity that is written so.
+    /// Parses a UID from any string. The empty string gives the unset UID.
     pub fn of(text: &str) -> Self {
         match uuid(text).map(Self) {
             _ if text.is_empty() => Self::default(),
@@ -61,7 +62,7 @@ impl Uid {
         self.0 & OTHER == OTHER
     }
 
-    /// The number that stands for a text.
+    /// Interns a non-UUID string.
     fn other(text: &str) -> Self {
         let mut hash = Fingerprint::new();
         hash.str(text);
@@ -81,10 +82,10 @@ impl Uid {
     }
 }
 
-/// Where a UUID has its dashes.
+/// The positions of the dashes in a UUID.
 const DASHES: [usize; 4] = [8, 13, 18, 23];
 
-/// The number that a UUID writes, if the text is one as the server writes them.
+/// Parses a UUID in the canonical lowercase form that the API server generates.
 fn uuid(text: &str) -> Option<u128> {
     let mut number = 0;
     for (at, byte) in text.bytes().enumerate() {
@@ -110,7 +111,7 @@ impl fmt::Display for Uid {
                 return f.write_str(text);
             }
         }
-        // Identities are written by the thousand, so the digits are put together by hand.
+        // UIDs are formatted very often, so this avoids the cost of `write!`.
         let number = self.0;
         let digits =
             (0..32).rev().map(|at| b"0123456789abcdef"[(number >> (4 * at)) as usize % 16]);

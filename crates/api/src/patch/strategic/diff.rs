@@ -1,4 +1,4 @@
-//! From two documents to the patch between them. Models diffMaps and diffLists.
+//! Computes the strategic merge patch between two documents. Models diffMaps and diffLists.
 
 use std::cmp::Ordering;
 
@@ -10,23 +10,23 @@ use super::{
 use crate::{Fields, Value};
 use orrery_sim::SharedSort;
 
-/// What of the difference is wanted.
+/// The kinds of difference to include in the patch.
 #[derive(Clone, Copy)]
 pub struct Options {
-    /// What was added or changed.
+    /// Whether to include additions and changes.
     pub additions: bool,
-    /// What was taken away.
+    /// Whether to include deletions.
     pub deletions: bool,
-    /// The order of merged lists.
+    /// Whether to emit `$setElementOrder` for merged lists.
     pub order: bool,
 }
 
 impl Options {
-    /// All of it.
+    /// The options that include everything.
     pub const ORDERED: Self = Self { additions: true, deletions: true, order: true };
 }
 
-/// The patch that makes `modified` of `original`.
+/// Returns the patch that turns `original` into `modified`.
 pub fn maps(
     original: &Fields,
     modified: &Fields,
@@ -36,7 +36,8 @@ pub fn maps(
     retaining(original, modified, shape, options, false)
 }
 
-/// Whether two patches want different things of one field. Models MergingMapsHaveConflicts.
+/// Returns whether two patches set the same field to different values. Models
+/// MergingMapsHaveConflicts.
 pub fn conflict(left: &Fields, right: &Fields, shape: Shape) -> bool {
     left.iter().any(|(key, left)| {
         let directive = key == PATCH || key == RETAIN_KEYS;
@@ -110,7 +111,7 @@ fn retaining(
     Ok(patch)
 }
 
-/// A field that both have, of one kind.
+/// Adds to `patch` the diff of a field that has the same JSON kind in both documents.
 fn field(
     key: &str,
     old: &Value,
@@ -143,7 +144,7 @@ fn field(
     Ok(())
 }
 
-/// The change of a merged list.
+/// The diff of a merged list.
 #[derive(Default)]
 struct Change {
     items: Vec<Value>,
@@ -185,11 +186,11 @@ fn lists(
     }
 }
 
-/// An item as it was and as it is, if it is there.
+/// The old and new versions of a list item; `None` where it is absent.
 type Pair<'v> = (Option<&'v Value>, Option<&'v Value>);
 
-/// The items of both lists beside one another, in the order of what tells them apart. Of several
-/// that nothing does, such as ports of two protocols, the first belongs to the first.
+/// Pairs the items of both lists, sorted by merge key. Items with duplicate keys, such as one port
+/// with two protocols, are paired in list order.
 fn paired<'v>(old: &'v [Value], new: &'v [Value], key: &str) -> Result<Vec<Pair<'v>>, PatchError> {
     let by_key = |list: &'v [Value]| -> Result<Vec<(String, &'v Value)>, PatchError> {
         let named = list.iter().map(|item| Ok((super::super::printed(identity(item, key)?), item)));

@@ -1,7 +1,7 @@
-//! From a document and a patch to the changed document. Models mergeMap and mergeSlice.
+//! Applies a strategic merge patch to a document. Models mergeMap and mergeSlice.
 //!
-//! The document may itself be a patch, when two patches are joined into one; directives are then
-//! kept instead of followed.
+//! When two patches are combined, the document is itself a patch; directives are then preserved
+//! instead of executed.
 
 use super::order::{Places, interleaved, partition, sorted};
 use super::{
@@ -10,16 +10,16 @@ use super::{
 };
 use crate::{Fields, Str, Value};
 
-/// What the patch is merged into.
+/// The kind of document that a patch is merged into.
 #[derive(Clone, Copy, PartialEq)]
 pub enum How {
-    /// An object: directives are followed, removals of what is not there are nothing.
+    /// An object: directives are executed, and deleting a missing field is a no-op.
     Object,
-    /// Another patch: directives and removals are kept.
+    /// Another patch: directives and deletions are preserved.
     Patch,
 }
 
-/// `original` changed as `patch` says.
+/// Merges `patch` into `original`.
 pub fn maps(
     mut original: Fields,
     mut patch: Fields,
@@ -53,7 +53,7 @@ fn unknown_directive(directive: &str, item: &Value) -> PatchError {
     PatchError::inapplicable(format!("unknown patch type: {directive} in map: {item}"))
 }
 
-/// Models applyRetainKeysDirective: fields that the directive does not name go.
+/// Removes the fields that `$retainKeys` does not list. Models applyRetainKeysDirective.
 fn retain_keys(original: &mut Fields, patch: &mut Fields, how: How) -> Result<(), PatchError> {
     let Some(directive) = patch.remove(RETAIN_KEYS) else {
         return Ok(());
@@ -79,7 +79,7 @@ fn retain_keys(original: &mut Fields, patch: &mut Fields, how: How) -> Result<()
     Ok(())
 }
 
-/// Models mergePatchIntoOriginal: lists whose order the patch sets.
+/// Merges the lists that have a `$setElementOrder` directive. Models mergePatchIntoOriginal.
 fn ordered_lists(
     original: &mut Fields,
     patch: &mut Fields,
@@ -127,8 +127,8 @@ fn ordered_lists(
     Ok(())
 }
 
-/// The document's list as the merge leaves it behind in the server's memory, which is what orders
-/// the items: deletions make room in it, and what is added takes that room as far as it goes.
+/// Returns the original list as upstream's in-place merge leaves it, which determines the final
+/// order: deletions free slots in the Go slice, and added items fill as many of them as they can.
 fn as_left_behind(old: &[Value], new: &[Value], key: &str) -> Result<Vec<Value>, PatchError> {
     let is_deletion = |item: &&Value| item.at(PATCH).text() == DELETE;
     let (deleted, plain): (Vec<&Value>, Vec<&Value>) = new.iter().partition(is_deletion);
@@ -144,8 +144,8 @@ fn as_left_behind(old: &[Value], new: &[Value], key: &str) -> Result<Vec<Value>,
     Ok(left)
 }
 
-/// The items of the patch must be among those whose order is set, in that order.
-/// Models validatePatchWithSetOrderList.
+/// Checks that the patch's items are a subsequence of the `$setElementOrder` list. Models
+/// validatePatchWithSetOrderList.
 fn check_order(items: &[Value], order: &[Value], key: &str) -> Result<(), PatchError> {
     if items.is_empty() || order.is_empty() {
         return Ok(());
@@ -171,7 +171,7 @@ fn check_order(items: &[Value], order: &[Value], key: &str) -> Result<(), PatchE
     Ok(())
 }
 
-/// The items of what has to be a list.
+/// Returns the items of `value`, or an error if it is not a list.
 fn listed(value: &Value) -> Result<&[Value], PatchError> {
     let given = match value {
         Value::List(items) => return Ok(items),
@@ -235,7 +235,7 @@ fn field(
     Ok(())
 }
 
-/// A value that was not there before, without what only patches hold.
+/// Strips directives and null fields from a newly added value.
 fn undirected(value: &Value) -> Value {
     match value {
         Value::Map(fields) => {
@@ -250,7 +250,7 @@ fn undirected(value: &Value) -> Value {
     }
 }
 
-/// The plain values of a list that are not to be deleted.
+/// Returns the scalar list `items` without the values in `deleted`.
 fn without(items: &[Value], deleted: &[Value]) -> Result<Value, PatchError> {
     let places = Places::of(deleted, "")?;
     Ok(items.iter().filter(|item| places.get(item, "").is_none()).cloned().collect())
@@ -293,8 +293,8 @@ fn list(
     interleaved(others, ours, &old, key)
 }
 
-/// Follows the directives among the items of a patch: the document's items that are left, and the
-/// patch's items that are no directives. Models mergeSliceWithSpecialElements.
+/// Executes the `$patch` directives in a list. Returns the remaining original items and the patch's
+/// non-directive items. Models mergeSliceWithSpecialElements.
 fn special_items(
     old: &[Value],
     change: &[Value],
@@ -313,7 +313,7 @@ fn special_items(
                 let text = "merging lists cannot yet be specified in the patch";
                 return Err(PatchError::inapplicable(text));
             }
-            // Go takes it for text, and says that it is none.
+            // Upstream formats the directive with `%s`, which prints a non-string as `%!s(…)`.
             Value::Int(number) => {
                 return Err(unknown_directive(&format!("%!s(int64={number})"), item));
             }

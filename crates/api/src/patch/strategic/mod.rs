@@ -1,6 +1,6 @@
-//! Patches that know the types: lists merge by key where the field table says so.
+//! Strategic merge patch: lists merge by key where the field table defines one.
 //!
-//! Models apimachinery/pkg/util/strategicpatch/patch.go. Besides plain fields a patch can hold
+//! Models apimachinery/pkg/util/strategicpatch/patch.go. Besides plain fields, a patch can hold
 //! directives: `$patch` (replace, delete), `$retainKeys`, `$deleteFromPrimitiveList/FIELD` and
 //! `$setElementOrder/FIELD`.
 
@@ -19,13 +19,13 @@ const SET_ORDER: &str = "$setElementOrder";
 const DELETE: &str = "delete";
 const REPLACE: &str = "replace";
 
-/// The object changed as the patch says.
+/// Applies a strategic merge patch to `object`.
 pub fn apply(resource: Resource, object: &Value, patch: &Value) -> Result<Value, PatchError> {
     let (object, patch) = (fields(object)?, fields(patch)?);
     merge::maps(object, patch, Shape::of(resource), merge::How::Object).map(Value::from)
 }
 
-/// The patch that makes `modified` of `original`.
+/// Creates the patch that turns `original` into `modified`.
 pub fn two_way(
     resource: Resource,
     original: &Value,
@@ -35,10 +35,10 @@ pub fn two_way(
     diff::maps(&original, &modified, Shape::of(resource), diff::Options::ORDERED).map(Value::from)
 }
 
-/// The patch for an object of which a client knows what it `original`ly applied, what it wants
-/// (`modified`) and what is there (`current`): changes from current to modified, deletions from
-/// original to modified. Without `overwrite` it is a conflict if someone else has changed the same
-/// fields otherwise. Models CreateThreeWayMergePatch.
+/// Creates a three-way patch from the last applied (`original`), desired (`modified`) and live
+/// (`current`) objects: changes from current to modified, and deletions from original to modified.
+/// Without `overwrite`, it fails if another client has changed the same fields differently. Models
+/// CreateThreeWayMergePatch.
 pub fn three_way(
     resource: Resource,
     original: &Value,
@@ -65,23 +65,22 @@ pub fn three_way(
     Ok(patch.into())
 }
 
-/// What is known of the type of a place.
+/// The schema used to look up a value's patch metadata.
 #[derive(Clone, Copy)]
 enum Shape {
-    /// A struct with known fields.
     Struct(&'static Type),
-    /// A map of one sort of values.
+    /// A map with values of this type.
     Map(&'static Ty),
-    /// Nothing.
+    /// A scalar or untyped value, without patch metadata.
     Unknown,
 }
 
-/// How the list at a place merges.
+/// The patch strategy of a list.
 #[derive(Clone, Copy, PartialEq)]
 enum Strategy {
-    /// It does not: the new one replaces the old.
+    /// The patch's list replaces the original.
     Replace,
-    /// By the value of a key; an empty key merges plain values.
+    /// Items merge by this merge key; an empty key merges scalars by value.
     Merge(&'static str),
 }
 
@@ -90,8 +89,8 @@ impl Shape {
         Self::Struct(resource.ty())
     }
 
-    /// The shape of the field `name`, for a list that of its items, and how it merges.
-    /// Models LookupPatchMetadataForStruct and LookupPatchMetadataForSlice.
+    /// Returns the schema of the field `name` (of its items, for a list), its patch strategy and
+    /// its `retainKeys` flag. Models LookupPatchMetadataForStruct and LookupPatchMetadataForSlice.
     fn field(self, name: &str) -> (Self, Strategy, bool) {
         match self {
             Self::Struct(ty) => ty.field(name).map_or(Self::unknown(), |field| {
@@ -126,12 +125,12 @@ fn fields(value: &Value) -> Result<Fields, PatchError> {
     }
 }
 
-/// Whether both are of one kind, as Go's types tell kinds apart.
+/// Returns whether both values have the same JSON kind.
 fn same_kind(a: &Value, b: &Value) -> bool {
     a.go_kind() == b.go_kind()
 }
 
-/// The kind of all items of the lists; `None` when there are no items.
+/// Returns the common JSON kind of all items in `lists`, or `None` if there are no items.
 fn item_kind(lists: &[&[Value]]) -> Result<Option<&'static str>, PatchError> {
     let mut kinds = lists.iter().flat_map(|list| list.iter()).map(Value::go_kind);
     let Some(first) = kinds.next() else {
@@ -148,7 +147,7 @@ fn item_kind(lists: &[&[Value]]) -> Result<Option<&'static str>, PatchError> {
     Ok(Some(first))
 }
 
-/// The value that tells an item from others: of its merge key, or itself.
+/// Returns the value of the item's merge key, or the item itself if `key` is empty.
 fn identity<'a>(item: &'a Value, key: &str) -> Result<&'a Value, PatchError> {
     if key.is_empty() {
         return Ok(item);

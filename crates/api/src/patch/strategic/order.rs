@@ -1,16 +1,16 @@
-//! The order of merged lists: what a patch names keeps the patch's order, what it does not name
-//! keeps its place among the rest as well as it can.
-//! Models normalizeElementOrder, normalizeSliceOrder and mergeSortedSlice.
+//! Ordering of merged lists: items in the patch take the patch's order, and server-only items keep
+//! their relative position where possible. Models normalizeElementOrder, normalizeSliceOrder and
+//! mergeSortedSlice.
 
 use super::{DELETE, PATCH, PatchError, identity};
 use crate::Value;
 use orrery_sim::{SharedSort, VecMap};
 
-/// Where items are in a list, by what tells them apart.
+/// The positions of list items, by merge key value.
 pub struct Places(VecMap<String, usize>);
 
 impl Places {
-    /// The places of `items`; of equal ones the first.
+    /// Indexes `items`. The first of several duplicates wins.
     pub fn of(items: &[Value], key: &str) -> Result<Self, PatchError> {
         let mut places = VecMap::new();
         for (at, item) in items.iter().enumerate() {
@@ -19,13 +19,13 @@ impl Places {
         Ok(Self(places))
     }
 
-    /// The place of the item that `item` is, if it is there.
+    /// Returns the position of the item that has the same merge key value as `item`.
     pub fn get(&self, item: &Value, key: &str) -> Option<usize> {
         let identity = identity(item, key).ok()?;
         self.0.get(&super::super::printed(identity)).copied()
     }
 
-    /// Puts an item at a place, if there is none of its like.
+    /// Records the position of `item`, unless its merge key value is already indexed.
     pub fn add(&mut self, item: &Value, key: &str, at: usize) {
         if let Ok(identity) = identity(item, key) {
             self.0.entry(super::super::printed(identity)).or_insert(at);
@@ -33,7 +33,7 @@ impl Places {
     }
 }
 
-/// `items` in the order of `order`, deletions last.
+/// Sorts `items` by their position in `order`, with delete directives last.
 pub fn sorted(items: Vec<Value>, order: &[Value], key: &str) -> Result<Vec<Value>, PatchError> {
     let places = Places::of(order, key)?;
     let (mut deleted, mut kept) = (Vec::new(), Vec::new());
@@ -42,14 +42,14 @@ pub fn sorted(items: Vec<Value>, order: &[Value], key: &str) -> Result<Vec<Value
         let is_deletion = !key.is_empty() && item.at(PATCH).text() == DELETE;
         if is_deletion { deleted.push(item) } else { kept.push(item) }
     }
-    // Items that the order does not know come first, as far as upstream's comparison goes.
+    // Items missing from `order` sort first, which approximates upstream's comparison.
     kept.shared_sort_by_key(|item| places.get(item, key).map_or(0, |at| at + 1));
     kept.append(&mut deleted);
     Ok(kept)
 }
 
-/// Both lists as one, `ours` in the order they are in, `others` put among them where the order on
-/// the server has them.
+/// Merges two sorted lists, inserting `server_only` items among `patch_items` according to their
+/// order in `on_server`.
 pub fn interleaved(
     others: Vec<Value>,
     ours: Vec<Value>,
@@ -71,7 +71,7 @@ pub fn interleaved(
     Ok(all)
 }
 
-/// The items that are also in `among`, and the rest.
+/// Splits `items` into those that are in `among` and the rest.
 pub fn partition(
     items: Vec<Value>,
     among: &[Value],
