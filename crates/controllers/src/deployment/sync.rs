@@ -1,8 +1,8 @@
-//! One sync of a Deployment: claim ReplicaSets, keep the account of revisions, resize or roll on,
-//! tidy up, tell the status.
+//! Deployment sync: claims ReplicaSets, updates revisions, scales or rolls out, cleans up old
+//! ReplicaSets and writes the status.
 //!
-//! Each function decides on the next request from what is known, or hands on to the function
-//! after it. What upstream does in one blocking call after another is a chain of [`Waiting`]s here.
+//! Each function either issues the next request or calls the next stage. Upstream's sequence of
+//! blocking calls is a chain of [`Waiting`] states here.
 //!
 //! Models pkg/controller/deployment/deployment_controller.go syncDeployment, sync.go, rolling.go
 //! and recreate.go.
@@ -19,65 +19,65 @@ use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::types::{Condition, Deployment, DeploymentStatus, Pod, ReplicaSet};
 use orrery_api::{Key, Object, Resource, Str, Typed, quote};
 
-/// What a worker knows, and what it waits for.
+/// The state of a sync in progress.
 #[derive(Clone, Debug)]
 pub struct Progress {
     rollout: Rollout,
     waiting: Waiting,
 }
 
-/// What a worker waits for.
+/// The API response that a sync is waiting for.
 #[derive(Clone, Debug)]
 pub(super) enum Waiting {
-    /// The live Deployment, before adopting.
+    /// The uncached read of the Deployment that precedes adoption.
     Recheck,
-    /// Adoptions and releases.
+    /// The patches that adopt and release ReplicaSets.
     Claims,
-    /// The status that says it is paused or resumed.
+    /// The status update that sets the paused or resumed condition.
     PauseNoted,
-    /// The annotations of the new ReplicaSet.
+    /// The update of the new ReplicaSet's annotations.
     Annotated(Goal),
-    /// The revision, and the condition that goes with it, on the Deployment.
+    /// The update of the Deployment's revision and its `Progressing` condition.
     Noted(Goal),
-    /// The new ReplicaSet.
+    /// The creation of the new ReplicaSet.
     Created(Object),
-    /// A status that tells of a failure; the sync fails with it.
+    /// The status update that records a failure; the sync then fails with this error.
     FailureNoted(Str),
-    /// A ReplicaSet of another size, and those that come after it.
+    /// The update that scales one ReplicaSet, with the remaining scaling steps.
     Scaled(Scaling, Vec<Scaling>, Then),
-    /// Deletions of old ReplicaSets.
+    /// The deletions of old ReplicaSets.
     Cleaned(Then),
-    /// The status, with which the sync ends.
+    /// The final status update.
     StatusWritten,
 }
 
-/// What a sync is about, once revisions are in order.
+/// The action a sync takes once revisions are up to date.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Goal {
-    /// To tell the status: the Deployment is being deleted.
+    /// Only update the status: the Deployment is being deleted.
     Status,
-    /// To resize: the Deployment is paused.
+    /// Only scale: the Deployment is paused.
     Resize,
-    /// To see whether it has been resized, and to roll on if it has not.
+    /// Scale if this is a scaling event, otherwise continue the rollout.
     Decide,
-    /// To roll on with the ReplicaSet that has just been made.
+    /// Continue the rollout with the ReplicaSet just created.
     Roll,
 }
 
-/// What follows when ReplicaSets have their sizes.
+/// The stage that follows scaling.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Then {
-    /// The status of a rollout under way.
+    /// Write the rollout status.
     Progress,
-    /// Tidying up when the rollout is complete, and then its status.
+    /// Clean up if the rollout is complete, then write the rollout status.
     Finish,
-    /// Tidying up when paused, and then the plain status.
+    /// Clean up if paused, then write the status without evaluating progress.
     Resized,
 }
 
 pub(super) type Out = Next<Progress>;
 
-/// Models syncDeployment.
+/// Starts a sync. Models syncDeployment.
 pub(super) fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Out {
     let Some(deployment) = ctx.caches.get::<Deployment>(key) else { return Next::Done };
     if Selector::from(&deployment.spec.selector).is_everything() {
@@ -92,7 +92,7 @@ pub(super) fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Out {
     claim(ctx, rollout, claims)
 }
 
-/// Goes on when answers have come.
+/// Resumes a sync when its responses have arrived.
 pub(super) fn resume(ctx: &mut Ctx<'_, Key>, progress: Progress, replies: &Replies) -> Out {
     let Progress { mut rollout, waiting } = progress;
     match waiting {
@@ -134,7 +134,7 @@ pub(super) fn wait(calls: Vec<Call>, rollout: Rollout, waiting: Waiting) -> Out 
     Next::Call(calls, Progress { rollout, waiting })
 }
 
-/// The ReplicaSets that are the Deployment's, or could be.
+/// Returns the ReplicaSets that the Deployment owns, can adopt or must release.
 fn claims(ctx: &Ctx<'_, Key>, rollout: &Rollout) -> Claims {
     let deployment = &rollout.deployment;
     let selector = Selector::from(&deployment.spec.selector);
@@ -143,7 +143,7 @@ fn claims(ctx: &Ctx<'_, Key>, rollout: &Rollout) -> Claims {
     Claims::of(deployment.object(), &selector, managed, orphans)
 }
 
-/// Models claimReplicaSets.
+/// Adopts and releases ReplicaSets. Models claimReplicaSets.
 fn claim(ctx: &mut Ctx<'_, Key>, rollout: Rollout, claims: Claims) -> Out {
     match claims.calls(rollout.deployment.object()) {
         calls if calls.is_empty() => claimed(ctx, rollout, claims.owned),
@@ -172,8 +172,8 @@ fn claimed(ctx: &mut Ctx<'_, Key>, rollout: Rollout, sets: Vec<Object>) -> Out {
     note_pause(ctx, rollout)
 }
 
-/// Says when a Deployment is paused or resumed, so that the time it rests is not held against it.
-/// Models checkPausedConditions.
+/// Sets the paused or resumed condition, so that time spent paused does not count toward the
+/// progress deadline. Models checkPausedConditions.
 fn note_pause(ctx: &mut Ctx<'_, Key>, mut rollout: Rollout) -> Out {
     let deployment = &rollout.deployment;
     let current = condition::find(&deployment.status.conditions, PROGRESSING);
@@ -197,8 +197,8 @@ fn route(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     revise(ctx, rollout, goal)
 }
 
-/// Brings the annotations of the new ReplicaSet up to date.
-/// Models getNewReplicaSet where there is one.
+/// Updates the annotations and `minReadySeconds` of the new ReplicaSet. Models getNewReplicaSet for
+/// a ReplicaSet that already exists.
 fn revise(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
     let Some(new) = rollout.new_set() else { return go(ctx, rollout, goal) };
     let deployment = &rollout.deployment;
@@ -225,7 +225,7 @@ fn note(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
     note_revision(ctx, rollout, revision, found, goal)
 }
 
-/// Puts a revision, and a condition if there is one to put, on the Deployment.
+/// Writes the revision annotation and the optional condition to the Deployment.
 pub(super) fn note_revision(
     ctx: &mut Ctx<'_, Key>,
     mut rollout: Rollout,
@@ -263,7 +263,7 @@ fn resize(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     scale(ctx, rollout, steps, Then::Resized)
 }
 
-/// Models rolloutRolling: in one sync either up or down.
+/// Advances a rolling update; one sync scales either up or down. Models rolloutRolling.
 fn roll(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     let Some(new) = rollout.new_set() else { return create(ctx, rollout) };
     let (current, replicas) = (size(new), rollout.replicas());
@@ -277,7 +277,7 @@ fn roll(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     scale(ctx, rollout, steps, then)
 }
 
-/// Models rolloutRecreate: all old pods first, then all new ones.
+/// Stops all old pods, then starts the new ones. Models rolloutRecreate.
 fn recreate(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     let old = rollout.old_sets();
     let active = old.iter().filter(|set| size(set) > 0);
@@ -296,7 +296,7 @@ fn recreate(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     scale(ctx, rollout, vec![step], Then::Finish)
 }
 
-/// Brings ReplicaSets to their sizes, one after another. Models scaleReplicaSetAndRecordEvent.
+/// Scales ReplicaSets one at a time. Models scaleReplicaSetAndRecordEvent.
 fn scale(ctx: &mut Ctx<'_, Key>, rollout: Rollout, mut steps: Vec<Scaling>, then: Then) -> Out {
     while !steps.is_empty() {
         let step = steps.remove(0);
@@ -318,7 +318,7 @@ fn scale(ctx: &mut Ctx<'_, Key>, rollout: Rollout, mut steps: Vec<Scaling>, then
     }
 }
 
-/// A ReplicaSet as it is to be; `None` if it is that already.
+/// Returns the ReplicaSet with `step` applied, or `None` if it needs no update.
 fn scaled(rollout: &Rollout, step: Scaling) -> Option<Typed<ReplicaSet>> {
     let set = rollout.set(step.set)?;
     let replicas = rollout.replicas();
@@ -340,7 +340,7 @@ fn on_scaled(
 ) -> Out {
     let set = match replies.object() {
         Ok(set) => set,
-        // Old ReplicaSets that could not be shrunk are looked at again when something changes.
+        // A failed scale-down of an old ReplicaSet is retried on the next change.
         Err(_)
             if then == Then::Progress
                 && rollout.new_set().is_none_or(|new| new.uid() != step.set) =>
@@ -362,7 +362,7 @@ fn on_scaled(
     scale(ctx, rollout, rest, then)
 }
 
-/// Deletes the old ReplicaSets that history need not keep, if it is time for that.
+/// Deletes the old ReplicaSets beyond `revisionHistoryLimit`, if `is_due`.
 fn clean_up(ctx: &mut Ctx<'_, Key>, rollout: Rollout, is_time: bool, then: Then) -> Out {
     let sets = if is_time { status::superfluous(&rollout) } else { Vec::new() };
     if sets.is_empty() {
@@ -382,8 +382,7 @@ fn clean_up(ctx: &mut Ctx<'_, Key>, rollout: Rollout, is_time: bool, then: Then)
     wait(calls, rollout, Waiting::Cleaned(then))
 }
 
-/// Writes the status if it has changed; otherwise sees to it that a rollout which hangs is looked
-/// at when its time is up.
+/// Writes the status if it changed; otherwise requeues a stuck rollout for its progress deadline.
 fn tell(ctx: &mut Ctx<'_, Key>, rollout: &Rollout, then: Then) -> Out {
     let new: DeploymentStatus = match then {
         Then::Resized => status::calculate(rollout, ctx.now),
@@ -398,7 +397,7 @@ fn tell(ctx: &mut Ctx<'_, Key>, rollout: &Rollout, then: Then) -> Out {
     check.flatten().map_or(Next::Done, Next::Requeue)
 }
 
-/// The request that writes the Deployment's status, and with it its annotations.
+/// Builds the Deployment's status update, which also writes its annotations.
 pub(super) fn status_update(rollout: &Rollout) -> Call {
     update(rollout.deployment.object().clone(), Part::Status)
 }

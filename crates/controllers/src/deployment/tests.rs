@@ -1,4 +1,4 @@
-//! Deployments, together with ReplicaSets, against a small apiserver.
+//! Tests of the Deployment and ReplicaSet controllers against a fake apiserver.
 
 use crate::condition;
 use crate::testing::World;
@@ -66,7 +66,7 @@ fn status(world: &World) -> [i32; 4] {
     [counts[0], counts[1], counts[2], status.available_replicas]
 }
 
-/// Every condition as type, status, reason and message, with the hashes of names left out.
+/// Formats each condition as type, status, reason and message, with name hashes masked.
 fn conditions(world: &World) -> Vec<String> {
     let deployment = world.get::<Deployment>("web").unwrap();
     let text = |c: &Condition| {
@@ -80,7 +80,7 @@ fn conditions(world: &World) -> Vec<String> {
     deployment.status.conditions.iter().map(text).collect()
 }
 
-/// What was scaled, without the names of ReplicaSets.
+/// Returns the scaling events as `direction from-to`.
 fn scalings(world: &World) -> Vec<String> {
     let short = |message: &Str| {
         let words: Vec<_> = message.split(' ').collect();
@@ -88,7 +88,7 @@ fn scalings(world: &World) -> Vec<String> {
     };
     let mut events: Vec<_> = world.all::<Event>();
     events.retain(|event| event.body.reason == "ScalingReplicaSet");
-    // Names end in the time of the event.
+    // Event names end in a timestamp, so this sorts by time.
     events.shared_sort_by(|a, b| a.name().cmp(b.name()));
     events.iter().map(|event| short(&event.body.message)).collect()
 }
@@ -271,7 +271,7 @@ fn a_replica_set_of_the_same_name_counts_as_a_collision() {
     world.create(deployment(1, "RollingUpdate", (1, 0)));
     world.run(4000);
     let set = world.all::<ReplicaSet>().remove(0);
-    // Somebody else's set has the name that the next template would have.
+    // An unrelated ReplicaSet has the name that the next template would get.
     let taken = orrery_api::names::pod_template_hash(&template("nginx:1.26"), None);
     let other = set.with_meta(|meta| {
         meta.name = format!("web-{taken}").into();

@@ -1,4 +1,4 @@
-//! The endpoint a pod is, and the ports it is reached at.
+//! Converts a pod to an EndpointSlice endpoint and resolves its ports.
 //!
 //! Models staging/src/k8s.io/endpointslice/utils.go.
 
@@ -10,7 +10,7 @@ use orrery_api::types::{
 use orrery_api::{IntOrString, List, Object, Str, Typed};
 use orrery_sim::SharedSort;
 
-/// A family of addresses.
+/// An IP address family.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Family {
     IPv4,
@@ -18,7 +18,7 @@ pub(super) enum Family {
 }
 
 impl Family {
-    /// The families a Service has addresses of. Models getAddressTypesForService.
+    /// Returns the address families of a Service. Models getAddressTypesForService.
     pub(super) fn all_of(service: &Service) -> Vec<Self> {
         let spec = &service.spec;
         let named = spec.ip_families.iter().filter_map(|family| match family.as_str() {
@@ -36,7 +36,7 @@ impl Family {
         vec![Self::of(&spec.cluster_ip)]
     }
 
-    /// Its name as an address type.
+    /// Returns the `addressType` value.
     pub(super) fn as_str(self) -> &'static str {
         match self {
             Self::IPv4 => "IPv4",
@@ -49,20 +49,20 @@ impl Family {
     }
 }
 
-/// Whether a Service has no address of its own.
+/// Returns whether a Service has no cluster IP.
 pub(crate) fn is_headless(service: &Service) -> bool {
     let address = &service.spec.cluster_ip;
     address.is_empty() || address == "None"
 }
 
-/// Whether a pod is to be found in slices: it has an address and has not finished. A pod on its
-/// way out stays. Models ShouldPodBeInEndpoints.
+/// Returns whether a pod belongs in slices: it has an IP and is not in a terminal phase.
+/// Terminating pods are included. Models ShouldPodBeInEndpoints.
 pub(super) fn is_endpoint(pod: &Pod) -> bool {
     let has_address = !pod.status.pod_ip.is_empty() || !pod.status.pod_ips.is_empty();
     has_address && !pod.is_terminal()
 }
 
-/// The endpoint a pod is; `None` if it has no address of this family. Models podToEndpoint.
+/// Converts a pod to an endpoint; `None` if it has no IP of this family. Models podToEndpoint.
 pub(super) fn endpoint(
     object: &Object,
     node: Option<&Typed<Node>>,
@@ -103,7 +103,7 @@ pub(super) fn endpoint(
     })
 }
 
-/// The ports of a Service as this pod has them. Models getEndpointPorts.
+/// Resolves a Service's target ports against a pod. Models getEndpointPorts.
 pub(crate) fn ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
     let port = |port: &ServicePort| {
         let number = find_port(pod, port)?;
@@ -120,7 +120,7 @@ pub(crate) fn ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
     ports
 }
 
-/// Orders ports as slices have them. Models endpointslice/util NewPortMapKey.
+/// Sorts ports into the order used in slices. Models endpointslice/util NewPortMapKey.
 pub(crate) fn sort_ports(ports: &mut [EndpointPort]) {
     sort_by_hash(ports, |[name, port, protocol, above]| {
         format!(
@@ -130,8 +130,8 @@ pub(crate) fn sort_ports(ports: &mut [EndpointPort]) {
     });
 }
 
-/// Orders ports by the hash of what Go shows of each: its name, number, protocol and the protocol
-/// above it, as `shown`. Models DeepHashObject.
+/// Sorts ports by the MD5 hash of their Go dump, which `dump` builds from the name, number,
+/// protocol and app protocol. Models DeepHashObject.
 pub(crate) fn sort_by_hash(ports: &mut [EndpointPort], shown: impl Fn([&str; 4]) -> String) {
     let text = |field: &Option<Str>| field.clone().unwrap_or(Str::new_static("<nil>"));
     ports.shared_sort_by_cached_key(|port| {
@@ -141,7 +141,7 @@ pub(crate) fn sort_by_hash(ports: &mut [EndpointPort], shown: impl Fn([&str; 4])
     });
 }
 
-/// The number behind a target port, which may be the name of a container's. Models FindPort.
+/// Resolves a target port, which may name a container port, to a number. Models FindPort.
 fn find_port(pod: &Pod, port: &ServicePort) -> Option<i32> {
     let name = match &port.target_port {
         IntOrString::Int(number) => return Some(*number),

@@ -1,8 +1,8 @@
-//! Hints: from which zones and nodes traffic should go to an endpoint.
+//! Topology hints: the zones and nodes whose traffic should be routed to an endpoint.
 //!
 //! Models staging/src/k8s.io/endpointslice: trafficdist for `spec.trafficDistribution`, and
-//! topologycache for the annotation, which spreads endpoints over zones by their share of CPU.
-//! Where Go takes zones in no order, they are taken in that of their names.
+//! topologycache for the annotation, which distributes endpoints over zones in proportion to CPU.
+//! Where Go iterates zones in map order, this sorts them by name.
 
 use super::endpoints::Family;
 use super::packing::{Plan, with_endpoints};
@@ -11,23 +11,22 @@ use orrery_api::types::{Endpoint, EndpointSlice, Node, Service};
 use orrery_api::{Key, Object, Str, Typed, Value};
 use orrery_sim::{Map, VecMap};
 
-/// How much more than its share the endpoints of a zone may have to bear.
+/// The fraction by which the load on a zone's endpoints may exceed an even share.
 const OVERLOAD: f64 = 0.2;
 const ZONE: &str = "topology.kubernetes.io/zone";
 
-/// How many endpoints each zone has.
+/// The number of endpoints per zone.
 type Counts = VecMap<Str, usize>;
 
-/// What is told of a Service whose slices get hints by the annotation: whether it is a warning, and
-/// the text.
+/// An event about Topology Aware Hints: whether it is a warning, and its message.
 pub(super) type Told = (bool, String);
 
-/// The Services with hints by the annotation: how many endpoints each zone was given.
+/// The endpoints allocated per zone, for each Service that enables hints by annotation.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Topology(Map<Key, VecMap<Family, Counts>>);
 
 impl Topology {
-    /// Gives the slices of one family the hints that the Service asks for. Models the end of
+    /// Sets the hints that the Service requests on the slices of one family. Models the end of
     /// reconcileByAddressType.
     pub(super) fn hint(
         &mut self,
@@ -72,13 +71,13 @@ impl Topology {
         told
     }
 
-    /// Forgets the hints of a Service.
+    /// Removes the cached hints of a Service.
     pub(super) fn forget(&mut self, service: &Key) {
         self.0.remove(service);
     }
 
-    /// The Services whose endpoints a zone has too few of, now that nodes have changed.
-    /// Models GetOverloadedServices.
+    /// Returns the Services with too few endpoints in some zone, given the current nodes. Models
+    /// GetOverloadedServices.
     pub(super) fn overloaded(&self, caches: &Caches) -> Vec<Key> {
         if self.0.is_empty() {
             return Vec::new();
@@ -97,7 +96,7 @@ impl Topology {
     }
 }
 
-/// Whether a change of a node may change the shares of the zones.
+/// Returns whether a node change may affect the zones' CPU ratios.
 pub(super) fn moves_shares(before: Option<&Object>, after: Option<&Object>) -> bool {
     let share = |node: &Object| {
         let is_ready = node.get::<Node>().is_some_and(Node::is_ready);
@@ -106,8 +105,8 @@ pub(super) fn moves_shares(before: Option<&Object>, after: Option<&Object>) -> b
     before.map(share) != after.map(share)
 }
 
-/// Whether the annotation asks for hints; the older one of the two is looked at first.
-/// Models hintsEnabled.
+/// Returns whether an annotation enables hints; the deprecated one takes precedence. Models
+/// hintsEnabled.
 fn is_asked_for(service: &Typed<Service>) -> bool {
     let of = |name| service.meta().annotation(name);
     let mode = of("service.kubernetes.io/topology-aware-hints");
@@ -115,8 +114,8 @@ fn is_asked_for(service: &Typed<Service>) -> bool {
     matches!(mode, Some("Auto" | "auto"))
 }
 
-/// The share that each zone has of the CPU of all nodes that are ready; none where a node does not
-/// say its zone or CPU, or all are in one zone. Models SetNodes.
+/// Returns each zone's fraction of the allocatable CPU of ready worker nodes. Empty if a node lacks
+/// a zone or CPU, or if all nodes are in one zone. Models SetNodes.
 fn ratios(caches: &Caches) -> VecMap<Str, f64> {
     let mut zones: VecMap<Str, i64> = VecMap::new();
     let roles = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
@@ -153,13 +152,13 @@ fn set_hints(endpoint: &mut Endpoint, hints: Value) {
     }
 }
 
-/// A list with one name.
+/// Builds `[{name: …}]`.
 fn one(name: &Str) -> Value {
     Value::from(vec![Value::map([("name", name.clone().into())])])
 }
 
-/// The zone of an endpoint, and its node if that is asked for; `None` of one that is not ready, and
-/// keeps what it has. Models preferCloseHeuristic.
+/// Returns hints for an endpoint's own zone and, if `with_node`, its node; `None` for an unready
+/// endpoint, which keeps its hints. Models preferCloseHeuristic.
 fn nearby(endpoint: &Endpoint, with_node: bool) -> Option<Value> {
     if !is_ready(endpoint) {
         return None;
@@ -175,8 +174,8 @@ fn nearby(endpoint: &Endpoint, with_node: bool) -> Option<Value> {
     Some(hints.into_iter().collect::<orrery_api::Fields>().into())
 }
 
-/// Gives every endpoint its hints in slices that are written, and writes those as well that have
-/// others.
+/// Sets the desired hints in the planned slices, and plans updates for unchanged slices whose hints
+/// differ.
 fn rewrite(
     plan: &mut Plan,
     existing: &[Typed<EndpointSlice>],
@@ -198,13 +197,13 @@ fn rewrite(
     }
 }
 
-/// How many endpoints a zone should have.
+/// The maximum and desired number of endpoints for a zone.
 struct Share {
     most: usize,
     desired: f64,
 }
 
-/// Models getAllocations.
+/// Computes the allocation of `count` endpoints for each zone. Models getAllocations.
 fn shares(ratios: &VecMap<Str, f64>, count: usize) -> Result<VecMap<Str, Share>, String> {
     let zones = ratios.len();
     if zones == 0 {
@@ -231,8 +230,8 @@ fn shares(ratios: &VecMap<Str, f64>, count: usize) -> Result<VecMap<Str, Share>,
     Ok(ratios.iter().map(share).collect())
 }
 
-/// Spreads the endpoints over the zones by their shares, and says how many each has got; or why
-/// that cannot be done. Models AddHints.
+/// Distributes endpoints over zones by CPU ratio. Returns the count per zone, or the reason why
+/// hints cannot be set. Models AddHints.
 fn spread(
     ratios: &VecMap<Str, f64>,
     existing: &[Typed<EndpointSlice>],
@@ -290,8 +289,8 @@ fn take_one(counts: &mut Counts, zone: &Str) {
     }
 }
 
-/// How many endpoints of a slice are for which zone; `None` if it has to be written anew, since
-/// some are for none, or for one that should not have so many. Models getHintsByZone.
+/// Counts a slice's endpoints by hinted zone; `None` if the slice must be rewritten because an
+/// endpoint has no hint or a zone exceeds its allocation. Models getHintsByZone.
 fn hinted(
     slice: &Typed<EndpointSlice>,
     counts: &Counts,
@@ -314,8 +313,8 @@ fn hinted(
     hinted.iter().all(fits).then_some(hinted)
 }
 
-/// How many endpoints which zones give to others, and how many those take.
-/// Models getGivingAndReceivingZones.
+/// Returns how many endpoints each zone gives away, and how many each receives. Models
+/// getGivingAndReceivingZones.
 fn moves(shares: &VecMap<Str, Share>, counts: &Counts) -> (Counts, Counts) {
     let (mut spare, mut lacking) = (VecMap::new(), VecMap::new());
     for (zone, share) in shares {
@@ -338,7 +337,7 @@ fn moves(shares: &VecMap<Str, Share>, counts: &Counts) -> (Counts, Counts) {
     (givers, takers)
 }
 
-/// The first zone with the greatest amount, if any has one.
+/// Returns the first zone with the largest positive amount.
 fn most(amounts: &VecMap<Str, f64>) -> Option<(Str, f64)> {
     let mut most: Option<(&Str, f64)> = None;
     for (zone, amount) in amounts {
@@ -369,7 +368,7 @@ mod tests {
         let halves = [("a", 0.5), ("b", 0.5)];
         check(&halves, &[("a", 2), ("b", 2)], &[], &[]);
         check(&halves, &[("a", 4), ("b", 0)], &[("a", 2)], &[("b", 2)]);
-        // Half an endpoint too much is none to give.
+        // A surplus of half an endpoint is not moved.
         check(&[("a", 0.35), ("b", 0.65)], &[("a", 4), ("b", 6)], &[], &[]);
         let thirds = [("a", 0.25), ("b", 0.25), ("c", 0.5)];
         check(&thirds, &[("a", 4), ("b", 4), ("c", 0)], &[("a", 2), ("b", 2)], &[("c", 4)]);

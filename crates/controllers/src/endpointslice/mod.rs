@@ -1,7 +1,7 @@
-//! EndpointSlices: the pods behind each Service with a selector.
+//! The EndpointSlice controller: maintains the slices of each Service that has a selector.
 //!
-//! Invariant: while the cache has not shown the last slice written, no further one is written, so
-//! a cache that lags never leads to slices twice.
+//! Invariant: no slice of a Service is written until the informer cache reflects the previous
+//! writes, so a stale cache never causes duplicate slices.
 //!
 //! Models pkg/controller/endpointslice and staging/src/k8s.io/endpointslice.
 
@@ -29,11 +29,11 @@ use orrery_api::{Key, Object, Resource, Status, Str, Timestamp, Typed};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng};
 
-/// How long a Service waits when another hand has changed one of its slices, so that many changes
-/// are seen to at once. Models endpointSliceChangeMinSyncDelay.
+/// The delay before syncing a Service whose slice another client changed, to batch such changes.
+/// Models endpointSliceChangeMinSyncDelay.
 const BATCH: Duration = Duration::from_secs(1);
 
-/// The EndpointSlice controller, and its memory.
+/// The EndpointSlice controller.
 #[derive(Clone, Debug)]
 pub struct EndpointSlices {
     written: Tracker,
@@ -41,13 +41,13 @@ pub struct EndpointSlices {
     topology: Topology,
 }
 
-/// What a worker waits for: the answers to its writes.
+/// The state of a sync that is waiting for the responses to its writes.
 #[derive(Clone, Debug)]
 pub struct Writing {
     service: Typed<Service>,
-    /// The slices that are being deleted, which come last among the requests.
+    /// The slices being deleted; their requests come last.
     deleted: Vec<Object>,
-    /// What else is wrong.
+    /// An error found while planning, reported after the writes.
     error: Option<Str>,
 }
 
@@ -104,7 +104,7 @@ impl Controller for EndpointSlices {
             self.topology.forget(key);
             return Next::Done;
         };
-        // Whoever gives no selector looks after the endpoints himself.
+        // The endpoints of a Service without a selector are managed by the user.
         if service.spec.kind == "ExternalName" || service.spec.selector.is_empty() {
             return Next::Done;
         }
@@ -133,8 +133,8 @@ impl Controller for EndpointSlices {
 }
 
 impl EndpointSlices {
-    /// What to write for all families of addresses, what is wrong with the pods, and what is to be
-    /// told. Models Reconcile.
+    /// Plans the writes for all address families. Also returns the first pod error and the events
+    /// to emit. Models Reconcile.
     fn plan_all(
         &mut self,
         caches: &Caches,
@@ -194,8 +194,8 @@ impl EndpointSlices {
     }
 }
 
-/// Has the Services looked at that the pod belongs to, or belonged to.
-/// Models endpointslice/util/controller_utils.go GetServicesToUpdateOnPodChange.
+/// Enqueues the Services that select the pod before or after the change. Models
+/// endpointslice/util/controller_utils.go GetServicesToUpdateOnPodChange.
 pub(super) fn on_pod(delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
     let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
     if let (Some(before), Some(after)) = (before, after)
@@ -215,7 +215,7 @@ pub(super) fn on_pod(delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) 
     }
 }
 
-/// Models podEndpointsChanged.
+/// Returns whether a pod update affects its endpoint. Models podEndpointsChanged.
 fn endpoint_changed(before: &Object, after: &Object) -> bool {
     let (Some(old), Some(new)) = (before.get::<Pod>(), after.get::<Pod>()) else { return true };
     before.meta().is_deleting() != after.meta().is_deleting()
@@ -229,7 +229,7 @@ fn endpoint_changed(before: &Object, after: &Object) -> bool {
         || old.spec.subdomain != new.spec.subdomain
 }
 
-/// The slices this controller keeps for a Service, but for those on their way out.
+/// Returns the Service's slices that this controller manages, except terminating ones.
 fn slices_of(caches: &Caches, service: &Typed<Service>) -> Vec<Typed<EndpointSlice>> {
     let owned = caches.of(Resource::ENDPOINTSLICES).owned_by(service.uid());
     let ours = owned.filter(|slice| {
@@ -238,7 +238,7 @@ fn slices_of(caches: &Caches, service: &Typed<Service>) -> Vec<Typed<EndpointSli
     ours.filter_map(Object::typed).collect()
 }
 
-/// The slices with these pods that a Service gets which has none yet, whatever nodes there are.
+/// Builds the IPv4 slices for a Service that has none yet from these pods, ignoring nodes.
 pub fn slices(service: &Typed<Service>, pods: &[&Object]) -> Vec<Object> {
     let mut groups = Vec::new();
     for object in pods {
@@ -254,7 +254,7 @@ pub fn slices(service: &Typed<Service>, pods: &[&Object]) -> Vec<Object> {
     named.map(Object::from).collect()
 }
 
-/// The endpoints of one family, by the ports they have.
+/// Groups the endpoints of one address family by their ports.
 fn group(
     caches: &Caches,
     service: &Typed<Service>,
@@ -267,7 +267,8 @@ fn group(
         let Some(pod) = object.get::<Pod>().filter(|pod| is_endpoint(pod)) else { continue };
         let node = caches.get::<Node>(&Key::new("", &pod.spec.node_name));
         if node.is_none() && !service.spec.publish_not_ready_addresses {
-            // The pod may be left over from a node that is gone; others must not suffer from it.
+            // The pod may be left over from a deleted node; that must not block the other
+            // endpoints.
             let (name, key, node) = (object.name(), service.key(), &pod.spec.node_name);
             let text = format!("skipping Pod {name} for Service {key}: Node {node} Not Found");
             error.get_or_insert(text.into());
@@ -278,7 +279,7 @@ fn group(
     groups
 }
 
-/// Puts an endpoint, if there is one, to those with the same ports.
+/// Adds the endpoint, if any, to the group with these ports, creating the group if needed.
 fn add(groups: &mut Vec<Group>, ports: Vec<EndpointPort>, endpoint: Option<Endpoint>) {
     let known = groups.iter().position(|(known, _)| **known == *ports);
     let at = known.unwrap_or_else(|| {
@@ -288,7 +289,7 @@ fn add(groups: &mut Vec<Group>, ports: Vec<EndpointPort>, endpoint: Option<Endpo
     groups[at].1.extend(endpoint);
 }
 
-/// Sends what is planned. A Service on its way out gets no new slices.
+/// Sends the planned writes. No slices are created for a terminating Service.
 fn write(
     service: Typed<Service>,
     plan: Plan,

@@ -1,4 +1,5 @@
-//! Which slices to write so that they hold the endpoints they should, with as few writes as can be.
+//! EndpointSlice packing: distributes the desired endpoints over slices with as few writes as
+//! possible.
 //!
 //! Models staging/src/k8s.io/endpointslice/reconciler.go reconcileByPortMapping and finalize.
 
@@ -11,7 +12,7 @@ use orrery_api::types::{
 use orrery_api::{List, Str, Typed};
 use orrery_sim::{SharedSort, VecMap};
 
-/// How many endpoints a slice holds at most. Models --max-endpoints-per-slice.
+/// Maximum number of endpoints per slice. Models --max-endpoints-per-slice.
 pub(super) const SLICE_MAX: usize = 100;
 
 pub(crate) const SERVICE_NAME: &str = "kubernetes.io/service-name";
@@ -19,7 +20,7 @@ pub(crate) const MANAGED_BY: &str = "endpointslice.kubernetes.io/managed-by";
 pub(super) const MANAGER: &str = "endpointslice-controller.k8s.io";
 const HEADLESS: &str = "service.kubernetes.io/headless";
 
-/// What to write.
+/// The slices to create, update and delete.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Plan {
     pub(super) create: Vec<Typed<EndpointSlice>>,
@@ -30,8 +31,8 @@ pub(super) struct Plan {
 /// Endpoints with the ports they share.
 pub(super) type Group = (List<EndpointPort>, Vec<Endpoint>);
 
-/// What to write so that the slices of one family hold these endpoints.
-/// Models reconcileByAddressType.
+/// Plans the writes that make the slices of one family hold these endpoints. Models
+/// reconcileByAddressType.
 pub(super) fn plan(
     service: &Typed<Service>,
     existing: &[Typed<EndpointSlice>],
@@ -50,7 +51,7 @@ pub(super) fn plan(
         let slices = existing.iter().filter(|slice| has_ports(slice, &ports)).cloned().collect();
         plan.pack(service, slices, endpoints, &new_slice(service, ports, family));
     }
-    // A Service without endpoints has a slice without endpoints.
+    // A Service without endpoints gets an empty placeholder slice.
     if existing.len() == plan.delete.len() && plan.create.is_empty() {
         let placeholder = new_slice(service, List::default(), family);
         match &plan.delete[..] {
@@ -63,8 +64,9 @@ pub(super) fn plan(
 }
 
 impl Plan {
-    /// Spreads endpoints of the same ports over slices: first where they are already, then into
-    /// slices that are written anyway, then into one that has room, then into new ones.
+    /// Distributes endpoints with the same ports over slices. An endpoint stays in its slice; new
+    /// ones fill slices that are being updated anyway, then an unchanged slice with capacity, then
+    /// new slices.
     fn pack(
         &mut self,
         service: &Typed<Service>,
@@ -86,7 +88,7 @@ impl Plan {
                 unchanged.push(slice);
             }
         }
-        // The fullest first.
+        // The fullest slices are filled first.
         changed.shared_sort_by_key(|(_, endpoints)| std::cmp::Reverse(endpoints.len()));
         for (_, endpoints) in &mut changed {
             fill(endpoints, &mut desired);
@@ -107,7 +109,7 @@ impl Plan {
         }
     }
 
-    /// Those of the existing slices that stay as they are.
+    /// Returns the existing slices that the plan neither updates nor deletes.
     pub(super) fn unchanged<'a>(
         &'a self,
         existing: &'a [Typed<EndpointSlice>],
@@ -118,7 +120,7 @@ impl Plan {
         existing.iter().filter(move |slice| !is_changed(slice))
     }
 
-    /// Where a slice goes and another comes, the one becomes the other.
+    /// Turns each pair of a deletion and a creation into one update.
     fn reuse_deleted(&mut self) {
         while !self.create.is_empty()
             && let Some(old) = self.delete.pop()
@@ -131,10 +133,10 @@ impl Plan {
     }
 }
 
-/// Endpoints that are not in a slice yet, by what makes them the same.
+/// The endpoints not yet assigned to a slice, by identity.
 type Desired = VecMap<Identity, Endpoint>;
 
-/// What makes endpoints the same, whatever their conditions: pod, address and host name.
+/// The identity of an endpoint, regardless of its conditions: pod name, address and hostname.
 /// Models endpointslice/util/endpointset.go.
 type Identity = (Option<Str>, Option<Str>, Option<Str>);
 
@@ -143,14 +145,14 @@ fn identity(endpoint: &Endpoint) -> Identity {
     (pod, endpoint.addresses.first().cloned(), endpoint.hostname.clone())
 }
 
-/// The endpoints of a slice that are still desired, as desired; they are done with.
+/// Removes from `desired` the endpoints that the slice already holds, and returns them.
 fn keep(slice: &Typed<EndpointSlice>, desired: &mut Desired) -> Vec<Endpoint> {
     let endpoints = slice.body.endpoints.iter();
     endpoints.filter_map(|endpoint| desired.remove(&identity(endpoint))).collect()
 }
 
-/// Whether endpoints are as they should be but for their hints, which come later.
-/// Models EndpointsEqualBeyondHash.
+/// Returns whether the endpoints are equal, ignoring hints, which are set later. Models
+/// EndpointsEqualBeyondHash.
 fn are_same(wanted: &[Endpoint], there: &[Endpoint]) -> bool {
     let bare = |endpoint: &Endpoint| {
         let mut bare = endpoint.clone();
@@ -171,7 +173,8 @@ fn fill(endpoints: &mut Vec<Endpoint>, desired: &mut Desired) {
     }
 }
 
-/// The slice that is closest to full when `count` endpoints are added. Models getSliceToFill.
+/// Returns the index of the slice that is closest to full after adding `count` endpoints. Models
+/// getSliceToFill.
 fn fitting(slices: &[Typed<EndpointSlice>], count: usize) -> Option<usize> {
     if count >= SLICE_MAX {
         return None;
@@ -193,7 +196,7 @@ pub(super) fn with_endpoints(
     })
 }
 
-/// Models newEndpointSlice.
+/// Builds an empty slice for a Service. Models newEndpointSlice.
 fn new_slice(
     service: &Typed<Service>,
     ports: List<EndpointPort>,
@@ -211,8 +214,8 @@ fn new_slice(
     Typed::new(meta, EndpointSlice { body: body.into() })
 }
 
-/// The labels of a Service's slices: its own, and those by which slices are found.
-/// Models setEndpointSliceLabels.
+/// Returns the labels for a Service's slices: the Service's own plus the reserved ones. Models
+/// setEndpointSliceLabels.
 fn labels(service: &Typed<Service>) -> StrMap {
     let is_reserved = |key: &str| [SERVICE_NAME, MANAGED_BY, HEADLESS].contains(&key);
     let own = service.meta().labels.iter().filter(|(key, _)| !is_reserved(key));
@@ -223,7 +226,7 @@ fn labels(service: &Typed<Service>) -> StrMap {
     own.chain(headless).chain([name, manager]).collect()
 }
 
-/// Whether a slice is all that a placeholder would be.
+/// Returns whether a slice has the same body and labels as the placeholder.
 fn is_like(slice: &Typed<EndpointSlice>, placeholder: &Typed<EndpointSlice>) -> bool {
     slice.body == placeholder.body && slice.meta().labels == placeholder.meta().labels
 }
@@ -261,7 +264,7 @@ mod tests {
         [EndpointPort { port: Some(number), ..EndpointPort::default() }].into()
     }
 
-    /// Slices of so many endpoints each, on port 80.
+    /// Builds slices of the given sizes, on port 80.
     fn slices(sizes: &[usize]) -> Vec<Typed<EndpointSlice>> {
         let mut from = 0;
         let slice = |(n, size): (usize, &usize)| {
@@ -294,12 +297,12 @@ mod tests {
         check(&[3], 0..3, [&[], &[], &[]]);
         check(&[3], 0..5, [&[], &[("web-0", 5)], &[]]);
         check(&[3], 0..2, [&[], &[("web-0", 2)], &[]]);
-        // What is written anyway is filled first.
+        // A slice that is updated anyway is filled first.
         check(&[90, 50], 10..150, [&[], &[("web-0", 90)], &[]]);
-        // The closest to full gets what is left.
+        // The remainder goes to the slice that ends up closest to full.
         check(&[90, 80], 0..185, [&[], &[("web-1", 95)], &[]]);
         check(&[100, 100], 0..201, [&[("", 1)], &[], &[]]);
-        // A slice that loses all becomes the next one.
+        // A slice that loses all its endpoints is deleted.
         check(&[100, 3], 0..100, [&[], &[], &[("web-1", 3)]]);
     }
 
@@ -312,7 +315,7 @@ mod tests {
         let stored = first.create[0].with_meta(|meta| meta.name = "web-x".into());
         let second = plan(&service(), std::slice::from_ref(&stored), Vec::new(), Family::IPv4);
         assert!(second.create.is_empty() && second.update.is_empty() && second.delete.is_empty());
-        // The placeholder becomes the first slice, and the last becomes a placeholder.
+        // The placeholder is reused as the first slice, and the last slice becomes a placeholder.
         let group = vec![(port(80), endpoints(0..2))];
         let third = plan(&service(), &[stored], group, Family::IPv4);
         assert_eq!(sizes(&third.update), [(Str::from("web-x"), 2)]);

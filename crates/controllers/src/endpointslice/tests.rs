@@ -1,4 +1,4 @@
-//! EndpointSlices against a small apiserver.
+//! Tests of the EndpointSlice controller against a fake apiserver.
 
 use crate::testing::World;
 use orrery_api::codec::StrMap;
@@ -43,10 +43,10 @@ fn pod(name: &str, number: i32) -> Object {
     Object::new(meta(name), Pod { spec: spec.into(), ..Pod::default() })
 }
 
-/// A slice as its port and its endpoints: their names, and whether they are ready and terminating.
+/// A slice's port, and the name, `ready` and `terminating` of each endpoint.
 type Told = (i32, Vec<(Str, bool, bool)>);
 
-/// Each slice as it is told.
+/// Returns a sorted summary of all slices.
 fn slices(world: &World) -> Vec<Told> {
     let told = |endpoint: &Endpoint| {
         let conditions = &endpoint.conditions;
@@ -85,7 +85,7 @@ fn follow_the_pods() {
     assert_eq!(slice.meta().label("kubernetes.io/service-name"), Some("web"));
     assert_eq!(slice.meta().label("app"), Some("web"));
     assert!(slice.meta().annotation("endpoints.kubernetes.io/last-change-trigger-time").is_some());
-    // A pod on its way out stays, and is told from the others.
+    // A terminating pod stays in the slice, marked as terminating.
     world.silent.insert("node-1".into());
     world.delete::<Pod>("a", &DeleteOptions::default());
     world.run(2000);
@@ -141,7 +141,8 @@ fn another_hand_is_corrected() {
     assert_eq!(slices(&world), [(8080, vec![("a".into(), true, false)])]);
 }
 
-/// A world of three nodes in two zones, and a Service that says where its traffic should go.
+/// Builds a cluster with three nodes in two zones, and a Service with the given traffic
+/// distribution and topology mode.
 fn zones(distribution: &str, annotation: &str) -> World {
     let mut world = World::new();
     world.run(5000);
@@ -181,7 +182,7 @@ fn routed(service: Object, distribution: &str, annotation: &str) -> Object {
     service.with_meta(|meta| meta.annotations = annotations).into()
 }
 
-/// Of each endpoint its node, and the hints in JSON.
+/// Returns each endpoint's node and its hints as JSON.
 fn hints(world: &World) -> Vec<(Str, String)> {
     let slices = world.all::<EndpointSlice>();
     let all = slices.iter().flat_map(|slice| slice.body.endpoints.iter());
@@ -214,7 +215,7 @@ fn hints_say_where_traffic_should_come_from() {
     assert_eq!(hints(&zones("PreferSameZone", "")), expected(false));
     let mut world = zones("PreferSameNode", "");
     assert_eq!(hints(&world), expected(true));
-    // Hints go when nobody wants them any longer.
+    // Hints are removed when the Service no longer requests them.
     let service = world.get::<Service>("web").unwrap();
     world.replace(routed(service.into(), "", ""));
     world.run(3000);
@@ -230,7 +231,7 @@ fn hints_by_annotation_follow_the_cpu_of_the_zones() {
     assert_eq!(hints(&world), expected);
     let enabled = "Topology Aware Hints has been enabled, addressType: IPv4";
     assert_eq!(world.events("TopologyAwareHintsEnabled"), [Str::from(enabled)]);
-    // With fewer endpoints than zones there are none.
+    // No hints are set when there are fewer endpoints than zones.
     world.delete::<Pod>("p", &DeleteOptions::default());
     world.delete::<Pod>("q", &DeleteOptions::default());
     world.run(3000);

@@ -1,4 +1,5 @@
-//! What this controller has written: what the cache has to show before the next write.
+//! The EndpointSlice tracker: records the controller's writes, which the informer cache must
+//! reflect before the next write.
 //!
 //! Models staging/src/k8s.io/endpointslice/util/endpointslice_tracker.go.
 
@@ -8,22 +9,22 @@ use orrery_api::{Key, Object, Typed};
 use orrery_client::Delta;
 use orrery_sim::Map;
 
-/// By Service, the slices written: at which revision of the store, or `None` if they were deleted.
+/// The etcd revision of each written slice, by Service; `None` for a deleted slice.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Tracker(Map<Key, Map<Uid, Option<u64>>>);
 
 impl Tracker {
-    /// Remembers the last write of a slice.
+    /// Records the latest write of a slice.
     pub(super) fn note(&mut self, service: &Key, slice: Uid, revision: Option<u64>) {
         self.0.entry_or(service.clone(), Map::new).insert(slice, revision);
     }
 
-    /// Forgets a Service that is gone.
+    /// Removes the entries of a deleted Service.
     pub(super) fn forget(&mut self, service: &Key) {
         self.0.remove(service);
     }
 
-    /// Whether the cache has yet to show something that was written. Models StaleSlices.
+    /// Returns whether the cached slices do not yet reflect a write. Models StaleSlices.
     pub(super) fn is_ahead(&self, service: &Key, slices: &[Typed<EndpointSlice>]) -> bool {
         let Some(written) = self.0.get(service) else { return false };
         let is_old = |slice: &Typed<EndpointSlice>| {
@@ -36,8 +37,8 @@ impl Tracker {
         slices.iter().any(is_old) || written.iter().any(is_missing)
     }
 
-    /// The Services whose slices were changed by another hand. Models onEndpointSliceUpdate and its
-    /// like.
+    /// Returns the Services to sync because another client changed one of their slices. Models
+    /// onEndpointSliceUpdate and the related handlers.
     pub(super) fn disturbed(&mut self, delta: &Delta) -> Vec<Key> {
         let is_ours = |slice: &Object| slice.meta().label(MANAGED_BY) == Some(MANAGER);
         let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
@@ -53,14 +54,15 @@ impl Tracker {
         service_of(delta.object()).into_iter().filter(|_| disturbed).collect()
     }
 
-    /// Models ShouldSync.
+    /// Returns whether a slice is untracked or newer than the last write. Models ShouldSync.
     fn is_news(&self, slice: &Object) -> bool {
         let written = service_of(slice).and_then(|service| self.0.get(&service));
         let written = written.and_then(|written| written.get(&slice.uid()));
         written.is_none_or(|written| written.is_some_and(|written| slice.revision > written))
     }
 
-    /// Whether a slice is gone that was not deleted here. Models HandleDeletion.
+    /// Stops tracking a deleted slice and returns whether the deletion was unexpected. Models
+    /// HandleDeletion.
     fn is_lost(&mut self, slice: &Object) -> bool {
         let Some(service) = service_of(slice) else { return false };
         let Some(written) = self.0.get_mut(&service) else { return false };

@@ -1,4 +1,4 @@
-//! What a change means for the graph of owners.
+//! The garbage collector's graph builder: turns informer events into work queue items.
 //!
 //! Models pkg/controller/garbagecollector/graph_builder.go processGraphChanges.
 
@@ -9,14 +9,14 @@ use orrery_api::Object;
 use orrery_api::types::OwnerReference;
 use orrery_client::Delta;
 
-/// A cache has changed. Returns an object that is gone and had dependents.
+/// Handles an informer event. Returns the object if it was deleted and had dependents.
 pub(super) fn on_change(
     delta: &Delta,
     caches: &Caches,
     queue: &mut Keys<'_, Item>,
 ) -> Option<Node> {
     match (&delta.before, &delta.after) {
-        // Most changes are to specs and statuses, and mean nothing here.
+        // Most updates change only the spec or status and do not affect the graph.
         (Some(before), Some(after)) if before.shares_meta_with(after) => None,
         (Some(before), Some(after)) if before.uid() == after.uid() => {
             on_changed(before, after, caches, queue);
@@ -30,7 +30,7 @@ pub(super) fn on_change(
     }
 }
 
-/// An object that was not there before.
+/// Handles an added object.
 pub(super) fn on_appeared(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
     check_owners(object, caches, queue);
     if object.meta().is_deleting() {
@@ -42,7 +42,7 @@ fn on_changed(before: &Object, after: &Object, caches: &Caches, queue: &mut Keys
     let (old, new) = (before.meta(), after.meta());
     if old.owner_references != new.owner_references {
         check_owners(after, caches, queue);
-        // An owner that waits may have waited for this one.
+        // An owner in foreground deletion may have been blocked by this object.
         release_owners(before, caches, queue);
     }
     let finalizers_changed = old.finalizers != new.finalizers;
@@ -51,7 +51,7 @@ fn on_changed(before: &Object, after: &Object, caches: &Caches, queue: &mut Keys
     }
 }
 
-/// An object is gone. Says whether it had dependents, which now have to be looked at.
+/// Handles a deleted object: enqueues its dependents and returns whether it had any.
 fn on_gone(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) -> bool {
     let mut had_dependents = false;
     for dependent in caches.owned_by(object.uid()) {
@@ -62,7 +62,8 @@ fn on_gone(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) -> bool
     had_dependents
 }
 
-/// An object has begun to go, or goes on with fewer finalizers. Models processTransitions.
+/// Handles an object that started terminating, or whose finalizers changed while terminating.
+/// Models processTransitions.
 fn on_deleting(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
     let node = Node::of_object(object);
     if has_finalizer(object.meta(), ORPHAN) {
@@ -75,7 +76,7 @@ fn on_deleting(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
     }
 }
 
-/// Has an object looked at that refers to an owner which is not there, or is waiting for it.
+/// Enqueues an object if one of its owners is missing or in foreground deletion.
 fn check_owners(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
     let is_amiss = |owner: &OwnerReference| {
         find(object, owner, caches).is_none_or(|owner| waits_for_dependents(owner.meta()))
@@ -85,8 +86,8 @@ fn check_owners(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
     }
 }
 
-/// Has those owners of an object looked at that wait for their dependents; not while another one
-/// keeps them waiting that is on its way out, and will come here as well.
+/// Enqueues the object's owners that are in foreground deletion. Skips an owner still blocked by
+/// another terminating dependent, whose deletion will enqueue it.
 fn release_owners(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
     let is_held = |owner: &Object| {
         let next = caches.owned_by(owner.uid()).next();

@@ -1,11 +1,11 @@
-//! The garbage collector: what is left when owners go, goes after them, before them, or is left
-//! alone, as the finalizers of the owner say.
+//! The garbage collector: deletes dependents after their owner (background) or before it
+//! (foreground), or orphans them, depending on the owner's finalizers.
 //!
-//! Upstream builds a graph of all objects in its memory. Here the owner index of the shared caches
-//! is that graph; only owners lately found to be absent are remembered.
+//! Upstream builds an in-memory graph of all objects. Here the owner index of the shared caches is
+//! that graph; only owners recently found absent are stored.
 //!
-//! Invariant: nothing is deleted because of what a cache says. Before every deletion the object is
-//! looked at live, and so is each owner of which it is not known that it is gone.
+//! Invariant: nothing is deleted based on cached data alone. Every deletion is preceded by an
+//! uncached read of the object and of each owner not already known to be absent.
 //!
 //! Models pkg/controller/garbagecollector.
 
@@ -25,30 +25,30 @@ use orrery_client::Delta;
 use orrery_sim::Rng;
 use owners::{Absent, Owners};
 
-/// An owner with this finalizer goes after its dependents.
+/// The finalizer that keeps an owner until its dependents are deleted.
 const FOREGROUND: &str = "foregroundDeletion";
-/// An owner with this finalizer leaves its dependents alone.
+/// The finalizer that orphans an owner's dependents.
 const ORPHAN: &str = "orphan";
 
-/// The garbage collector, and its memory.
+/// The garbage collector.
 #[derive(Clone, Debug)]
 pub struct GarbageCollector {
     absent: Absent,
-    /// Whether the caches have held everything once. Before that, an owner that is not in them
-    /// may only not have been heard of yet.
+    /// Whether the caches have synced. Until then, an owner missing from them may not have been
+    /// listed yet.
     is_synced: bool,
 }
 
-/// What is worked on.
+/// A work queue item.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Item {
-    /// An object that may have to be deleted, or may at last be gone.
+    /// An object to attempt to delete, or whose foreground deletion may be complete.
     Delete(Node),
-    /// An owner whose dependents are to be left alone.
+    /// An owner whose dependents are to be orphaned.
     Orphan(Node),
 }
 
-/// An object of the graph.
+/// A node of the ownership graph.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Node {
     resource: Resource,
@@ -56,22 +56,22 @@ pub struct Node {
     uid: Uid,
 }
 
-/// Where a worker goes on.
+/// The API response that a worker is waiting for.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// The live object has been asked for.
+    /// The uncached read of the object.
     Looking,
-    /// Owners of the live object, those that are not known to be absent, have been asked for.
+    /// The uncached reads of the object's owners that are not known to be absent.
     Classifying(Object, Vec<Node>),
-    /// References to owners that are gone, or go after the object, are being removed.
+    /// The patch that removes references to owners that are absent or waiting for their dependents.
     Detaching,
-    /// The object is being changed so that its owners do not wait for it.
+    /// The patch that clears `blockOwnerDeletion` in the object's owner references.
     Unblocking,
-    /// The object is being deleted.
+    /// The deletion of the object.
     Deleting,
-    /// References to the owner are being removed from its dependents.
+    /// The patches that remove this owner's references from its dependents.
     Orphaning(Object),
-    /// The finalizer is being removed from the owner.
+    /// The patch that removes the owner's finalizer.
     Finalizing,
 }
 
@@ -91,7 +91,7 @@ impl Controller for GarbageCollector {
         Self { absent: Absent::default(), is_synced: false }
     }
 
-    /// Everything that can be deleted, except events.
+    /// Returns every resource that supports delete, list and watch, except events.
     fn watches() -> Vec<Resource> {
         let deletable = |resource: &Resource| {
             let verbs = resource.info().verbs;
@@ -125,7 +125,7 @@ impl Controller for GarbageCollector {
         if let Some((progress, replies)) = resume {
             return self.resume(ctx, node, progress, &replies);
         }
-        // What is not in the cache any longer is gone, and its dependents have been seen to.
+        // An object missing from the cache was deleted, and its dependents are already enqueued.
         let Some(object) = node.find(ctx.caches).cloned() else { return Next::Done };
         let meta = object.meta();
         match item {
@@ -166,7 +166,7 @@ impl GarbageCollector {
                 self.look_at_owners(ctx, node, live.clone())
             }
             (Progress::Unblocking, Ok(Some(live))) => delete(ctx, live, Propagation::Foreground),
-            // It has changed since it was looked at, and may have other owners now.
+            // The object changed since it was read and may have other owners now.
             (Progress::Deleting, Err(status)) if status.code == 409 => {
                 Next::Call(vec![node.get()], Progress::Looking)
             }
@@ -175,7 +175,7 @@ impl GarbageCollector {
         }
     }
 
-    /// Asks for the owners that are not known to be absent. Models attemptToDeleteItem.
+    /// Fetches the owners that are not known to be absent. Models attemptToDeleteItem.
     fn look_at_owners(
         &mut self,
         ctx: &mut Ctx<'_, Item>,
@@ -186,7 +186,7 @@ impl GarbageCollector {
         for reference in live.meta().owner_references.iter() {
             let Some(owner) = Node::of(reference, node.key.namespace(), ctx.caches) else {
                 let (version, kind) = (&reference.api_version, &reference.kind);
-                // It may be of a kind that is served later.
+                // The owner's kind may be served later, so the item is retried.
                 let why = format!("unable to get REST mapping for {version}/{kind}.");
                 return Next::Failed(why.into());
             };
@@ -210,7 +210,7 @@ impl GarbageCollector {
         Next::Call(calls, Progress::Classifying(live, asked))
     }
 
-    /// Decides on an object whose owners are known by now.
+    /// Classifies the fetched owners and acts on the object.
     fn classify(
         &mut self,
         ctx: &mut Ctx<'_, Item>,
@@ -236,20 +236,20 @@ impl Node {
         Self { resource: object.resource(), key: object.key(), uid: object.uid() }
     }
 
-    /// The owner that `reference` means in an object of `namespace`; `None` of an unknown kind.
+    /// Resolves an owner reference of an object in `namespace`; `None` for an unknown kind.
     fn of(reference: &OwnerReference, namespace: &str, caches: &Caches) -> Option<Self> {
         let resource = caches.resource_of(&reference.api_version, &reference.kind)?;
         let namespace = if resource.info().namespaced { namespace } else { "" };
         Some(Self { resource, key: Key::new(namespace, &reference.name), uid: reference.uid })
     }
 
-    /// Whether it would have to be in a namespace, but is an owner of a `dependent` in none. Such a
-    /// reference is a mistake, for which nothing is deleted.
+    /// Returns whether this owner is namespaced while `dependent` is cluster-scoped. Such a
+    /// reference is invalid and never causes a deletion.
     fn is_out_of_reach(&self, dependent: &Self) -> bool {
         self.resource.info().namespaced && dependent.key.namespace().is_empty()
     }
 
-    /// The object as the cache has it.
+    /// Returns the cached object, if its UID matches.
     fn find<'a>(&self, caches: &'a Caches) -> Option<&'a Object> {
         caches.find(self.resource)?.get(&self.key).filter(|object| object.uid() == self.uid)
     }
@@ -259,7 +259,7 @@ impl Node {
     }
 }
 
-/// Keeps, detaches or deletes an object.
+/// Keeps the object, removes its stale owner references, or deletes it.
 fn decide(ctx: &mut Ctx<'_, Item>, node: &Node, live: Object, owners: &Owners) -> Next<Progress> {
     if owners.solid > 0 {
         if owners.dangling.is_empty() && owners.waiting.is_empty() {
@@ -284,8 +284,8 @@ fn decide(ctx: &mut Ctx<'_, Item>, node: &Node, live: Object, owners: &Owners) -
         };
         return delete(ctx, &live, propagation);
     }
-    // The owner waits for this one, which therefore waits for its own dependents first. If one of
-    // them waits too, it may be for that owner: then nobody must wait for this one any longer.
+    // An owner waits for this object, so it is deleted in the foreground too. If one of its
+    // dependents is also waiting, there may be a cycle; unblocking this object's owners breaks it.
     if dependents.any(|dependent| waits_for_dependents(dependent.meta())) {
         let call = metadata_patch(&live, |meta| {
             let free = |owner: &OwnerReference| {
@@ -299,7 +299,7 @@ fn decide(ctx: &mut Ctx<'_, Item>, node: &Node, live: Object, owners: &Owners) -
     delete(ctx, &live, Propagation::Foreground)
 }
 
-/// Deletes an object as it was when its owners were looked at.
+/// Deletes an object, with the UID and resource version that were read as preconditions.
 fn delete(ctx: &mut Ctx<'_, Item>, live: &Object, propagation: Propagation) -> Next<Progress> {
     let owners = live.meta().owner_references.len();
     ctx.log(live, "Deleting item", &[("owners", owners as i64)]);
@@ -313,8 +313,8 @@ fn delete(ctx: &mut Ctx<'_, Item>, live: &Object, propagation: Propagation) -> N
     Next::Call(vec![call], Progress::Deleting)
 }
 
-/// Lets an owner go when nothing holds it any longer; until then, sees to those that do.
-/// Models processDeletingDependentsItem.
+/// Removes the foreground finalizer once no dependent blocks the owner; until then, enqueues the
+/// blocking dependents. Models processDeletingDependentsItem.
 fn wait_for_dependents(ctx: &mut Ctx<'_, Item>, owner: &Object) -> Next<Progress> {
     let dependents = ctx.caches.owned_by(owner.uid());
     let blocking: Vec<&Object> = dependents.filter(|own| blocks(own, owner.uid())).collect();
@@ -327,7 +327,7 @@ fn wait_for_dependents(ctx: &mut Ctx<'_, Item>, owner: &Object) -> Next<Progress
     Next::Done
 }
 
-/// Frees the dependents of an owner. Models orphanDependents.
+/// Removes the references to an owner from its dependents. Models orphanDependents.
 fn orphan(ctx: &Ctx<'_, Item>, owner: Object) -> Next<Progress> {
     let free = |dependent: &Object| {
         metadata_patch(dependent, |meta| {
@@ -354,13 +354,13 @@ fn has_finalizer(meta: &ObjectMeta, finalizer: &str) -> bool {
     meta.finalizers.iter().any(|other| other == finalizer)
 }
 
-/// Whether an owner that is deleted after its dependents has to wait for this one.
+/// Returns whether `dependent` blocks the foreground deletion of `owner`.
 fn blocks(dependent: &Object, owner: Uid) -> bool {
     let mut references = dependent.meta().owner_references.iter();
     references.any(|o| o.uid == owner && o.block_owner_deletion == Some(true))
 }
 
-/// Whether an object is being deleted after its dependents.
+/// Returns whether an object is in foreground deletion.
 fn waits_for_dependents(meta: &ObjectMeta) -> bool {
     meta.is_deleting() && has_finalizer(meta, FOREGROUND)
 }

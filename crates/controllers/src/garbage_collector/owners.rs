@@ -1,5 +1,5 @@
-//! The owners of an object: which are there, which are gone, and which were never where the object
-//! says.
+//! Owner reference classification (solid, dangling, waiting), the absent owner cache, and the
+//! warning for cross-namespace references.
 
 use std::collections::VecDeque;
 
@@ -8,22 +8,22 @@ use crate::controller::{Ctx, Replies};
 use orrery_api::Object;
 use orrery_api::types::{Namespace, Uid};
 
-/// How many absent owners are remembered. Models NewReferenceCache.
+/// Capacity of the absent owner cache. Models NewReferenceCache.
 const ABSENT_MAX: usize = 500;
 
-/// The owners of an object. Models classifyReferences.
+/// The classified owners of an object. Models classifyReferences.
 #[derive(Default, Debug)]
 pub(super) struct Owners {
-    /// How many are there.
+    /// The number of owners that exist and are not in foreground deletion.
     pub(super) solid: usize,
-    /// They are gone.
+    /// The owners that do not exist.
     pub(super) dangling: Vec<Uid>,
-    /// They wait for their dependents to go first.
+    /// The owners in foreground deletion.
     pub(super) waiting: Vec<Uid>,
 }
 
 impl Owners {
-    /// The owners of `live`, of which those in `asked` got these replies. The others are gone.
+    /// Classifies the owners of `live` from the responses for `requested`. All others are dangling.
     pub(super) fn of(live: &Object, asked: &[Node], replies: &Replies) -> Self {
         let references = live.meta().owner_references.iter().map(|owner| owner.uid);
         let known = references.filter(|uid| !asked.iter().any(|asked| asked.uid == *uid));
@@ -44,20 +44,21 @@ impl Owners {
     }
 }
 
-/// Owners that are gone, the latest last, and whether each is in another namespace. They are
-/// remembered with kind and name, for a reference that is wrong in these says nothing of others to
-/// the same object. Models uid_cache.go.
+/// Owners known to be absent, newest last, each with whether it exists in another namespace.
+/// Entries include kind and name, because a reference with a wrong kind or name implies nothing
+/// about other references to the same UID. Models uid_cache.go.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Absent(VecDeque<(Node, bool)>);
 
 impl Absent {
-    /// Whether an owner that is gone is in another namespace; `None` if it may be there.
+    /// Returns whether an absent owner exists in another namespace; `None` if it is not known to be
+    /// absent.
     pub(super) fn get(&self, owner: &Node) -> Option<bool> {
         let mut known = self.0.iter().rev();
         known.find(|(gone, _)| gone.uid == owner.uid && gone == owner).map(|found| found.1)
     }
 
-    /// Remembers an owner that is gone.
+    /// Records an absent owner, evicting the oldest entry when full.
     pub(super) fn add(&mut self, owner: Node, is_elsewhere: bool) {
         if self.get(&owner).is_none() {
             self.0.push_back((owner, is_elsewhere));
@@ -68,8 +69,8 @@ impl Absent {
     }
 }
 
-/// Warns that an owner of `dependent` is in another namespace, where it cannot own it, and says
-/// whether that is so. Models reportInvalidNamespaceOwnerRef.
+/// Emits a warning event and returns true if `owner` exists in a namespace from which it cannot own
+/// `dependent`. Models reportInvalidNamespaceOwnerRef.
 pub(super) fn tell_of_namespace(ctx: &mut Ctx<'_, Item>, dependent: &Object, owner: &Node) -> bool {
     let info = owner.resource.info();
     let informer = ctx.caches.find(owner.resource).filter(|_| info.namespaced);

@@ -1,4 +1,4 @@
-//! The garbage collector, together with Deployments, against a small apiserver.
+//! Tests of the garbage collector, with the workload controllers, against a fake apiserver.
 
 use crate::ownership::controller_ref;
 use crate::testing::World;
@@ -111,7 +111,7 @@ fn one_owner_is_enough() {
     assert_eq!(owners, [owner]);
 }
 
-/// A definition that serves `tabs.example.com`.
+/// Builds the CustomResourceDefinition `tabs.example.com`.
 fn definition() -> Object {
     let definition = r#"{"metadata":{"name":"tabs.example.com"},
         "spec":{"group":"example.com","scope":"Namespaced","names":{"kind":"Tab","plural":"tabs"},
@@ -124,7 +124,7 @@ fn tabs() -> Resource {
     Resource::custom(("example.com", "v1"), ("Tab", "tabs"), true)
 }
 
-/// Creates an object with these owners, and returns it as it is stored.
+/// Creates an object with these owners and returns the stored object.
 fn create(world: &mut World, object: &Object, owners: &[OwnerReference]) -> Object {
     world.create(object.with_meta(|meta| meta.owner_references = owners.into()));
     world.stored(object.resource(), &object.key()).unwrap().clone()
@@ -193,7 +193,7 @@ fn owners_of_other_namespaces_own_nothing() {
     let elsewhere = config_map("owner").with_meta(|meta| meta.namespace = "other".into());
     let owner = create(&mut world, &elsewhere, &[]);
     create(&mut world, &config_map("left"), &[controller_ref(&owner)]);
-    // What is in no namespace cannot have an owner that is in one, but is never deleted for it.
+    // A cluster-scoped object cannot have a namespaced owner, but is never deleted for that.
     let meta = ObjectMeta { name: "machine".into(), ..ObjectMeta::default() };
     create(&mut world, &Object::new(meta, Node::default()), &[controller_ref(&owner)]);
     world.run(3000);

@@ -1,4 +1,4 @@
-//! What is known of a node's health, and what is said of one that has fallen silent.
+//! Node health: tracks heartbeats and sets the conditions of an unresponsive node to Unknown.
 //!
 //! Models pkg/controller/nodelifecycle/node_lifecycle_controller.go tryUpdateNodeHealth.
 
@@ -11,23 +11,23 @@ use orrery_sim::{Duration, Time};
 
 use super::taints::Eviction;
 
-/// The conditions a kubelet posts, in the order in which they are declared unknown.
+/// The conditions that a kubelet posts, in the order in which they are set to Unknown.
 const KUBELET_CONDITIONS: [&str; 4] = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
-/// What is known of a node's health.
+/// The observed health of a node.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Health {
     pub(super) uid: Uid,
-    /// When it was last noticed that the node had given a sign of life: always a tick of the
-    /// monitor, for upstream looks at leases and conditions on its ticks alone.
+    /// The time the last heartbeat was observed. Always a monitor tick, because upstream checks
+    /// leases and conditions only on its ticks.
     pub(super) probe: Time,
     pub(super) renewed: Option<MicroTime>,
     pub(super) ready: Ready,
     heartbeat: Option<Timestamp>,
-    /// Whether its silence has been dealt with.
+    /// Whether the expiry of the grace period has been handled.
     pub(super) is_lost: bool,
     pub(super) eviction: Eviction,
-    /// Whether some of its pods could not be marked as not ready. Models nodesToRetry.
+    /// Whether marking some of the node's pods not ready failed. Models nodesToRetry.
     pub(super) has_unmarked: bool,
 }
 
@@ -37,13 +37,13 @@ pub(super) enum Ready {
     True,
     False,
     Unknown,
-    /// There is no such condition: the kubelet has never posted any.
+    /// The kubelet has never posted a Ready condition.
     Missing,
 }
 
 impl Health {
-    /// A node seen for the first time. One that has never posted its status is given time from
-    /// its creation on.
+    /// Starts tracking a node. If it has never posted a status, its grace period starts at its
+    /// creation.
     pub(super) fn new(node: &Typed<Node>, now: Time) -> Self {
         let ready = Ready::of(node);
         let created = node.meta().creation_timestamp.map_or(now, Timestamp::time);
@@ -61,7 +61,7 @@ impl Health {
         }
     }
 
-    /// Its lease has been renewed, as noticed at `tick`.
+    /// Records a lease renewal observed at `tick`.
     pub(super) fn on_lease(&mut self, renewed: Option<MicroTime>, tick: Time) {
         if self.renewed < renewed {
             self.renewed = renewed;
@@ -69,7 +69,7 @@ impl Health {
         }
     }
 
-    /// Its status has been posted, as noticed at `tick`.
+    /// Records a status update observed at `tick`.
     pub(super) fn on_status(&mut self, node: &Node, tick: Time) {
         let (ready, heartbeat) = (Ready::of(node), heartbeat(node));
         if heartbeat != self.heartbeat
@@ -80,18 +80,18 @@ impl Health {
         (self.ready, self.heartbeat) = (ready, heartbeat);
     }
 
-    /// Its status is being written by this controller, which is no sign of life.
+    /// Records this controller's own status update, which does not count as a heartbeat.
     pub(super) fn on_own_write(&mut self, node: &Node) {
         (self.ready, self.heartbeat) = (Ready::of(node), heartbeat(node));
     }
 
-    /// A sign of life.
+    /// Restarts the grace period at `tick`.
     pub(super) fn heard(&mut self, tick: Time) {
         self.probe = tick;
         self.is_lost = false;
     }
 
-    /// From when on its silence is too long.
+    /// Returns the time at which the grace period expires.
     pub(super) fn deadline(&self, config: &Config) -> Time {
         let grace: Duration = match self.ready {
             Ready::Missing => config.node_startup_grace_period,
@@ -112,8 +112,8 @@ impl Ready {
     }
 }
 
-/// The node with what its kubelet posts declared unknown; `None` if its Ready condition is that
-/// already.
+/// Returns the node with the kubelet's conditions set to Unknown; `None` if Ready is already
+/// Unknown.
 pub(super) fn lost(node: &Typed<Node>, now: Timestamp) -> Option<Typed<Node>> {
     if Ready::of(node) == Ready::Unknown {
         return None;

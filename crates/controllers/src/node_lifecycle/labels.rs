@@ -1,4 +1,5 @@
-//! Labels of old names, kept equal to those of new ones.
+//! Node label reconciliation: keeps the deprecated beta OS and architecture labels equal to the
+//! stable ones.
 //!
 //! Models pkg/controller/nodelifecycle/node_lifecycle_controller.go reconcileNodeLabels.
 
@@ -8,7 +9,7 @@ use crate::ownership::metadata_patch;
 use orrery_api::types::Node;
 use orrery_api::{Str, Typed};
 
-/// Labels of old names that a node lacks, with their values.
+/// Returns the beta labels that are missing or outdated, with their correct values.
 pub(super) fn missing_labels(node: &Typed<Node>) -> impl Iterator<Item = (&'static str, Str)> {
     let pairs = [
         ("kubernetes.io/os", "beta.kubernetes.io/os"),
@@ -21,7 +22,7 @@ pub(super) fn missing_labels(node: &Typed<Node>) -> impl Iterator<Item = (&'stat
     })
 }
 
-/// Gives a node the labels it lacks.
+/// Patches a node's missing or outdated beta labels.
 pub(super) fn label(node: &Typed<Node>) -> Next<Progress> {
     let missing: Vec<_> = missing_labels(node).collect();
     if missing.is_empty() {

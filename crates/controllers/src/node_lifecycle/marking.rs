@@ -1,4 +1,4 @@
-//! The pods of a node that has fallen silent: they count as not ready from then on.
+//! MarkPodsNotReady: sets the Ready condition to False on the pods of a node that is not ready.
 //!
 //! Models pkg/controller/util/node/controller_utils.go MarkPodsNotReady.
 
@@ -10,7 +10,7 @@ use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::types::{Pod, PodCondition};
 use orrery_api::{List, Object, Resource, Status, Str, Timestamp};
 
-/// Marks the pods that are not marked yet.
+/// Patches the pods whose Ready condition is not yet False.
 pub(super) fn mark<'a>(
     ctx: &Ctx<'_, Item>,
     pods: impl Iterator<Item = &'a Object>,
@@ -29,7 +29,7 @@ pub(super) fn mark<'a>(
     Next::Call(pods.iter().map(call).collect(), Progress::Marking(pods))
 }
 
-/// The answers came: of every pod that is still there it is told.
+/// Handles the responses and emits a warning event for each pod that still exists.
 pub(super) fn on_marked(
     ctx: &mut Ctx<'_, Item>,
     pods: &[Object],
@@ -46,7 +46,7 @@ pub(super) fn on_marked(
     }
 }
 
-/// The pod as not ready; `None` if it is not ready already.
+/// Returns the pod with Ready set to False; `None` if that condition is absent or already False.
 fn not_ready(object: &Object, now: Timestamp) -> Option<Object> {
     let pod = object.typed::<Pod>()?;
     let change = |condition: &PodCondition| match condition.kind.as_str() {

@@ -1,8 +1,9 @@
-//! Nodes: who has fallen silent, and what follows from that.
+//! The node lifecycle controller: detects unresponsive nodes, taints them and marks their pods not
+//! ready.
 //!
-//! Upstream looks at every node every five seconds. Here the monitor sleeps until the first of
-//! those ticks on which something could be different: a node that changed, or one whose silence
-//! becomes too long. The ticks are the same, and so is everything that happens on them.
+//! Upstream checks every node every five seconds. Here the monitor sleeps until the first of those
+//! ticks on which a node has changed or a grace period has expired. The ticks and their effects are
+//! the same.
 //!
 //! Models pkg/controller/nodelifecycle.
 
@@ -30,56 +31,56 @@ use orrery_api::{Key, Kind, List, Object, Resource, Str, Timestamp, Typed, Uid};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng, Set, Time, VecMap};
 
-/// Where the leases of nodes are.
+/// The namespace of node leases.
 const LEASES: &str = "kube-node-lease";
-/// A node with this label does not count when zones are judged.
+/// The label that excludes a node from zone disruption checks.
 const EXCLUDED: &str = "node.kubernetes.io/exclude-disruption";
-/// How often a write that conflicts is tried. Models NodeHealthUpdateRetry.
+/// Maximum number of attempts for a conflicting write. Models NodeHealthUpdateRetry.
 const TRIES: u8 = 5;
 
-/// The node lifecycle controller, and its memory.
+/// The node lifecycle controller.
 #[derive(Clone, Debug)]
 pub struct NodeLifecycle {
-    /// When the monitor looked first, and how often it looks.
+    /// The time of the first monitor tick; later ticks follow every `period`.
     start: Time,
     period: Duration,
     nodes: Map<Str, Health>,
-    /// Nodes that have changed since the monitor looked last.
+    /// The nodes that changed since the last monitor pass.
     changed: Set<Str>,
     zones: Zones,
 }
 
-/// What is worked on.
+/// A work queue item.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Item {
-    /// The look at all nodes.
+    /// A monitor pass over all nodes.
     Monitor,
-    /// The health of a node.
+    /// A node whose health to check.
     Health(Str),
-    /// The taints of a node.
+    /// A node whose taints to reconcile.
     Taints(Str),
-    /// The labels of a node.
+    /// A node whose labels to reconcile.
     Labels(Str),
-    /// The nodes of a zone that wait to be given up.
+    /// A zone with nodes queued for the NoExecute taint.
     Zone(Str),
-    /// A pod that has come to a node which is not ready.
+    /// A pod that was bound to a node that is not ready.
     Pod(Key),
 }
 
-/// Where a worker goes on.
+/// The API response that a worker is waiting for. Each `u8` is the attempt number.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// A status that says the node is lost is being written, for the n-th time.
+    /// The status update that sets the node's conditions to Unknown.
     Losing(Object, u8),
-    /// The live node has been asked for, to write its status once more.
+    /// The uncached read of the node before retrying that status update.
     LosingAgain(u8),
-    /// The live node has been asked for, to change its taints.
+    /// The uncached read of the node before updating its taints.
     Looking(u8),
-    /// Taints are being changed.
+    /// The update of the node's taints.
     Tainting(u8),
-    /// Pods are being marked as not ready.
+    /// The patches that mark these pods not ready.
     Marking(Vec<Object>),
-    /// Labels are being changed.
+    /// The patch of the node's labels.
     Labelling,
 }
 
@@ -207,7 +208,7 @@ impl NodeLifecycle {
         health.is_some_and(|health| matches!(health.ready, Ready::False | Ready::Unknown))
     }
 
-    /// One tick. Models monitorNodeHealth.
+    /// Runs one monitor pass. Models monitorNodeHealth.
     fn monitor(&mut self, ctx: &mut Ctx<'_, Item>) -> Next<Progress> {
         for name in std::mem::take(&mut self.changed).keys() {
             self.register(ctx, name);
@@ -228,7 +229,7 @@ impl NodeLifecycle {
         Next::Requeue(next_tick(self.start, self.period, next).since(ctx.now))
     }
 
-    /// Notices that a node has come, or has gone. Models classifyNodes.
+    /// Registers an added node or unregisters a deleted one. Models classifyNodes.
     fn register(&mut self, ctx: &mut Ctx<'_, Item>, name: &Str) {
         let node = cached(ctx, name);
         let known = self.nodes.get(name).map(|health| health.uid);
@@ -248,7 +249,7 @@ impl NodeLifecycle {
         }
     }
 
-    /// Judges the zones by the nodes as they are known on this tick.
+    /// Updates the zone states from the nodes' health at this tick.
     fn assess_zones(&mut self, ctx: &mut Ctx<'_, Item>) {
         let mut counts: VecMap<Str, Count> = VecMap::new();
         for node in ctx.caches.objects::<Node>().iter() {
@@ -279,7 +280,7 @@ impl NodeLifecycle {
                 health.eviction = Eviction::No;
                 ctx.add(Item::Taints(name));
             } else {
-                // Nobody is held to what could not be heard in the meantime.
+                // Grace periods restart, since heartbeats may have been lost during the disruption.
                 health.heard(ctx.now);
                 ctx.add(Item::Health(name));
             }
@@ -287,7 +288,8 @@ impl NodeLifecycle {
         self.zones.names().into_iter().for_each(|zone| ctx.add(Item::Zone(zone)));
     }
 
-    /// Declares a node lost that has been silent for too long. Models tryUpdateNodeHealth.
+    /// Sets a node's conditions to Unknown if its grace period has expired. Models
+    /// tryUpdateNodeHealth.
     fn check_health(
         &mut self,
         ctx: &mut Ctx<'_, Item>,
@@ -312,8 +314,8 @@ impl NodeLifecycle {
         Next::Call(vec![call], Progress::Losing(node.into(), n))
     }
 
-    /// Draws the consequences of a node's Ready condition, which was `observed` before this
-    /// controller changed it. Models processTaintBaseEviction and what follows it.
+    /// Updates taints and pod readiness for a node's Ready condition, which was `observed` before
+    /// this controller changed it. Models processTaintBaseEviction and the code after it.
     fn settle(
         &mut self,
         ctx: &mut Ctx<'_, Item>,
@@ -353,7 +355,8 @@ impl NodeLifecycle {
         mark(ctx, ctx.caches.of(Resource::PODS).on_node(&name))
     }
 
-    /// Has the next node of a zone tainted, when it is time. Models doNoExecuteTaintingPass.
+    /// Enqueues a zone's nodes for the NoExecute taint as its rate limit allows. Models
+    /// doNoExecuteTaintingPass.
     fn give_up_one(&mut self, ctx: &mut Ctx<'_, Item>, name: &Str) -> Next<Progress> {
         let Some(zone) = self.zones.get_mut(name) else { return Next::Done };
         while let Some(node) = zone.take(ctx.now) {
@@ -413,7 +416,7 @@ impl NodeLifecycle {
         }
     }
 
-    /// Changes the taints of the live node.
+    /// Updates the taints of a freshly read node.
     fn taint(&mut self, ctx: &mut Ctx<'_, Item>, live: &Object, n: u8) -> Next<Progress> {
         let Some(node) = live.typed::<Node>() else { return Next::Done };
         let Some(taints) = self.wanted_taints(&node, ctx.now) else { return Next::Done };
@@ -445,8 +448,7 @@ impl NodeLifecycle {
     }
 }
 
-/// Whether a change of a node is one the monitor has to look at: heartbeats of a healthy node are
-/// none.
+/// Returns whether a node change requires a monitor pass; a healthy node's heartbeats do not.
 fn matters(delta: &Delta) -> bool {
     let (Some(before), Some(after)) = (&delta.before, &delta.after) else { return true };
     let (Some(old), Some(new)) = (before.get::<Node>(), after.get::<Node>()) else { return true };
@@ -465,7 +467,7 @@ fn node_subject(name: &str) -> Subject {
     Subject(Node::RESOURCE, Key::new("", name))
 }
 
-/// A node as its events refer to it.
+/// Builds the object reference used in a node's events.
 fn reference(name: &Str, uid: Uid) -> ObjectReference {
     ObjectReference {
         api_version: Str::new_static("v1"),
@@ -476,7 +478,7 @@ fn reference(name: &Str, uid: Uid) -> ObjectReference {
     }
 }
 
-/// Models RecordNodeEvent.
+/// Emits a normal event for a node. Models RecordNodeEvent.
 fn tell(ctx: &mut Ctx<'_, Item>, name: &Str, uid: Uid, reason: &'static str, what: &str) {
     let message = format!("Node {name} event: {what}");
     ctx.tell(reference(name, uid), (false, reason), message.into());

@@ -1,4 +1,4 @@
-//! The taints that follow from a node's conditions.
+//! Taint nodes by condition: computes the NoSchedule and NoExecute taints for a node's conditions.
 //!
 //! Models pkg/controller/nodelifecycle/node_lifecycle_controller.go doNoScheduleTaintingPass and
 //! SwapNodeControllerTaint.
@@ -10,7 +10,7 @@ const NOT_READY: &str = "node.kubernetes.io/not-ready";
 const UNREACHABLE: &str = "node.kubernetes.io/unreachable";
 const UNSCHEDULABLE: &str = "node.kubernetes.io/unschedulable";
 
-/// Which condition, by which status, keeps new pods away by which taint.
+/// Condition type, status, and the key of the resulting NoSchedule taint.
 const CONDITION_TAINTS: [(&str, &str, &str); 6] = [
     ("Ready", "False", NOT_READY),
     ("Ready", "Unknown", UNREACHABLE),
@@ -20,20 +20,20 @@ const CONDITION_TAINTS: [(&str, &str, &str); 6] = [
     ("PIDPressure", "True", "node.kubernetes.io/pid-pressure"),
 ];
 
-/// Whether pods are to be driven off a node.
+/// Whether a node should have a NoExecute taint, which evicts its pods.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub(super) enum Eviction {
-    /// It is left as it is.
+    /// Leave the NoExecute taints unchanged.
     #[default]
     Undecided,
-    /// They may stay.
+    /// Remove the not-ready and unreachable NoExecute taints.
     No,
-    /// They are to go, for the reason its Ready condition gives.
+    /// Set the NoExecute taint that matches the Ready condition.
     Yes,
 }
 
-/// The taints of a node as they should be; `None` if they are. Taints of others stay, and a taint
-/// that stays keeps its time.
+/// Returns a node's desired taints, or `None` if they need no change. Unmanaged taints are
+/// preserved, and a retained taint keeps its `timeAdded`.
 pub(super) fn wanted(node: &Node, eviction: Eviction, now: Timestamp) -> Option<List<Taint>> {
     let keep = |taint: &&Taint| match (taint.effect.as_str(), eviction) {
         ("NoSchedule", _) if is_ours(&taint.key) => keeps_away(node, &taint.key),
@@ -66,14 +66,14 @@ pub(super) fn wanted(node: &Node, eviction: Eviction, now: Timestamp) -> Option<
     changed.then(|| taints.into())
 }
 
-/// Whether the node has the taint that drives pods off for the reason its Ready condition gives.
+/// Returns whether the node has the NoExecute taint that matches its Ready condition.
 pub(super) fn is_evicting(node: &Node) -> bool {
     let key = eviction_key(node);
     node.spec.taints.iter().any(|taint| taint.effect == "NoExecute" && key == Some(&taint.key))
 }
 
-/// Whether the node has a taint that drives pods off for the other reason than its Ready condition
-/// gives now: then the change of the reason need not wait for its turn.
+/// Returns whether the node has the opposite NoExecute taint to the one its Ready condition
+/// requires. Swapping the two is not rate limited.
 pub(super) fn evicts_for_another_reason(node: &Node) -> bool {
     let other = match eviction_key(node) {
         Some(NOT_READY) => UNREACHABLE,
@@ -83,12 +83,12 @@ pub(super) fn evicts_for_another_reason(node: &Node) -> bool {
     node.spec.taints.iter().any(|taint| taint.effect == "NoExecute" && taint.key == other)
 }
 
-/// Whether a taint is one that this controller puts on and takes off.
+/// Returns whether this controller manages the NoSchedule taint `key`.
 fn is_ours(key: &str) -> bool {
     key == UNSCHEDULABLE || CONDITION_TAINTS.iter().any(|(_, _, ours)| *ours == key)
 }
 
-/// Whether the node's conditions call for keeping new pods away by the taint `key`.
+/// Returns whether the node's state requires the NoSchedule taint `key`.
 fn keeps_away(node: &Node, key: &str) -> bool {
     if key == UNSCHEDULABLE {
         return node.spec.unschedulable;
@@ -98,7 +98,7 @@ fn keeps_away(node: &Node, key: &str) -> bool {
     })
 }
 
-/// By which taint pods are driven off, if the node is not ready.
+/// Returns the NoExecute taint key for a node that is not ready.
 fn eviction_key(node: &Node) -> Option<&'static str> {
     match node.condition("Ready")?.status.as_str() {
         "False" => Some(NOT_READY),

@@ -1,4 +1,4 @@
-//! Nodes that fall silent and come back, together with taint eviction, against a small apiserver.
+//! Tests of node failure and recovery, with taint-based eviction, against a fake apiserver.
 
 use crate::testing::World;
 use orrery_api::codec::StrMap;
@@ -6,7 +6,7 @@ use orrery_api::types::*;
 use orrery_api::{Object, Str, Timestamp};
 use orrery_sim::{Duration, SharedSort};
 
-/// A pod with the tolerations that admission gives to every pod.
+/// Builds a pod with the default tolerations that admission adds.
 fn pod(name: &str) -> Object {
     let toleration = |key: &str| Toleration {
         key: format!("node.kubernetes.io/{key}").into(),
@@ -32,7 +32,7 @@ fn taints(world: &World, node: &str) -> Vec<String> {
     taints
 }
 
-/// Lets time pass while the kubelets of `nodes` renew their leases every ten seconds.
+/// Runs for `secs` seconds while `nodes` renew their leases every ten seconds.
 fn live(world: &mut World, secs: u64, nodes: &[&str]) {
     for second in 0..secs {
         if second % 10 == 0 {
@@ -58,7 +58,7 @@ fn a_silent_node_is_given_up_in_due_time() {
     assert_eq!(world.events("RegisteredNode").len(), 2);
     world.silent.insert("node-1".into());
     let since = world.now;
-    // The last renewal was up to ten seconds ago, and is noticed on a tick of five.
+    // The last renewal was up to ten seconds ago and is observed on a five-second tick.
     live(&mut world, 35, &["node-2"]);
     assert!(taints(&world, "node-1").is_empty());
     live(&mut world, 20, &["node-2"]);
@@ -133,7 +133,7 @@ fn nodes_are_given_up_one_after_another() {
     let names = ["n1", "n2", "n3", "n4", "n5", "n6", "n7"];
     let mut world = world(&names);
     live(&mut world, 10, &names);
-    // Two of seven: the zone is healthy, and loses one node in ten seconds.
+    // With two of seven nodes down the zone is healthy, so one node is tainted every ten seconds.
     let evicting = |world: &World| {
         let taints = names.iter().flat_map(|node| taints(world, node));
         taints.filter(|taint| taint.ends_with("NoExecute")).count()

@@ -1,8 +1,7 @@
-//! Zones, how healthy they are, and how fast nodes in them may be given up.
+//! Zone disruption states and the per-zone rate limit on node eviction.
 //!
-//! When many nodes of a zone fall silent at once it is more likely the network that fails than the
-//! nodes: the fewer are left, the slower pods are driven out, and when no node of any zone is left
-//! nobody is driven out at all.
+//! When many nodes of a zone fail at once, a network failure is the more likely cause. Eviction
+//! therefore slows down in an unhealthy zone, and stops when no node in any zone is ready.
 //!
 //! Models pkg/controller/nodelifecycle/node_lifecycle_controller.go handleDisruption and
 //! scheduler/rate_limited_queue.go.
@@ -13,43 +12,43 @@ use crate::Config;
 use orrery_api::{Object, Str};
 use orrery_sim::{Duration, Time, VecMap};
 
-/// How healthy a zone is. Models ZoneState.
+/// The health of a zone. Models ZoneState.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ZoneState {
-    /// It has just been seen for the first time.
+    /// The zone has not been assessed yet.
     Initial,
-    /// Most nodes are ready.
+    /// Too few nodes are unready to count as a disruption.
     Normal,
     /// No node is ready.
     FullDisruption,
-    /// Many nodes are not ready.
+    /// At least three nodes, and at least the unhealthy zone threshold, are not ready.
     PartialDisruption,
 }
 
-/// A zone, with the nodes that wait to be tainted NoExecute.
+/// A zone and its queue of nodes waiting for the NoExecute taint.
 #[derive(Clone, Debug)]
 pub(super) struct Zone {
     pub(super) state: ZoneState,
     pub(super) waiting: VecDeque<Str>,
-    /// Time from one node to the next; `None` while nobody is given up.
+    /// The minimum time between two taints; `None` while eviction is stopped.
     interval: Option<Duration>,
-    /// From when on the next node may be tainted.
+    /// The earliest time at which the next node may be tainted.
     ready_at: Time,
 }
 
-/// How many nodes of a zone are ready, and how many are not.
+/// The numbers of ready and unready nodes in a zone.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub(super) struct Count {
     pub(super) ready: usize,
     pub(super) unready: usize,
 }
 
-/// What a look at all zones led to.
+/// A change in cluster-wide ("master") disruption mode.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Disruption {
-    /// Nothing that concerns all zones.
+    /// No change.
     None,
-    /// No node of any zone is ready any longer.
+    /// No node in any zone is ready anymore.
     Entered,
     /// Some node is ready again.
     Left,
@@ -60,7 +59,7 @@ pub(super) enum Disruption {
 pub(super) struct Zones(VecMap<Str, Zone>);
 
 impl Zones {
-    /// The zone called `name`, which is seen for the first time if it is not known.
+    /// Returns the zone `name`, creating it if needed.
     pub(super) fn zone(&mut self, name: &Str, config: &Config) -> &mut Zone {
         self.0.entry(name.clone()).or_insert_with(|| Zone {
             state: ZoneState::Initial,
@@ -70,17 +69,15 @@ impl Zones {
         })
     }
 
-    /// The zone called `name`, if it is known.
     pub(super) fn get_mut(&mut self, name: &str) -> Option<&mut Zone> {
         self.0.get_mut(name)
     }
 
-    /// The names of all zones.
     pub(super) fn names(&self) -> Vec<Str> {
         self.0.keys().cloned().collect()
     }
 
-    /// Takes in how many nodes of each zone are ready. Models handleDisruption.
+    /// Updates each zone's state and rate limit from its node counts. Models handleDisruption.
     pub(super) fn assess(
         &mut self,
         counts: &VecMap<Str, Count>,
@@ -116,12 +113,12 @@ impl Zones {
 }
 
 impl Zone {
-    /// When the next node may be tainted; `None` for not at all.
+    /// Returns when the next node may be tainted; `None` while eviction is stopped.
     pub(super) fn ready_at(&self) -> Option<Time> {
         self.interval.map(|_| self.ready_at)
     }
 
-    /// The next node to be tainted, if it is time for one.
+    /// Pops the next node to taint, if the rate limit allows.
     pub(super) fn take(&mut self, now: Time) -> Option<Str> {
         let interval = self.interval.filter(|_| now >= self.ready_at)?;
         let node = self.waiting.pop_front()?;
@@ -129,19 +126,19 @@ impl Zone {
         Some(node)
     }
 
-    /// Has a node wait to be tainted.
+    /// Queues a node for tainting, unless it is already queued.
     pub(super) fn push(&mut self, node: &Str) {
         if !self.waiting.contains(node) {
             self.waiting.push_back(node.clone());
         }
     }
 
-    /// A node need not be tainted any longer.
+    /// Removes a node from the queue.
     pub(super) fn forget(&mut self, node: &Str) {
         self.waiting.retain(|waiting| waiting != node);
     }
 
-    /// Changes the rate. Whoever had to wait waits anew. Models SwapLimiter.
+    /// Changes the rate limit. If the limiter was blocking, the wait restarts. Models SwapLimiter.
     fn limit(&mut self, interval: Option<Duration>, now: Time) {
         if interval == self.interval {
             return;
@@ -153,7 +150,7 @@ impl Zone {
 }
 
 impl Count {
-    /// Models ComputeZoneState.
+    /// Computes the zone's state. Models ComputeZoneState.
     fn state(self, config: &Config) -> ZoneState {
         let Self { ready, unready } = self;
         let many = unready * 100 >= config.unhealthy_zone_percent * (ready + unready);
@@ -166,7 +163,8 @@ impl Count {
 }
 
 impl ZoneState {
-    /// How fast nodes are given up in a zone of `size` nodes. Models setLimiterInZone.
+    /// Returns the eviction interval for a zone of `size` nodes; `None` stops eviction. Models
+    /// setLimiterInZone.
     fn interval(self, size: usize, config: &Config) -> Option<Duration> {
         match self {
             Self::PartialDisruption if size > config.large_zone => {
@@ -178,7 +176,8 @@ impl ZoneState {
     }
 }
 
-/// The zone a node is in, with its region. Models component-helpers/node/topology GetZoneKey.
+/// Returns a node's zone key, which includes the region. Models component-helpers/node/topology
+/// GetZoneKey.
 pub(super) fn zone_of(node: &Object) -> Str {
     let label = |key| node.meta().label(key).unwrap_or_default();
     let (region, zone) =
@@ -218,7 +217,7 @@ mod tests {
         ["x", "y"].iter().for_each(|node| zone.push(&Str::from(*node)));
         assert_eq!(zone.take(NOW), Some("x".into()));
         assert_eq!((zone.take(NOW), zone.ready_at()), (None, Some(Time::from_secs(1010))));
-        // A small zone of which most is gone: nobody is given up.
+        // Eviction stops in a small zone where most nodes are down.
         zones.assess(&count(2, 4), &config, NOW);
         assert_eq!(zones.zone(&name, &config).ready_at(), None);
         assert_eq!(zones.assess(&count(0, 6), &config, NOW), Disruption::Entered);

@@ -1,4 +1,5 @@
-//! What becomes of a claim. Models syncUnboundClaim and syncBoundClaim.
+//! PersistentVolumeClaim sync: finds, binds or requests a volume for a claim. Models
+//! syncUnboundClaim and syncBoundClaim.
 
 use super::{
     CLAIMS, Ctx, Next, PERIOD, VOLUMES, Work, Writing, is_bound, users, write, write_phase,
@@ -8,7 +9,7 @@ use orrery_api::types::Pod;
 use orrery_api::volumes::{self, BIND_COMPLETED, BOUND_BY_CONTROLLER, SELECTED_NODE};
 use orrery_api::{Key, Object, Resource, Value};
 
-/// Has a claim looked at.
+/// Reconciles a claim.
 pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<Writing> {
     let Some(claim) = ctx.caches.of(CLAIMS).get(key).cloned() else { return Next::Done };
     let value = claim.to_value();
@@ -38,13 +39,13 @@ fn lost(
     next
 }
 
-/// It goes on waiting.
+/// Sets the claim's phase to Pending, or requeues the claim if it already is.
 fn pending(claim: &Object) -> Next<Writing> {
     write_unbound(claim, "Pending").unwrap_or(Next::Requeue(PERIOD))
 }
 
-/// Writes the phase of a claim that has no volume, and that it has none of what a volume has.
-/// Models updateClaimStatus.
+/// Sets the phase of a claim without a volume and clears the status fields that come from a volume;
+/// `None` if nothing changes. Models updateClaimStatus.
 fn write_unbound(claim: &Object, phase: &str) -> Option<Next<Writing>> {
     let mut value = claim.to_value();
     let status = value.entry("status");
@@ -57,7 +58,7 @@ fn write_unbound(claim: &Object, phase: &str) -> Option<Next<Writing>> {
     is_news.then(|| write(claim, Part::Status, &value))
 }
 
-/// The claim names a volume.
+/// Reconciles a claim whose `volumeName` refers to an existing volume.
 fn meet(
     ctx: &mut Ctx<'_, Work>,
     claim: &Object,
@@ -98,7 +99,7 @@ fn meet(
     pending(claim)
 }
 
-/// The claim names no volume: one is looked for.
+/// Looks for a matching volume for a claim without `volumeName`.
 fn search(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<Writing> {
     let name = volumes::class_of(value);
     let class = ctx.caches.of(Resource::STORAGECLASSES).get(&Key::new("", name));
@@ -112,7 +113,7 @@ fn search(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<Writin
     if !volumes::has_class(value)
         && let Some(class) = volumes::default_class(classes, &volumes::DEFAULT_CLASS)
     {
-        // There was no default when it was made.
+        // The default class is assigned retroactively: there was none when the claim was created.
         let mut value = value.clone();
         *value.entry_path(&["spec", "storageClassName"]) = class.into();
         return write(claim, Part::Main, &value);
@@ -142,12 +143,12 @@ fn search(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<Writin
     provision(ctx, claim, value, name, class.as_ref())
 }
 
-/// Whether a pod still has to be scheduled.
+/// Returns whether a pod is waiting to be scheduled.
 fn waits(pod: &Object) -> bool {
     pod.get::<Pod>().is_some_and(|pod| !pod.is_assigned() && !pod.is_terminal())
 }
 
-/// Says who would have to make a volume. Models provisionClaim.
+/// Annotates the claim with its external provisioner and emits an event. Models provisionClaim.
 fn provision(
     ctx: &mut Ctx<'_, Work>,
     claim: &Object,
@@ -187,8 +188,8 @@ fn provision(
     pending(claim)
 }
 
-/// The driver that has taken over from a provisioner that was built in.
-/// Models staging/src/k8s.io/csi-translation-lib.
+/// Translates an in-tree provisioner name to its CSI driver. Models
+/// staging/src/k8s.io/csi-translation-lib.
 fn external(provisioner: &str) -> &str {
     match provisioner {
         "kubernetes.io/aws-ebs" => "ebs.csi.aws.com",
@@ -202,7 +203,7 @@ fn external(provisioner: &str) -> &str {
     }
 }
 
-/// Does the next of the writes that bind a claim to its volume. Models bind.
+/// Issues the next of the writes that bind a claim to a volume. Models bind.
 fn bind(claim: &Object, value: &Value, volume: &Object, there: &Value) -> Next<Writing> {
     let uid = claim.uid().to_string();
     if there.at_path(&["spec", "claimRef", "uid"]).text() != uid {
@@ -224,7 +225,7 @@ fn bind(claim: &Object, value: &Value, volume: &Object, there: &Value) -> Next<W
     let before = value.at("status").clone();
     let status = value.entry("status");
     *status.entry("accessModes") = there.at_path(&["spec", "accessModes"]).clone();
-    // Later whoever resizes the volume says how large it is, and of which attributes.
+    // Capacity and attributes class are set only on binding; afterward the resizer owns them.
     if before.at("phase").text() != "Bound" {
         *status.entry("phase") = "Bound".into();
         *status.entry("capacity") = there.at_path(&["spec", "capacity"]).clone();

@@ -1,8 +1,9 @@
-//! Claims get volumes, and volumes that are given back are dealt with as their policy says.
+//! The PersistentVolume controller: binds claims to volumes and reclaims released volumes according
+//! to their policy.
 //!
-//! One write at a time: each shows in the caches and has the key looked at again, so that what was
-//! begun is carried on by whoever comes next. Nothing here makes volumes: for classes with a
-//! provisioner it is said that they are waited for.
+//! Each sync makes at most one write. The resulting informer event requeues the key, and the next
+//! sync continues from the stored state. This controller provisions nothing: for a class with a
+//! provisioner it only reports that the claim is waiting.
 //!
 //! Models pkg/controller/volume/persistentvolume/pv_controller.go.
 
@@ -22,23 +23,21 @@ use orrery_sim::{Duration, Rng};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
-/// How often those that wait are looked at again. Models --pvclaimbinder-sync-period.
+/// The resync period for pending claims and volumes. Models --pvclaimbinder-sync-period.
 const PERIOD: Duration = Duration::from_secs(15);
 
-/// The controller; it remembers nothing.
+/// The PersistentVolume controller, which is stateless.
 #[derive(Clone, Debug)]
 pub struct VolumeBinder;
 
-/// What is worked on.
+/// A work queue item.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Work {
-    /// A volume.
     Volume(Key),
-    /// A claim.
     Claim(Key),
 }
 
-/// Something is being written.
+/// The state of a sync that is waiting for the response to its write.
 #[derive(Clone, Copy, Debug)]
 pub struct Writing;
 
@@ -73,7 +72,7 @@ impl Controller for VolumeBinder {
             }
             VOLUMES => {
                 queue.add(Work::Volume(object.key()));
-                // Claims that wait for any volume look again by themselves.
+                // Claims that are waiting for any volume requeue themselves periodically.
                 if let Some(claim) = claimed_by(&object.to_value()) {
                     queue.add(Work::Claim(claim));
                 }
@@ -108,25 +107,25 @@ impl Controller for VolumeBinder {
     }
 }
 
-/// Whether a claim has got its volume for good.
+/// Returns whether a claim has the bind-completed annotation.
 fn is_bound(claim: &Object) -> bool {
     claim.meta().annotation(volumes::BIND_COMPLETED).is_some()
 }
 
-/// The claim that a volume is set aside for.
+/// Returns the key of the claim in a volume's `claimRef`.
 fn claimed_by(volume: &Value) -> Option<Key> {
     let claim = volume.at_path(&["spec", "claimRef"]);
     (!claim.is_null()).then(|| Key::new(claim.at("namespace").text(), claim.at("name").text()))
 }
 
-/// Writes a part of an object as `value` has it.
+/// Updates `part` of an object to `value`.
 fn write(object: &Object, part: Part, value: &Value) -> Next<Writing> {
     let resource = object.resource();
     let body = Payload::Object(Object::load(resource, value).at_revision(object.revision));
     Next::Call(vec![Call::Update { resource, key: object.key(), part, body }], Writing)
 }
 
-/// Writes the phase of an object, if it has another.
+/// Updates an object's phase and message; `None` if both are unchanged.
 fn write_phase(object: &Object, phase: &str, message: &str) -> Option<Next<Writing>> {
     let mut value = object.to_value();
     let status = value.entry("status");
@@ -141,13 +140,13 @@ fn write_phase(object: &Object, phase: &str, message: &str) -> Option<Next<Writi
     Some(write(object, Part::Status, &value))
 }
 
-/// The pods that use a claim.
+/// Returns the pods that use a claim.
 fn users<'a>(caches: &'a Caches, claim: &'a Object) -> impl Iterator<Item = &'a Object> {
     let pods = caches.of(Resource::PODS).objects().in_namespace(claim.namespace());
     pods.filter(|pod| uses(pod, claim.name()))
 }
 
-/// Whether a pod has a volume of a claim, be it one that was made for it.
+/// Returns whether a pod uses the claim, directly or as a generic ephemeral volume.
 pub(super) fn uses(pod: &Object, claim: &str) -> bool {
     let volumes = pod.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
     let mut claims = volumes.filter_map(|volume| volumes::claim_of(pod.name(), volume));

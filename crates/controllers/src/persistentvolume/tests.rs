@@ -1,4 +1,4 @@
-//! Claims and volumes against a small apiserver.
+//! Tests of the PersistentVolume controller against a fake apiserver.
 
 use crate::testing::World;
 use orrery_api::rpc::DeleteOptions;
@@ -55,7 +55,7 @@ fn a_claim_gets_a_volume_and_gives_it_back() {
     assert_eq!(volume_phase(&world, "two"), "Bound");
     for name in ["data", "more"] {
         let key = Key::new("default", name);
-        world.remove(CLAIMS, &key, &DeleteOptions::default()).expect("it can be deleted");
+        world.remove(CLAIMS, &key, &DeleteOptions::default()).expect("the claim can be deleted");
     }
     world.run(1000);
     assert_eq!(volume_phase(&world, "one"), "Released");
@@ -87,7 +87,7 @@ fn it_is_said_what_a_claim_waits_for() {
     }
 }
 
-/// Changes an object as a person does who may change everything.
+/// Edits a stored object directly, like a cluster admin.
 fn edit(world: &mut World, resource: Resource, key: Key, change: impl FnOnce(&mut Value)) {
     let mut value = world.stored(resource, &key).expect("the object").to_value();
     change(&mut value);
@@ -103,7 +103,7 @@ fn a_volume_that_its_claim_does_not_need_is_given_free() {
     world.run(2000);
     let uid = at(&world, CLAIMS, Key::new("default", "data"), &["metadata", "uid"]);
     assert_eq!(at(&world, VOLUMES, Key::new("", "one"), &["spec", "claimRef", "uid"]), uid);
-    // Two more have been set aside for the claim: by a person, and in a race.
+    // Two more volumes are pre-bound to the claim: one by a user, one by the controller in a race.
     for (name, more) in [("two", ""), ("three", r#""pv.kubernetes.io/bound-by-controller":"yes""#)]
     {
         world.create(volume(name, ""));
@@ -134,7 +134,7 @@ fn a_volume_fails_that_nobody_can_scrub() {
     world.create(claim("data", ""));
     world.run(2000);
     let key = Key::new("default", "data");
-    world.remove(CLAIMS, &key, &DeleteOptions::default()).expect("it can be deleted");
+    world.remove(CLAIMS, &key, &DeleteOptions::default()).expect("the claim can be deleted");
     world.run(2000);
     let told = |field| at(&world, VOLUMES, Key::new("", "one"), &["status", field]);
     let why = "No recycler plugin found for the volume!";

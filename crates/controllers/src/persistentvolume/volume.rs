@@ -1,14 +1,15 @@
-//! What becomes of a volume. Models syncVolume and reclaimVolume.
+//! PersistentVolume sync: updates a volume's phase, and unbinds or reclaims it. Models syncVolume
+//! and reclaimVolume.
 
 use super::{CLAIMS, Ctx, Next, VOLUMES, Work, Writing, claimed_by, write, write_phase};
 use orrery_api::rpc::{Call, DeleteOptions, Part};
 use orrery_api::volumes::{self, BOUND_BY_CONTROLLER};
 use orrery_api::{Key, Object, Value};
 
-/// The annotation by which a volume tells who made it for a claim.
+/// The annotation that names the provisioner of a dynamically provisioned volume.
 const MADE_BY: &str = "pv.kubernetes.io/provisioned-by";
 
-/// Has a volume looked at.
+/// Reconciles a volume.
 pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<Writing> {
     let Some(volume) = ctx.caches.of(VOLUMES).get(key).cloned() else { return Next::Done };
     let value = volume.to_value();
@@ -37,9 +38,9 @@ pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<Writing> {
             ctx.warning(&claim, "VolumeMismatch", message);
             Next::Done
         }
-        // Its claim does the rest.
+        // The claim's sync completes the binding.
         name if name.is_empty() || name == volume.name() => Next::Done,
-        // The claim has got another.
+        // The claim is bound to another volume.
         _ if volume.meta().annotation(MADE_BY).is_some() && policy(&value) == "Delete" => {
             reclaim(ctx, &volume, &value)
         }
@@ -51,7 +52,7 @@ fn policy(volume: &Value) -> &str {
     volume.at_path(&["spec", "persistentVolumeReclaimPolicy"]).text()
 }
 
-/// Gives a volume free; one that a person set aside stays so. Models unbindVolume.
+/// Unbinds a volume; one that a user pre-bound keeps the claim's name. Models unbindVolume.
 fn unbind(volume: &Object, mut value: Value) -> Next<Writing> {
     if volume.meta().annotation(BOUND_BY_CONTROLLER).is_some() {
         value.entry("spec").make_map().remove("claimRef");
@@ -62,19 +63,19 @@ fn unbind(volume: &Object, mut value: Value) -> Next<Writing> {
     write(volume, Part::Main, &value)
 }
 
-/// The claim of a volume is gone.
+/// Marks a volume Released, then applies its reclaim policy.
 fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Writing> {
     let phase = value.at_path(&["status", "phase"]).text();
     if !matches!(phase, "Released" | "Failed") {
         return write_phase(volume, "Released", "").unwrap_or(Next::Done);
     }
-    // What an outside provisioner has made it takes back itself.
+    // An external provisioner deletes its own volumes.
     let is_external = volume.meta().annotation(MADE_BY).is_some();
     if phase == "Failed" || volume.meta().is_deleting() {
         return Next::Done;
     }
     let (reason, why) = match policy(value) {
-        // Upstream has a pod scrub these two; here they stay released.
+        // Upstream scrubs hostPath and NFS volumes with a recycler pod; here they stay Released.
         "Recycle" if ["hostPath", "nfs"].iter().all(|kind| value.at("spec").at(kind).is_null()) => {
             ("VolumeFailedRecycle", "No recycler plugin found for the volume!".to_owned())
         }
@@ -92,7 +93,7 @@ fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Writ
     write_phase(volume, "Failed", &why).unwrap_or(Next::Done)
 }
 
-/// Why the data of a volume cannot be deleted, if it cannot.
+/// Returns the error message if no deleter plugin can delete the volume.
 fn undeletable(volume: &Object, value: &Value) -> Option<String> {
     match value.at_path(&["spec", "hostPath", "path"]) {
         Value::Null => Some(format!(

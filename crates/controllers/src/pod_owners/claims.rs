@@ -1,4 +1,4 @@
-//! The claims of volumes that each pod of a StatefulSet has to itself.
+//! StatefulSet `volumeClaimTemplates`: per-pod PersistentVolumeClaims and their retention policy.
 //!
 //! Models pkg/controller/statefulset/{stateful_set_utils,stateful_pod_control}.go.
 
@@ -14,19 +14,19 @@ fn templates<'a>(sight: &Sight<'a>) -> &'a [Value] {
     sight.value.at_path(&["spec", "volumeClaimTemplates"]).items()
 }
 
-/// The name of a template, and that of its claim for a pod.
+/// Returns a template's name and the name of its claim for `pod`.
 fn names(template: &Value, pod: &str) -> (Str, Str) {
     let name = template.at_path(&["metadata", "name"]).text();
     (name.into(), format!("{name}-{pod}").into())
 }
 
-/// Whether claims go when the set is deleted (`whenDeleted`) or made smaller (`whenScaled`).
+/// Returns whether the retention policy `when` (`whenDeleted` or `whenScaled`) is `Delete`.
 fn are_deleted(sight: &Sight<'_>, when: &str) -> bool {
     let policy = sight.value.at_path(&["spec", "persistentVolumeClaimRetentionPolicy"]);
     policy.at(when).text() == "Delete"
 }
 
-/// The claims of a pod that are there.
+/// Returns a pod's existing claims.
 fn there<'a>(sight: &Sight<'a>, pod: &str) -> impl Iterator<Item = &'a Object> {
     let (namespace, claims) = (sight.owner.namespace(), sight.caches.of(CLAIMS));
     let name = |template| names(template, pod).1;
@@ -34,20 +34,20 @@ fn there<'a>(sight: &Sight<'a>, pod: &str) -> impl Iterator<Item = &'a Object> {
     names.into_iter().filter_map(move |name| claims.get(&Key::new(namespace, &name)))
 }
 
-/// The claim of a pod that is being deleted: until it is gone, there can be no pod.
+/// Returns the name of a terminating claim of the pod, which blocks the pod's creation.
 pub fn leaving<'a>(sight: &Sight<'a>, pod: &str) -> Option<&'a str> {
     there(sight, pod).find(|claim| claim.meta().is_deleting()).map(Object::name)
 }
 
-/// Whether claims of a pod that is gone are still there, although they are to go with it.
-/// Models PodClaimIsStale.
+/// Returns whether a deleted pod still has claims that are due to be deleted with it. Models
+/// PodClaimIsStale.
 pub fn are_stale(sight: &Sight<'_>, pod: &str) -> bool {
     let is_pod = |owner: &OwnerReference| owner.kind == "Pod" && owner.name == pod;
     are_deleted(sight, "whenScaled")
         && there(sight, pod).any(|claim| claim.meta().owner_references.iter().any(is_pod))
 }
 
-/// The claims of a pod that are not there yet.
+/// Builds the claims of a pod that do not exist yet.
 pub fn missing(sight: &Sight<'_>, pod: &str) -> Vec<Object> {
     let namespace = sight.owner.namespace();
     let there = |name: &Str| sight.caches.of(CLAIMS).get(&Key::new(namespace, name)).is_some();
@@ -70,7 +70,7 @@ pub fn missing(sight: &Sight<'_>, pod: &str) -> Vec<Object> {
     named.filter(|(_, name)| !there(name)).map(claim).collect()
 }
 
-/// The pod with its claims among its volumes.
+/// Returns the pod with a volume for each of its claims.
 pub fn mounted(sight: &Sight<'_>, pod: Object) -> Object {
     if templates(sight).is_empty() {
         return pod;
@@ -88,9 +88,9 @@ pub fn mounted(sight: &Sight<'_>, pod: Object) -> Object {
     pod.with_body(Pod { spec: spec.into(), ..Pod::default() })
 }
 
-/// The requests that have the claims of a pod go when it does, or when the set does, or stay, as is
-/// wanted now; a pod `is_surplus` if the set has become too small for it.
-/// Models updateClaimOwnerRefForSetAndPod.
+/// Returns the updates that make a pod's claims owned by the pod, the set or neither, according to
+/// the retention policy. `is_condemned` means that a scale-down removes the pod. Models
+/// updateClaimOwnerRefForSetAndPod.
 pub fn entrusted(sight: &Sight<'_>, pod: &Object, is_surplus: bool) -> Vec<Call> {
     let owner = if is_surplus && are_deleted(sight, "whenScaled") {
         Some(pod)
@@ -99,7 +99,8 @@ pub fn entrusted(sight: &Sight<'_>, pod: &Object, is_surplus: bool) -> Vec<Call>
     } else {
         None
     };
-    // Who belongs to another of the same name is left to the garbage collector.
+    // A claim owned by an object with the same name but another UID is left to the garbage
+    // collector.
     let is_stranger = |other: &OwnerReference| {
         [pod, sight.owner].iter().any(|own| {
             let is_alike = other.kind == own.resource().info().kind && other.name == own.name();
@@ -114,7 +115,7 @@ pub fn entrusted(sight: &Sight<'_>, pod: &Object, is_surplus: bool) -> Vec<Call>
             |owner: &&OwnerReference| ![pod.uid(), sight.owner.uid()].contains(&owner.uid);
         let others = before.iter().filter(is_other).cloned();
         let owners: List<_> = others.chain(owner.map(controller_ref)).collect();
-        // Two controllers cannot be: who has another already stays with it.
+        // An object can have only one controller, so a claim that has another one is not changed.
         let is_fine = owners.iter().filter(|owner| owner.controller == Some(true)).count() < 2;
         let call = || metadata_update(claim, |meta| meta.owner_references = owners.clone());
         (owners != *before && is_fine).then(call)

@@ -1,9 +1,10 @@
-//! DaemonSets, StatefulSets and Jobs: one loop for all that own pods other than as equal replicas.
+//! The reconcile loop shared by the DaemonSet, StatefulSet and Job controllers.
 //!
-//! What is to be done for the pods there are is the plan of each kind ([`Owner::plan`]), a function
-//! of what the caches hold; adopting, waiting for caches, sending, telling and writing the status
-//! are here. Invariant: while the cache has not shown what was asked for (expectations), nothing
-//! further is asked for.
+//! Each kind computes a plan from the caches ([`Owner::plan`]). This module adopts pods, tracks
+//! expectations, sends the requests, emits events and writes the status.
+//!
+//! Invariant: no further pods are created or deleted until the caches reflect the previous requests
+//! (expectations).
 //!
 //! Models pkg/controller/daemon, pkg/controller/statefulset and pkg/controller/job.
 
@@ -35,36 +36,36 @@ use orrery_api::{Codec, Key, Object, Resource, Str, Value};
 use orrery_client::{Delta, Expectations};
 use orrery_sim::{Duration, Map, Rng, Time};
 
-/// The controller of DaemonSets.
+/// The DaemonSet controller.
 pub type DaemonSets = PodOwners<DaemonSetKind>;
-/// The controller of StatefulSets.
+/// The StatefulSet controller.
 pub type StatefulSets = PodOwners<StatefulSetKind>;
-/// The controller of Jobs.
+/// The Job controller.
 pub type Jobs = PodOwners<JobKind>;
 
-/// A controller of objects of kind `A`, and its memory.
+/// The controller for objects of kind `A`.
 #[derive(Clone, Debug)]
 pub struct PodOwners<A: Owner> {
     expectations: Expectations,
     memory: Map<Key, A::Memory>,
-    /// Pods that may have been left behind, by the key of their owner.
+    /// Pods that may have been orphaned and need cleanup, by the key of their former owner.
     left: Map<Key, Vec<Key>>,
 }
 
-/// Where a worker goes on.
+/// The API response that a worker is waiting for.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// The live object has been asked for, before adopting.
+    /// The uncached read of the owner that precedes adoption.
     Rechecking(Object),
-    /// Pods are being adopted and released.
+    /// The patches that adopt and release pods.
     Claiming(Object),
-    /// What comes first is being done.
+    /// The plan's prerequisite request.
     Preparing,
-    /// Pods that were left behind are being let go.
+    /// The cleanup requests for orphaned pods.
     Releasing,
-    /// Pods are being made and deleted: these of the plan's.
+    /// The creations and deletions for this range of the plan's actions.
     Acting(Object, Box<Plan>, Range<usize>),
-    /// The status is being written.
+    /// The status update, with the requeue delay and the error to return afterward.
     Writing(Option<Duration>, Option<Str>),
 }
 
@@ -131,7 +132,7 @@ impl<A: Owner> Controller for PodOwners<A> {
                 Ok(adopted) => self.manage(ctx, owner, adopted),
                 Err(error) => Next::Failed(error),
             },
-            // Its change has the key looked at again.
+            // The resulting informer event requeues the key.
             Progress::Preparing => match replies.object() {
                 Err(status) => Next::refused(status),
                 Ok(_) => Next::Done,
@@ -156,7 +157,7 @@ impl<A: Owner> PodOwners<A> {
     fn on_pod(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
         let pod = delta.object();
         let Some(owner) = pod.meta().controller() else {
-            // Whoever could adopt it is asked.
+            // Every owner that could adopt the pod is enqueued.
             for owner in caches.of(A::RESOURCE).objects().in_namespace(pod.namespace()) {
                 if selector(&owner.to_value()).is_some_and(|s| s.matches(&pod.meta().labels)) {
                     queue.add(owner.key());
@@ -177,7 +178,7 @@ impl<A: Owner> PodOwners<A> {
         queue.add_after(key, A::PATIENCE);
     }
 
-    /// Remembers a pod whose owner is gone.
+    /// Records a pod whose owner is gone and enqueues that owner's key for cleanup.
     fn on_left(&mut self, pod: &Object, queue: &mut Keys<'_, Key>) {
         let Some((owner, _)) = A::left_by(pod) else { return };
         let mut pods = self.left.get(&owner).cloned().unwrap_or_default();
@@ -188,7 +189,7 @@ impl<A: Owner> PodOwners<A> {
         queue.add(owner);
     }
 
-    /// The requests that let pods go whose owner is gone.
+    /// Returns the cleanup requests for the recorded pods that are still orphaned.
     fn release(&mut self, ctx: &Ctx<'_, Key>, key: &Key) -> Vec<Call> {
         let left = self.left.get(key).cloned().unwrap_or_default();
         self.left.remove(key);
@@ -263,7 +264,7 @@ impl<A: Owner> PodOwners<A> {
         act(owner, plan, 0..0)
     }
 
-    /// The cache is expected to show what the plan does.
+    /// Sets expectations for the plan's pod creations and deletions.
     fn expect(&mut self, key: &Key, plan: &Plan, now: Time) {
         let made = plan.actions.iter().filter(|action| action.makes_pod()).count();
         let deleted = plan.actions.iter().filter_map(|action| match action {
@@ -275,7 +276,7 @@ impl<A: Owner> PodOwners<A> {
         }
     }
 
-    /// Tells what has become of some actions, and goes on with the next unless one failed.
+    /// Emits events for a finished batch of actions, and sends the next batch unless one failed.
     fn on_acted(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -293,7 +294,7 @@ impl<A: Owner> PodOwners<A> {
             };
             let status = match reply {
                 Ok(answer) => {
-                    // A new pod has its name from the answer.
+                    // A generated pod name is known only from the response.
                     let pod = answer.filter(|_| made).unwrap_or(pod);
                     let reason = if made { "SuccessfulCreate" } else { "SuccessfulDelete" };
                     ctx.normal(&owner, reason, A::told(&owner, pod, made));
@@ -310,7 +311,8 @@ impl<A: Owner> PodOwners<A> {
             if !made && status.is_not_found() {
                 continue;
             }
-            // Whatever has the name of a pod that is missing may go: it is tried again, quietly.
+            // The object that holds the name may be deleted soon, so AlreadyExists is retried
+            // without an event.
             if !status.is_already_exists() {
                 let reason = if made { "FailedCreate" } else { "FailedDelete" };
                 let why = A::refused(&owner, pod, made, &status.message);
@@ -318,7 +320,7 @@ impl<A: Owner> PodOwners<A> {
             }
             error.get_or_insert_with(|| status.message.clone());
         }
-        // The status counts on the other requests.
+        // The planned status assumes that the other requests succeeded.
         let others = replies.iter().skip(done.len()).filter_map(Result::err);
         if let Some(status) = others.into_iter().find(|status| !status.is_not_found()) {
             return Next::refused(status);
@@ -339,7 +341,7 @@ impl<A: Owner> PodOwners<A> {
     }
 }
 
-/// Tells the events of a plan, once.
+/// Emits and clears the plan's events.
 fn tell(ctx: &mut Ctx<'_, Key>, owner: &Object, plan: &mut Plan) {
     for (is_warning, reason, message) in std::mem::take(&mut plan.events) {
         match is_warning {
@@ -349,8 +351,8 @@ fn tell(ctx: &mut Ctx<'_, Key>, owner: &Object, plan: &mut Plan) {
     }
 }
 
-/// Sends the next actions of a plan: deletions all at once; of those that make something first
-/// one, then twice as many as `done` were each time. Models slowStartBatch.
+/// Sends the next batch of actions. Deletions go all at once; creations start with one and double
+/// the size of `done` each time. Models slowStartBatch.
 fn act(owner: Object, plan: Plan, done: Range<usize>) -> Next<Progress> {
     let from = done.end;
     let makes = |at: usize| matches!(plan.actions.get(at), Some(Action::Create(_)));
@@ -402,7 +404,7 @@ fn write(owner: Object, plan: Plan, error: Option<Str>) -> Next<Progress> {
     Next::Call(vec![call], Progress::Writing(plan.again, error))
 }
 
-/// The selector of an owner; `None` where it has none.
+/// Returns an owner's selector; `None` if it is missing or empty.
 fn selector(owner: &Value) -> Option<Selector> {
     let selector = owner.at_path(&["spec", "selector"]);
     let selector = Selector::from(&LabelSelector::load(selector));
@@ -418,8 +420,8 @@ fn claims<A: Owner>(ctx: &Ctx<'_, Key>, owner: &Object) -> Claims {
     Claims::of(owner, &selector, managed, orphans.filter(is_wanted))
 }
 
-/// Whether a change of a node can change where pods are to be. Of a node that goes nobody hears:
-/// its pods are collected, and tell it then.
+/// Returns whether a node change can affect pod placement. Node deletions are ignored: garbage
+/// collection of the node's pods triggers the sync.
 fn concerns_placement(delta: &Delta) -> bool {
     let Some(after) = &delta.after else { return false };
     let Some(before) = &delta.before else { return true };
@@ -427,7 +429,7 @@ fn concerns_placement(delta: &Delta) -> bool {
     before.meta().labels != after.meta().labels || taints(before) != taints(after)
 }
 
-/// A pod of a template, with more labels; named if `name` is not empty.
+/// Builds a pod from a template, with extra labels. An empty `name` selects `generateName`.
 fn pod_of(owner: &Object, template: &Value, name: &str, labels: &[(&'static str, Str)]) -> Object {
     let template = PodTemplateSpec::load(template);
     let mut all = template.metadata.labels;
@@ -451,7 +453,7 @@ fn pod_of(owner: &Object, template: &Value, name: &str, labels: &[(&'static str,
     Object::new(meta, Pod { spec: template.spec, ..Pod::default() })
 }
 
-/// A pod as one of this kind; pods are all there is in these lists.
+/// Returns an object's `Pod` body; panics if it is not a pod.
 fn body(pod: &Object) -> &Pod {
     pod.get::<Pod>().expect("the pods of an owner are pods")
 }

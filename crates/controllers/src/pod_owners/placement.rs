@@ -1,15 +1,15 @@
-//! Where the pods of a DaemonSet could be: by name, labels and taints; and how a pod is tied to the
-//! node that it is for.
+//! DaemonSet pod placement: selects nodes by name, labels and taints, and pins each pod to its node
+//! with node affinity.
 //!
-//! Models pkg/controller/daemon NodeShouldRunDaemonPod, pkg/controller/daemon/util and what they
-//! take from component-helpers/scheduling/corev1.
+//! Models pkg/controller/daemon NodeShouldRunDaemonPod, pkg/controller/daemon/util and the parts of
+//! component-helpers/scheduling/corev1 that they use.
 
 use orrery_api::types::{
     Affinity, Node, NodeSelector, NodeSelectorRequirement, NodeSelectorTerm, PodSpec, Toleration,
 };
 use orrery_api::{Object, Str};
 
-/// Taints that the pods of a DaemonSet always tolerate, key and effect.
+/// The key and effect of each taint that DaemonSet pods always tolerate.
 const TOLERATED: [(&str, &str); 6] = [
     ("node.kubernetes.io/not-ready", "NoExecute"),
     ("node.kubernetes.io/unreachable", "NoExecute"),
@@ -18,14 +18,13 @@ const TOLERATED: [(&str, &str); 6] = [
     ("node.kubernetes.io/pid-pressure", "NoSchedule"),
     ("node.kubernetes.io/unschedulable", "NoSchedule"),
 ];
-/// One more for those that bring their node its network.
+/// The additional taint that `hostNetwork` pods tolerate.
 const WITHOUT_NETWORK: (&str, &str) = ("node.kubernetes.io/network-unavailable", "NoSchedule");
 
-/// The field by which a pod names its node before it is bound.
+/// The node field that an unbound pod's affinity matches.
 const NAME_FIELD: &str = "metadata.name";
 
-/// The spec with the tolerations that every pod of a DaemonSet has.
-/// Models AddOrUpdateDaemonPodTolerations.
+/// Returns the spec with the default DaemonSet tolerations. Models AddOrUpdateDaemonPodTolerations.
 pub fn tolerant(spec: &PodSpec) -> PodSpec {
     let mut all: Vec<Toleration> = spec.tolerations.iter().cloned().collect();
     for (key, effect) in TOLERATED.into_iter().chain(spec.host_network.then_some(WITHOUT_NETWORK)) {
@@ -48,8 +47,8 @@ pub fn tolerant(spec: &PodSpec) -> PodSpec {
     spec
 }
 
-/// Whether a pod with this spec, tolerations and all, is to be on a node, and whether one that is
-/// there may stay.
+/// Returns whether a pod should run on a node, and whether an existing pod may keep running there.
+/// `spec` must include the default tolerations.
 pub fn places(spec: &PodSpec, object: &Object) -> (bool, bool) {
     let Some(node) = object.get::<Node>() else { return (false, false) };
     let is_named = spec.node_name.is_empty() || spec.node_name == *object.name();
@@ -68,8 +67,8 @@ pub fn places(spec: &PodSpec, object: &Object) -> (bool, bool) {
     }
 }
 
-/// The affinity of a pod for one node: whatever else was required of nodes, this one has it.
-/// Models ReplaceDaemonSetPodNodeNameNodeAffinity.
+/// Replaces the required node affinity with one that matches only `node`. Models
+/// ReplaceDaemonSetPodNodeNameNodeAffinity.
 pub fn pinned(affinity: Option<&Affinity>, node: &str) -> Affinity {
     let field = NodeSelectorRequirement {
         key: Str::new_static(NAME_FIELD),
@@ -84,7 +83,7 @@ pub fn pinned(affinity: Option<&Affinity>, node: &str) -> Affinity {
     affinity
 }
 
-/// The node that a pod is on, or is meant for. Models GetTargetNodeName.
+/// Returns the node that a pod is bound or pinned to. Models GetTargetNodeName.
 pub fn target(spec: &PodSpec) -> Option<Str> {
     if !spec.node_name.is_empty() {
         return Some(spec.node_name.clone());

@@ -1,4 +1,4 @@
-//! What each kind of owner decides: the contract between it and the loop that carries it out.
+//! The interface between the shared reconcile loop and the DaemonSet, StatefulSet and Job logic.
 
 use std::fmt::Debug;
 
@@ -12,121 +12,115 @@ use orrery_sim::{Duration, Time};
 
 /// A kind of object that owns pods.
 pub trait Owner: Clone + Debug {
-    /// What is remembered of each of its objects.
+    /// The in-memory state kept for each object.
     type Memory: Clone + Debug + Default;
 
-    /// What never changes about its controller.
+    /// The controller's static configuration.
     const PROFILE: Profile;
-    /// The resource of its objects.
     const RESOURCE: Resource;
-    /// What else it looks at.
+    /// The resources to watch besides pods and the owner's own.
     const LOOKS_AT: &'static [Resource];
 
-    /// How long changes of pods are gathered before they are looked at.
+    /// The delay for batching pod changes before a sync.
     const PATIENCE: Duration = Duration::ZERO;
 
-    /// Whether the events of a plan come after those of its pods.
+    /// Whether a plan's events are emitted after the events for its actions.
     const TELLS_LAST: bool = false;
 
-    /// What is to be done.
+    /// Computes the requests, events and status for one sync.
     fn plan(sight: &Sight<'_>, memory: &mut Self::Memory) -> Plan;
 
-    /// What is told of a pod that was made (`true`) or deleted.
+    /// Formats the event message for a successful creation or deletion.
     fn told(_owner: &Object, pod: &Object, made: bool) -> String {
         format!("{} pod: {}", if made { "Created" } else { "Deleted" }, pod.name())
     }
 
-    /// What is told of a pod that could not be made (`true`) or deleted.
+    /// Formats the event message for a failed creation or deletion.
     fn refused(_owner: &Object, _pod: &Object, made: bool, why: &str) -> String {
         format!("Error {}: {why}", if made { "creating" } else { "deleting" })
     }
 
-    /// Whether what a node is like now concerns an owner.
+    /// Returns whether a changed node requires a sync of `owner`.
     fn minds(_owner: &Object, _node: &Object, _caches: &Caches) -> bool {
         false
     }
 
-    /// Whether a pod that nobody owns and that matches can be one of the owner's.
+    /// Returns whether `owner` may adopt an orphan that matches its selector.
     fn could_own(_owner: &Object, _pod: &Object) -> bool {
         true
     }
 
-    /// What the metadata of a pod is to be that is adopted.
+    /// Adjusts the metadata of a pod that is being adopted.
     fn adopts(meta: ObjectMeta) -> ObjectMeta {
         meta
     }
 
-    /// The owner of a pod that would stay for ever now that its owner is gone, and the request
-    /// that lets it go.
+    /// If an orphaned pod could never be deleted without cleanup, returns its former owner's key
+    /// and the cleanup request.
     fn left_by(_pod: &Object) -> Option<(Key, Call)> {
         None
     }
 
-    /// Corrects a status that counts on so many pods which could not be made.
+    /// Corrects a planned status for `count` pods that were not created.
     fn not_made(_status: &mut Value, _count: i64) {}
 }
 
-/// What a plan is made of.
+/// The read-only input of one sync.
 #[derive(Debug)]
 pub struct Sight<'a> {
-    /// The present.
     pub now: Time,
-    /// The caches.
     pub caches: &'a Caches,
-    /// The owner.
     pub owner: &'a Object,
-    /// The owner, to be read.
+    /// The owner as an untyped value.
     pub value: &'a Value,
-    /// Its pods, finished and leaving ones among them.
+    /// The owner's pods, including terminal and terminating ones.
     pub pods: &'a [Object],
-    /// Whether the caches show everything that was asked for.
+    /// Whether the caches reflect all earlier pod creations and deletions.
     pub settled: bool,
 }
 
 impl Sight<'_> {
-    /// How long a pod must be ready to count as available.
+    /// Returns the owner's `spec.minReadySeconds`.
     pub fn min_ready_seconds(&self) -> i32 {
         self.value.at_path(&["spec", "minReadySeconds"]).as_int().unwrap_or(0) as i32
     }
 
-    /// After how long the next pod that is ready counts as available: no change of it tells that.
+    /// Returns the time until the next ready pod becomes available, which no watch event signals.
     pub fn next_available(&self) -> Option<Duration> {
         next_availability_check(self.pods, self.min_ready_seconds(), self.now)
     }
 }
 
-/// What is to be done for an owner.
+/// The result of planning one sync.
 #[derive(Clone, Debug, Default)]
 pub struct Plan {
-    /// What comes before everything else; the owner is then looked at again.
+    /// A request that is sent instead of the rest of the plan; the owner is then synced again.
     pub first: Option<Call>,
-    /// What is done to pods.
+    /// The creations and deletions of pods, and the creations of their claims.
     pub actions: Vec<Action>,
     /// Other requests.
     pub calls: Vec<Call>,
-    /// Events: whether a warning, the reason, the message.
+    /// The events to emit, as (is warning, reason, message).
     pub events: Vec<(bool, &'static str, Str)>,
-    /// The status as it is to be.
+    /// The desired status; null leaves the status unchanged.
     pub status: Value,
-    /// After how long to look again.
+    /// The delay before the next sync.
     pub again: Option<Duration>,
-    /// Whether pods are missing that are not made yet.
+    /// Whether the creation of missing pods is postponed.
     pub waits: bool,
-    /// Why some of what is to be done cannot be yet: it is tried again after a pause.
+    /// An error that blocks part of the plan; the sync fails with it and is retried with backoff.
     pub failure: Option<Str>,
 }
 
-/// What is done to a pod, or to what it needs.
+/// An operation on a pod or on an object that a pod needs.
 #[derive(Clone, Debug)]
 pub enum Action {
-    /// It is made.
     Create(Object),
-    /// It is deleted.
     Delete(Object),
 }
 
 impl Action {
-    /// Whether a pod is made, and not what it needs.
+    /// Returns whether this creates a pod rather than another object.
     pub fn makes_pod(&self) -> bool {
         matches!(self, Self::Create(object) if object.resource() == Resource::PODS)
     }

@@ -1,7 +1,8 @@
-//! ControllerRevisions: the templates an owner has had, one after another.
+//! ControllerRevisions: the pod template history of a DaemonSet or StatefulSet.
 //!
-//! Models pkg/controller/history and its use by DaemonSets and StatefulSets. Invariant: the newest
-//! revision is the template as it is.
+//! Models pkg/controller/history and its use by DaemonSets and StatefulSets.
+//!
+//! Invariant: the newest revision holds the current template.
 
 use crate::ownership::{adoption, controller_ref};
 use orrery_api::names::{pod_template_hash, revision_hash};
@@ -12,18 +13,18 @@ use orrery_api::{Codec, Object, Resource, Str, Value};
 use super::{Sight, selector};
 use orrery_sim::SharedSort;
 
-/// The label by which pods tell their revision.
+/// The label that identifies a pod's revision.
 pub const HASH_LABEL: &str = "controller-revision-hash";
 
-/// The revisions of an owner, the oldest first.
+/// The revisions of an owner, oldest first.
 pub struct Revisions {
     all: Vec<(i64, Object, Value)>,
-    /// One that nobody owns any longer and that is the owner's by its labels.
+    /// An orphaned revision that matches the owner's selector.
     orphan: Option<Object>,
 }
 
 impl Revisions {
-    /// Those the cache holds.
+    /// Reads the owner's revisions from the cache.
     pub fn of(sight: &Sight<'_>) -> Self {
         let owned = sight.caches.controlled_by(Resource::CONTROLLERREVISIONS, sight.owner.uid());
         let one = |object: &Object| {
@@ -43,12 +44,13 @@ impl Revisions {
         Self { all, orphan }
     }
 
-    /// Whether there is one of this name.
+    /// Returns whether the owner has a revision with this name.
     pub fn has(&self, name: &str) -> bool {
         self.all.iter().any(|(_, object, _)| object.name() == name)
     }
 
-    /// The newest, if it is the template as it is; else what has to be done first.
+    /// Returns the newest revision if it holds the current template; otherwise the request that
+    /// must be sent first.
     pub fn newest<'a>(&'a self, sight: &Sight<'a>) -> Result<&'a Object, Box<Call>> {
         if let Some(orphan) = &self.orphan {
             return Err(Box::new(adoption(sight.owner, orphan)));
@@ -59,7 +61,7 @@ impl Revisions {
         let next = self.all.last().map_or(0, |(number, ..)| *number) + 1;
         match self.all.iter().rposition(|(_, _, value)| *value.at("data") == data) {
             Some(at) if at + 1 == self.all.len() => Ok(&self.all[at].1),
-            // An old one comes back.
+            // On a rollback, the old revision gets the next revision number.
             Some(at) => {
                 let (_, object, value) = &self.all[at];
                 let mut value = value.clone();
@@ -73,7 +75,7 @@ impl Revisions {
         }
     }
 
-    /// The template of a revision; of one that is not known the template as it is.
+    /// Returns a revision's template, or the current template if the revision is unknown.
     pub fn template<'a>(&'a self, name: &str, sight: &Sight<'a>) -> &'a Value {
         let found = self.all.iter().find(|(_, object, _)| object.name() == name);
         match found {
@@ -82,8 +84,9 @@ impl Revisions {
         }
     }
 
-    /// Deletes old ones that no pod is of, beyond so many. DaemonSets count those that pods are of
-    /// among the many. Models truncateHistory and cleanupHistory.
+    /// Returns deletions for the unused revisions beyond `revisionHistoryLimit`. For DaemonSets,
+    /// old revisions still in use count toward the limit. Models truncateHistory and
+    /// cleanupHistory.
     pub fn surplus(&self, sight: &Sight<'_>, kept: &[&str]) -> Vec<Call> {
         let limit = sight.value.at_path(&["spec", "revisionHistoryLimit"]).as_int().unwrap_or(10);
         let is_used = |object: &Object| {
@@ -106,8 +109,9 @@ impl Revisions {
     }
 }
 
-/// The revision of this name and template that is there although it is another's; else the request
-/// that makes it, or that has the next name tried. Models CreateControllerRevision and snapshot.
+/// Returns an existing revision with the same name and data, even if it has another owner.
+/// Otherwise returns the request that creates the revision or, on a name collision, increments
+/// `collisionCount`. Models CreateControllerRevision and snapshot.
 fn made<'a>(sight: &Sight<'a>, data: Value, number: i64) -> Result<&'a Object, Box<Call>> {
     let revision = revision(sight, data, number);
     let there = sight.caches.of(Resource::CONTROLLERREVISIONS).get(&revision.key());
@@ -130,8 +134,8 @@ fn made<'a>(sight: &Sight<'a>, data: Value, number: i64) -> Result<&'a Object, B
     }
 }
 
-/// A revision, which keeps what the owner is annotated with now: why it was changed, for one.
-/// Models newRevision of StatefulSets and snapshot of DaemonSets.
+/// Builds a revision, copying the owner's annotations (such as the change cause). Models
+/// newRevision of StatefulSets and snapshot of DaemonSets.
 fn revision(sight: &Sight<'_>, data: Value, number: i64) -> Object {
     let template = PodTemplateSpec::load(sight.value.at_path(&["spec", "template"]));
     let collisions = sight.value.at_path(&["status", "collisionCount"]).as_int();
@@ -158,12 +162,13 @@ fn revision(sight: &Sight<'_>, data: Value, number: i64) -> Object {
     Object::load(resource, &value)
 }
 
-/// What the pods of a revision are labelled with in DaemonSets: the last part of its name.
+/// Returns a revision's hash, the last segment of its name. DaemonSet pods are labeled with it.
 pub fn hash_of(revision: &Object) -> &str {
     revision.name().rsplit('-').next().unwrap_or_default()
 }
 
-/// The revision a pod is of: its hash, or its name in StatefulSets.
+/// Returns the hash of a pod's revision. The label holds the hash for DaemonSets and the full
+/// revision name for StatefulSets.
 pub fn revision_of(pod: &Object) -> &str {
     let label = pod.meta().label(HASH_LABEL).unwrap_or_default();
     label.rsplit('-').next().unwrap_or_default()

@@ -1,4 +1,5 @@
-//! StatefulSets: pods with names and places of their own, one after another.
+//! The StatefulSet controller: creates, deletes and updates pods with stable identities, in ordinal
+//! order.
 //!
 //! Models pkg/controller/statefulset/stateful_set_control.go.
 
@@ -10,7 +11,7 @@ use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Timestamp, Value};
 use orrery_sim::{SharedSort, VecMap};
 
-/// The controller of StatefulSets.
+/// The [`Owner`] implementation for StatefulSets.
 #[derive(Clone, Debug)]
 pub enum StatefulSetKind {}
 
@@ -58,15 +59,16 @@ impl Owner for StatefulSetKind {
     }
 }
 
-/// The labels by which a pod tells its name and its number.
+/// The labels that hold a pod's name and its ordinal.
 const NAME_LABEL: &str = "statefulset.kubernetes.io/pod-name";
 const INDEX_LABEL: &str = "apps.kubernetes.io/pod-index";
 
-/// How many pods are made at once where none waits for another. Models MaxBatchSize.
+/// Maximum number of creations and deletions planned at once under the `Parallel` policy. Models
+/// MaxBatchSize.
 const BATCH_MAX: usize = 500;
 
-/// What is done to a pod, or to the claim of one, in the words of events.
-/// Models StatefulPodControl.recordPodEvent and recordClaimEvent.
+/// Describes an operation on a pod or claim for an event message. Models
+/// StatefulPodControl.recordPodEvent and recordClaimEvent.
 fn deed(owner: &Object, object: &Object, made: bool, link: &str) -> String {
     let (what, set, name) = (if made { "Create" } else { "Delete" }, owner.name(), object.name());
     if object.resource() == Resource::PODS {
@@ -76,24 +78,24 @@ fn deed(owner: &Object, object: &Object, made: bool, link: &str) -> String {
     format!("{what} Claim {name} {link}Pod {set}-{number} in StatefulSet {set}")
 }
 
-/// A set with its pods in their places.
+/// A StatefulSet's revisions and pods during one sync.
 struct Set<'a> {
     current: String,
     update: String,
-    /// The first number.
+    /// The first ordinal.
     start: i64,
-    /// How many pods there are to be, numbered from the first on.
+    /// The desired number of pods.
     wanted: i64,
-    /// Those that are there, by place.
+    /// The existing pods in the desired range, by offset from `start`.
     places: VecMap<i64, &'a Object>,
-    /// Pods with other numbers, the highest first.
+    /// The pods outside the desired range, highest ordinal first.
     condemned: Vec<&'a Object>,
     min_ready_seconds: i32,
-    /// Whether each pod waits for the one before.
+    /// Whether each pod waits for its predecessor (`OrderedReady`).
     one_by_one: bool,
 }
 
-/// The number at the end of a pod's name, if it is one of the set's.
+/// Parses the ordinal from a pod's name; `None` if the name does not belong to the set.
 fn ordinal(owner: &Object, pod: &Object) -> Option<i64> {
     let (name, number) = pod.name().rsplit_once('-')?;
     let is_number = number.bytes().all(|byte| byte.is_ascii_digit());
@@ -121,7 +123,8 @@ impl<'a> Set<'a> {
         Self { current, update, start, wanted, places, condemned, min_ready_seconds, one_by_one }
     }
 
-    /// All pods, the lowest number first.
+    /// Returns all pods: those in the desired range, then the condemned ones, each by ascending
+    /// ordinal.
     fn pods(&self) -> impl Iterator<Item = &'a Object> {
         self.places.values().copied().chain(self.condemned.iter().rev().copied())
     }
@@ -131,8 +134,8 @@ impl<'a> Set<'a> {
         available && body(pod).status.phase == "Running" && !pod.meta().is_deleting()
     }
 
-    /// Makes, takes away and replaces pods, in this order; how many it replaces.
-    /// Models updateStatefulSet.
+    /// Creates missing pods, scales down, then rolls out. Returns the number of pods deleted for
+    /// the update. Models updateStatefulSet.
     fn act(&self, sight: &Sight<'_>, revisions: &Revisions, plan: &mut Plan) -> i64 {
         if sight.owner.meta().is_deleting() || !self.fill(sight, revisions, plan) {
             return 0;
@@ -145,8 +148,8 @@ impl<'a> Set<'a> {
         self.roll(sight, plan)
     }
 
-    /// Makes the pods that are missing, and deletes those that have ended; whether anything else
-    /// may be done. Models processReplica.
+    /// Creates missing pods and deletes terminal ones. Returns whether the sync may continue.
+    /// Models processReplica.
     fn fill(&self, sight: &Sight<'_>, revisions: &Revisions, plan: &mut Plan) -> bool {
         for at in 0..self.wanted {
             let is_well = match self.places.get(&at) {
@@ -166,13 +169,13 @@ impl<'a> Set<'a> {
                 break;
             }
         }
-        // What a pod claims is there before it.
+        // Claims are created before pods.
         plan.actions.shared_sort_by_key(Action::makes_pod);
         let is_well = |at| self.places.get(&at).is_some_and(|pod| self.is_healthy(sight, pod));
         !self.one_by_one || plan.actions.is_empty() && (0..self.wanted).all(is_well)
     }
 
-    /// Makes the pod of a place, unless a claim of it is only just going.
+    /// Creates the pod at offset `at` and its claims, unless a claim is stale or terminating.
     /// Models CreateStatefulPod.
     fn make(&self, sight: &Sight<'_>, revisions: &Revisions, at: i64, plan: &mut Plan) {
         let pod = self.pod(sight, revisions, at);
@@ -190,7 +193,7 @@ impl<'a> Set<'a> {
         plan.actions.push(Action::Create(pod));
     }
 
-    /// Has a pod be what one of the set is; whether it is well.
+    /// Repairs an existing pod's claims and identity labels. Returns whether the pod is healthy.
     fn keep(&self, sight: &Sight<'_>, pod: &Object, plan: &mut Plan) -> bool {
         let (is_pending, is_well) =
             (body(pod).status.phase == "Pending", self.is_healthy(sight, pod));
@@ -217,9 +220,8 @@ impl<'a> Set<'a> {
         is_well
     }
 
-    /// Deletes pods the set has become too small for; whether anything else may be done. One by
-    /// one, a pod that is not well holds up all others but itself, and of several the lowest does.
-    /// Models processCondemned.
+    /// Deletes condemned pods and returns whether the sync may continue. Under `OrderedReady`, an
+    /// unhealthy pod is deleted only if it is the first unhealthy one. Models processCondemned.
     fn shrink(&self, sight: &Sight<'_>, plan: &mut Plan) -> bool {
         let is_ill = |pod: &&Object| !self.is_healthy(sight, pod);
         let first_ill = self.pods().find(is_ill).map(Object::uid);
@@ -236,8 +238,8 @@ impl<'a> Set<'a> {
         true
     }
 
-    /// Replaces pods of the old template, the highest first, but not so many at the beginning as
-    /// the partition says. Models updateStatefulSet from where it looks at the strategy.
+    /// Deletes the next outdated pod, from the highest ordinal down to the partition. Models the
+    /// update strategy part of updateStatefulSet.
     fn roll(&self, sight: &Sight<'_>, plan: &mut Plan) -> i64 {
         for at in (self.partition(sight).unwrap_or(0)..self.wanted).rev() {
             let Some(pod) = self.places.get(&at) else { return 0 };
@@ -265,12 +267,12 @@ impl<'a> Set<'a> {
         pod.meta().label(HASH_LABEL).unwrap_or_default()
     }
 
-    /// The pod of a place. Models newVersionedStatefulSetPod.
+    /// Builds the pod at offset `at`. Models newVersionedStatefulSetPod.
     fn pod(&self, sight: &Sight<'_>, revisions: &Revisions, at: i64) -> Object {
         let number = self.start + at;
         let kept = match self.partition(sight) {
             Some(partition) => at < partition,
-            // Who replaces pods himself gets the new template at once.
+            // With `OnDelete`, a recreated pod always gets the new template.
             None if !self.rolls(sight) => false,
             None => at < sight.value.at_path(&["status", "currentReplicas"]).as_int().unwrap_or(0),
         };
@@ -289,8 +291,8 @@ impl<'a> Set<'a> {
         claims::mounted(sight, pod.with_body(Pod { spec: spec.into(), ..Pod::default() }))
     }
 
-    /// The status, after so many pods have been `replaced`.
-    /// Models updateStatus and completeRollingUpdate.
+    /// Computes the status, given the number of pods just deleted for the update. Models
+    /// updateStatus and completeRollingUpdate.
     fn status(&self, sight: &Sight<'_>, replaced: i64) -> Value {
         let now = Timestamp::at(sight.now);
         let [mut replicas, mut ready, mut available, mut current, mut updated] = [0i64; 5];

@@ -1,4 +1,5 @@
-//! What a ReplicaSet and a ReplicationController have in common, so that one loop does for both.
+//! Adapts ReplicaSets and ReplicationControllers to one interface, so that they share a reconcile
+//! loop.
 //!
 //! Models pkg/controller/replication/conversion.go.
 
@@ -10,44 +11,38 @@ use orrery_api::labels::Selector;
 use orrery_api::types::{PodTemplateSpec, ReplicaSet, ReplicaSetStatus, ReplicationController};
 use orrery_api::{Kind, Object, Resource};
 
-/// A kind of object that keeps up a number of equal pods.
+/// A kind of object that maintains a number of identical pods.
 pub trait Replicated: Clone + Debug {
-    /// What never changes about its controller.
+    /// The controller's static configuration.
     const PROFILE: Profile;
-    /// The resource of its objects.
     const RESOURCE: Resource;
-    /// Whether its status tells how many pods are on their way out.
+    /// Whether the status has `terminatingReplicas`.
     const TELLS_TERMINATING: bool;
 
-    /// What the loop reads of an object; `None` of an object of another kind.
+    /// Returns the fields that the loop reads; `None` for an object of another kind.
     fn view(object: &Object) -> Option<View<'_>>;
 
-    /// The object with another status.
+    /// Returns the object with its status replaced.
     fn with_status(object: &Object, status: ReplicaSetStatus) -> Object;
 }
 
-/// What the loop reads of an object.
+/// The fields common to a ReplicaSet and a ReplicationController.
 #[derive(Debug)]
 pub struct View<'a> {
-    /// The object itself.
     pub object: &'a Object,
-    /// How many pods are wanted.
+    /// The desired number of pods.
     pub replicas: i32,
-    /// Which pods count.
     pub selector: Selector,
-    /// What new pods are made from.
     pub template: Option<&'a PodTemplateSpec>,
-    /// How long a pod must be ready to count as available.
     pub min_ready_seconds: i32,
-    /// The status as it is.
     pub status: &'a ReplicaSetStatus,
 }
 
-/// The controller of ReplicaSets.
+/// The [`Replicated`] implementation for ReplicaSets.
 #[derive(Clone, Debug)]
 pub enum ReplicaSetKind {}
 
-/// The controller of ReplicationControllers.
+/// The [`Replicated`] implementation for ReplicationControllers.
 #[derive(Clone, Debug)]
 pub enum ReplicationControllerKind {}
 

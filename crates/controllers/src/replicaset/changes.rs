@@ -1,4 +1,4 @@
-//! Which sets a change concerns, and which expectations it meets.
+//! ReplicaSet informer event handlers: enqueue the affected sets and update their expectations.
 //!
 //! Models pkg/controller/replicaset/replica_set.go addPod, updatePod and deletePod.
 
@@ -17,7 +17,7 @@ impl<A: Replicated> Replicas<A> {
         let uid = |object: &Option<Object>| object.as_ref().map(Object::uid);
         let key = delta.object().key();
         if delta.before.is_some() && uid(&delta.before) != uid(&delta.after) {
-            // Another set of the same name starts clean.
+            // A new set with the same name must not inherit these expectations.
             self.expectations.forget(&key);
         }
         queue.add(key);
@@ -38,7 +38,7 @@ impl<A: Replicated> Replicas<A> {
 
     fn on_pod_added(&mut self, pod: &Object, caches: &Caches, queue: &mut Keys<'_, Key>) {
         if pod.meta().is_deleting() {
-            // After a restart a pod may be seen first when it is on its way out already.
+            // After a controller restart, a pod may already be terminating when it is first seen.
             return self.on_pod_deleted(pod, caches, queue);
         }
         match pod.meta().controller() {
@@ -62,7 +62,8 @@ impl<A: Replicated> Replicas<A> {
     ) {
         let labels_changed = old.meta().labels != new.meta().labels;
         if new.meta().is_deleting() {
-            // A pod on its way out is replaced at once, not when its kubelet is done with it.
+            // A terminating pod is replaced immediately, without waiting for the kubelet to stop
+            // it.
             self.on_pod_deleted(new, caches, queue);
             if labels_changed {
                 self.on_pod_deleted(old, caches, queue);
@@ -108,8 +109,8 @@ impl<A: Replicated> Replicas<A> {
     }
 }
 
-/// Whether a change of a pod is none to its set: most are not. Upstream looks at the set all the
-/// same, and finds nothing to do.
+/// Returns whether a pod update leaves its set's counts unchanged, as most do. Upstream syncs the
+/// set anyway and finds nothing to do.
 fn counts_alike(old: &Object, new: &Object) -> bool {
     let (Some(before), Some(after)) = (old.get::<Pod>(), new.get::<Pod>()) else { return false };
     let since = |pod: &Pod| pod.condition("Ready").and_then(|ready| ready.last_transition_time);
@@ -118,7 +119,7 @@ fn counts_alike(old: &Object, new: &Object) -> bool {
         && since(before) == since(after)
 }
 
-/// Has every set looked at that could adopt `pod`. Models getPodReplicaSets.
+/// Enqueues every set that could adopt `pod`. Models getPodReplicaSets.
 fn offer<A: Replicated>(pod: &Object, caches: &Caches, queue: &mut Keys<'_, Key>) {
     let sets = caches.of(A::RESOURCE).objects().in_namespace(pod.namespace());
     for view in sets.filter_map(A::view) {

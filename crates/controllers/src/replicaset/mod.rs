@@ -1,8 +1,9 @@
-//! ReplicaSets and ReplicationControllers: a number of equal pods.
+//! The ReplicaSet and ReplicationController controllers: maintain a number of identical pods.
 //!
-//! One loop for both, told apart by an [`adapter`]. Invariant: while the cache has not shown what
-//! was asked for (expectations), no further pod is made or deleted, so a cache that lags never
-//! leads to duplicates.
+//! Both share one reconcile loop through an [`adapter`].
+//!
+//! Invariant: no further pods are created or deleted until the cache reflects the previous requests
+//! (expectations), so a stale cache never causes duplicates.
 //!
 //! Models pkg/controller/replicaset and pkg/controller/replication.
 
@@ -31,60 +32,60 @@ use orrery_api::{Key, Object, Resource, Status, Str};
 use orrery_client::{Delta, Expectations};
 use orrery_sim::{Duration, Rng};
 
-/// The controller of ReplicaSets.
+/// The ReplicaSet controller.
 pub type ReplicaSets = Replicas<ReplicaSetKind>;
 
-/// The controller of ReplicationControllers.
+/// The ReplicationController controller.
 pub type ReplicationControllers = Replicas<ReplicationControllerKind>;
 
-/// At most so many pods are made or deleted in one go. Models BurstReplicas.
+/// Maximum number of pods created or deleted per sync. Models BurstReplicas.
 const BURST: usize = 500;
 
-/// A controller of objects of kind `A`, and its memory.
+/// The controller for objects of kind `A`.
 #[derive(Clone, Debug)]
 pub struct Replicas<A> {
     expectations: Expectations,
     kind: PhantomData<A>,
 }
 
-/// Where a worker goes on.
+/// The API response that a worker is waiting for.
 #[derive(Clone, Debug)]
 pub enum Progress {
-    /// The live object has been asked for, before adopting.
+    /// The uncached read of the set that precedes adoption.
     Rechecking(Object),
-    /// Pods are being adopted and released.
+    /// The patches that adopt and release pods.
     Claiming(Object),
-    /// A batch of pods is being made.
+    /// A batch of pod creations.
     Creating(Attempt, Batch),
-    /// Pods are being deleted.
+    /// The deletions of these pods.
     Deleting(Attempt, Vec<Key>),
-    /// The status is being written.
+    /// The status update.
     Writing(Report, Write),
-    /// The live object has been asked for, because writing the status failed.
+    /// The uncached read of the set after a failed status update.
     Refetching(Report),
 }
 
-/// What a worker has found before it made or deleted pods, and how that went.
+/// A set's pods before any were created or deleted, and the first error from those requests.
 #[derive(Clone, Debug)]
 pub struct Attempt {
     set: Object,
     active: Vec<Object>,
-    /// How many pods were on their way out.
+    /// The number of terminating pods.
     terminating: usize,
     error: Option<Str>,
 }
 
-/// What comes of an attempt.
+/// The result of a sync: the status to write and how to requeue.
 #[derive(Clone, Debug)]
 pub struct Report {
     set: Object,
     status: ReplicaSetStatus,
     error: Option<Str>,
-    /// After how long to look again for pods that became available.
+    /// The delay until the next check for pods that became available.
     next_check: Option<Duration>,
 }
 
-/// A step of a slow start: while it goes well, each batch is twice as large as the one before.
+/// A slow-start batch; the size doubles after each batch that succeeds.
 #[derive(Clone, Debug)]
 pub struct Batch {
     pod: Object,
@@ -92,12 +93,12 @@ pub struct Batch {
     left: usize,
 }
 
-/// Whether a status is written for the first time or once more.
+/// The attempt at writing a status.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Write {
-    /// At the revision of the cache.
+    /// Uses the cached resource version.
     First,
-    /// At the live revision.
+    /// Uses the freshly read resource version.
     Second,
 }
 
@@ -162,7 +163,7 @@ impl<A: Replicated> Controller for Replicas<A> {
 }
 
 impl<A: Replicated> Replicas<A> {
-    /// Models syncReplicaSet.
+    /// Starts a sync. Models syncReplicaSet.
     fn begin(&mut self, ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
         let Some(set) = ctx.caches.of(A::RESOURCE).get(key).cloned() else {
             self.expectations.forget(key);
@@ -186,7 +187,7 @@ impl<A: Replicated> Replicas<A> {
         }
     }
 
-    /// Goes on after pods have been adopted, which the cache need not show yet.
+    /// Continues after adopting pods, which the cache may not reflect yet.
     fn on_claimed(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -198,7 +199,7 @@ impl<A: Replicated> Replicas<A> {
         self.manage(ctx, set, (active, pods.terminating))
     }
 
-    /// Makes or deletes pods, and then writes the status. Models manageReplicas.
+    /// Creates or deletes pods, then writes the status. Models manageReplicas.
     fn manage(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
@@ -250,7 +251,7 @@ impl<A: Replicated> Replicas<A> {
                     let message = format!("Created pod: {}", pod.name());
                     ctx.normal(&attempt.set, "SuccessfulCreate", message);
                 }
-                // In a namespace that is going, every creation fails: nothing is to be done.
+                // Every creation fails in a terminating namespace, so the error is ignored.
                 Err(status) if is_namespace_terminating(status) => {}
                 Ok(None) => failed += 1,
                 Err(status) => {
@@ -301,15 +302,15 @@ impl<A: Replicated> Replicas<A> {
     }
 }
 
-/// The pods of a set as the cache has them.
+/// A set's pods according to the cache.
 struct Survey {
-    /// The active pods that are the set's, or could be.
+    /// The active pods that the set owns, can adopt or must release.
     claims: Claims,
-    /// How many of its pods are on their way out.
+    /// The number of the set's terminating pods.
     terminating: usize,
 }
 
-/// Walks over the pods that a set manages, once, and over those that nobody manages.
+/// Classifies a set's pods and the namespace's orphans in one pass.
 fn survey<A: Replicated>(ctx: &Ctx<'_, Key>, set: &Object) -> Option<Survey> {
     let view = A::view(set)?;
     let mut terminating = 0;
@@ -328,7 +329,7 @@ fn survey<A: Replicated>(ctx: &Ctx<'_, Key>, set: &Object) -> Option<Survey> {
     Some(Survey { claims, terminating })
 }
 
-/// Makes the next batch. Models slowStartBatch.
+/// Creates the next batch of pods. Models slowStartBatch.
 fn create(attempt: Attempt, batch: Batch) -> Next<Progress> {
     let size = batch.size.min(batch.left);
     let call = || Call::Create {
@@ -341,8 +342,8 @@ fn create(attempt: Attempt, batch: Batch) -> Next<Progress> {
     Next::Call(calls, Progress::Creating(attempt, batch))
 }
 
-/// Writes the status if it has changed: it tells of the pods that there were before some were made
-/// or deleted, and which of them are available by now. Models updateReplicaSetStatus.
+/// Writes the status if it changed. The status counts the pods from before this sync's creations
+/// and deletions, with availability evaluated now. Models updateReplicaSetStatus.
 fn finish<A: Replicated>(ctx: &Ctx<'_, Key>, attempt: Attempt) -> Next<Progress> {
     let Attempt { set, active, terminating, error } = attempt;
     let Some(view) = A::view(&set) else { return Next::Done };
@@ -389,7 +390,7 @@ fn end(report: Report) -> Next<Progress> {
     }
 }
 
-/// A new pod of the set. Models pkg/controller/controller_utils.go GetPodFromTemplate.
+/// Builds a new pod for the set. Models pkg/controller/controller_utils.go GetPodFromTemplate.
 fn pod_of(set: &Object, template: Option<&PodTemplateSpec>) -> Object {
     let template = template.cloned().unwrap_or_default();
     let meta = ObjectMeta {
@@ -404,15 +405,15 @@ fn pod_of(set: &Object, template: Option<&PodTemplateSpec>) -> Object {
     Object::new(meta, Pod { spec: template.spec, status: Arc::default() })
 }
 
-/// The pods of all sets that have the manager of `set`, its own among them.
-/// Models getIndirectlyRelatedPods.
+/// Returns the pods of all sets with the same controller as `set`, including its own. Models
+/// getIndirectlyRelatedPods.
 fn related_pods<'a, A: Replicated>(caches: &'a Caches, set: &Object) -> Vec<&'a Object> {
     let Some(owner) = set.meta().controller() else { return Vec::new() };
     let sets = caches.controlled_by(A::RESOURCE, owner.uid);
     sets.flat_map(|set| caches.controlled_by(Resource::PODS, set.uid())).collect()
 }
 
-/// Whether a refusal says that the namespace is being deleted.
+/// Returns whether an API error has the `NamespaceTerminating` cause.
 fn is_namespace_terminating(status: &Status) -> bool {
     status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating")
 }

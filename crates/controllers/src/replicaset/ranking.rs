@@ -1,4 +1,4 @@
-//! Which pods go first when there are too many.
+//! ReplicaSet scale-down order: ranks pods for deletion.
 //!
 //! Models pkg/controller/controller_utils.go ActivePodsWithRanks and
 //! pkg/controller/replicaset/replica_set.go getPodsToDelete.
@@ -9,15 +9,14 @@ use orrery_api::types::{ContainerStatus, Pod, Uid};
 use orrery_api::{Object, Timestamp};
 use orrery_sim::{SharedSort, Time, VecMap};
 
-/// By this annotation a person says how much a pod would be missed.
+/// The annotation by which a user sets the cost of deleting a pod.
 const DELETION_COST: &str = "controller.kubernetes.io/pod-deletion-cost";
 
-/// Where a pod stands: the least goes first. The order of the fields is the order of the rules.
+/// A pod's sort key; the smallest is deleted first. The fields are in rule order.
 ///
-/// Times are compared by the power of two of their age, so that pods of about one age go in an
-/// order that does not follow from it. Upstream lets the identity decide at once between two ages
-/// of one power; here the later rules are asked before, which alone makes it an order in which no
-/// three pods can each go before the next.
+/// Ages are compared by their base-2 logarithm, so pods of similar age are deleted in an order
+/// independent of age. Upstream breaks a tie between equal logarithms by UID immediately. Here the
+/// later rules are applied first, which is what makes the ordering transitive.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Rank {
     is_assigned: bool,
@@ -31,19 +30,19 @@ struct Rank {
     uid: Uid,
 }
 
-/// The power of two of an age in nanoseconds; -1 when it is nothing yet, -2 when it is unknown.
+/// The base-2 logarithm of an age in nanoseconds; -1 for zero, -2 for unknown.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Age(i32);
 
-/// The first `count` of `pods` to be deleted. `related` are the pods of all sets that belong
-/// together, by which it is told where they crowd.
+/// Returns the first `count` of `pods` in deletion order. `related` holds the pods of all sets with
+/// the same controller, and is used to prefer crowded nodes.
 pub(crate) fn pods_to_delete<'a>(
     mut pods: Vec<Object>,
     related: impl Iterator<Item = &'a Object>,
     count: usize,
     now: Time,
 ) -> Vec<Object> {
-    // All of them need no order.
+    // Sorting is unnecessary when all pods are deleted.
     if count < pods.len() {
         let mut on_node: VecMap<&str, usize> = VecMap::new();
         for pod in related.filter_map(|object| object.get::<Pod>().filter(|_| is_active(object))) {
@@ -55,8 +54,8 @@ pub(crate) fn pods_to_delete<'a>(
     pods
 }
 
-/// Whether a pod counts: it is neither finished nor being deleted.
-/// Models pkg/controller/controller_utils.go IsPodActive.
+/// Returns whether a pod is neither terminal nor terminating. Models
+/// pkg/controller/controller_utils.go IsPodActive.
 pub(super) fn is_active(object: &Object) -> bool {
     !object.meta().is_deleting() && object.get::<Pod>().is_some_and(|pod| !pod.is_terminal())
 }
@@ -84,7 +83,7 @@ fn rank(object: &Object, on_node: &VecMap<&str, usize>, now: Time) -> Option<Ran
     })
 }
 
-/// The most restarts of a container, and of a sidecar.
+/// Returns the highest restart count among regular containers, and among sidecars.
 fn restarts(pod: &Pod) -> (i32, i32) {
     let most = |statuses: &mut dyn Iterator<Item = &ContainerStatus>| {
         statuses.map(|status| status.restart_count).max().unwrap_or_default()
@@ -100,7 +99,8 @@ fn restarts(pod: &Pod) -> (i32, i32) {
 }
 
 impl Age {
-    /// What has no time goes first. Models afterOrZero and logarithmicRankDiff.
+    /// Computes the age; a missing timestamp sorts first. Models afterOrZero and
+    /// logarithmicRankDiff.
     fn of(since: Option<Timestamp>, now: Time) -> Self {
         let Some(since) = since else { return Self(-2) };
         let nanos = now.since(since.time()).as_nanos();
@@ -116,7 +116,7 @@ mod tests {
 
     const NOW: Time = Time::from_secs(1_000_000);
 
-    /// A pod that runs and is ready on node `n`, both for 100 seconds, and never restarted.
+    /// Builds a pod on node `n` that has been running and ready for 100 seconds without restarts.
     fn pod(
         name: &str,
         change: impl FnOnce(&mut ObjectMeta, &mut PodSpec, &mut PodStatus),
@@ -153,7 +153,7 @@ mod tests {
         status.conditions = [condition].into();
     }
 
-    /// Each pod has a reason to go before all that come after it.
+    /// Each pod ranks before all later ones by one rule.
     #[test]
     fn follows_the_rules_in_their_order() {
         let restarted = ContainerStatus { restart_count: 3, ..ContainerStatus::default() };

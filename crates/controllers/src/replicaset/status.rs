@@ -1,4 +1,4 @@
-//! What a ReplicaSet says of its pods.
+//! ReplicaSet status: replica counts and the `ReplicaFailure` condition.
 //!
 //! Models pkg/controller/replicaset/replica_set_utils.go.
 
@@ -9,21 +9,20 @@ use orrery_api::types::{Condition, Pod, ReplicaSetStatus};
 use orrery_api::{Object, Str, Timestamp};
 use orrery_sim::{Duration, Time};
 
-/// The condition of a set whose pods cannot be made or deleted.
+/// The condition set when pods cannot be created or deleted.
 const REPLICA_FAILURE: &str = "ReplicaFailure";
 
-/// What a status is computed from: the pods as they were before pods were made or deleted.
+/// The input of a status: the pods from before this sync's creations and deletions.
 pub(super) struct Count<'a> {
-    /// The pods that count.
+    /// The pods that are neither terminal nor terminating.
     pub(super) active: &'a [Object],
-    /// How many pods are on their way out.
+    /// The number of terminating pods.
     pub(super) terminating: usize,
-    /// The present.
     pub(super) now: Time,
 }
 
-/// The status of a set with these pods. Conditions are as before, see [`with_failure`].
-/// Models calculateStatus.
+/// Computes a set's status. Conditions are copied unchanged; see [`with_failure`]. Models
+/// calculateStatus.
 pub(super) fn calculate<A: Replicated>(set: &View<'_>, count: &Count<'_>) -> ReplicaSetStatus {
     let now = Timestamp::at(count.now);
     let template_labels =
@@ -47,8 +46,8 @@ pub(super) fn calculate<A: Replicated>(set: &View<'_>, count: &Count<'_>) -> Rep
     status
 }
 
-/// The status with the failure condition as it is after an attempt that ended in `error` or well;
-/// `missing` tells whether pods were to be made, rather than deleted.
+/// Adds or removes the `ReplicaFailure` condition according to `error`. `missing` means that the
+/// sync was creating pods rather than deleting them.
 pub(super) fn with_failure(
     mut status: ReplicaSetStatus,
     error: Option<&Str>,
@@ -77,8 +76,8 @@ pub(super) fn with_failure(
     status
 }
 
-/// How long until the next ready pod becomes available.
-/// Models pkg/controller/controller_utils.go FindMinNextPodAvailabilityCheck.
+/// Returns the time until the next ready pod becomes available. Models
+/// pkg/controller/controller_utils.go FindMinNextPodAvailabilityCheck.
 pub(crate) fn next_availability_check(
     active: &[Object],
     min_ready_seconds: i32,

@@ -1,4 +1,4 @@
-//! ReplicaSets against a small apiserver.
+//! Tests of the ReplicaSet controller against a fake apiserver.
 
 use crate::testing::World;
 use crate::{Config, Costs};
@@ -182,13 +182,13 @@ fn looks_again_when_the_cache_shows_what_it_wrote() {
     world.create(set("web", 20, 0));
     world.run(30_000);
     assert_eq!((world.all::<Pod>().len(), status(&world)), (20, (20, 20, 20)));
-    // A status from the past would conflict, and then the live object be asked for.
+    // A status based on a stale object would conflict and cause an uncached read.
     assert_eq!(world.asked("get replicasets"), 0);
 }
 
 #[test]
 fn tells_which_pods_are_available_when_it_has_made_others() {
-    // Each step takes a second, and so does writing what came of it.
+    // Each reconcile step takes a second, including the one that writes the status.
     let costs = Costs { reconcile: Duration::from_secs(1), ..Costs::default() };
     let mut world = World::with_config(Config { costs, ..Config::default() });
     world.run(5000);

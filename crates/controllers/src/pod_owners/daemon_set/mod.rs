@@ -1,6 +1,6 @@
-//! DaemonSets: a pod on every node that will have one.
+//! The DaemonSet controller: runs one pod on every eligible node.
 //!
-//! Models pkg/controller/daemon/daemon_controller.go; `update` replaces pods of old templates.
+//! Models pkg/controller/daemon/daemon_controller.go; `update` implements rolling updates.
 
 mod update;
 
@@ -15,33 +15,33 @@ use orrery_api::types::{Pod, PodTemplateSpec};
 use orrery_api::{Codec, Object, Resource, Str, Timestamp, Value};
 use orrery_sim::{Duration, Map, SharedSort, Time, VecMap};
 
-/// The controller of DaemonSets.
+/// The [`Owner`] implementation for DaemonSets.
 #[derive(Clone, Debug)]
 pub enum DaemonSetKind {}
 
-/// The annotation in which the generation of the template is kept.
+/// The annotation that holds the template generation.
 const GENERATION: &str = "deprecated.daemonset.template.generation";
 const GENERATION_LABEL: &str = "pod-template-generation";
 
-/// How many pods are made at once, and how many deleted. Models BurstReplicas.
+/// Maximum number of pod creations, and of deletions, per sync. Models BurstReplicas.
 const BURST_MAX: usize = 250;
 
-/// How long a node is spared after its first failed pod was deleted, and at most.
+/// The initial and maximum backoff between deletions of failed pods on one node.
 const PAUSES: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(15 * 60)];
 
-/// The last failed pod of a node that was deleted: a kubelet may refuse every one.
-/// Models client-go/util/flowcontrol Backoff.
+/// The backoff for deleting failed pods on a node, whose kubelet may reject every pod. Models
+/// client-go/util/flowcontrol Backoff.
 #[derive(Clone, Copy, Debug)]
 pub struct Failure {
-    /// What the set was like.
+    /// The DaemonSet's observed generation at the last deletion.
     generation: i64,
     at: Time,
-    /// How long the next one stays.
+    /// The delay before the next failed pod may be deleted.
     pause: Duration,
 }
 
 impl Owner for DaemonSetKind {
-    /// The failures by node.
+    /// The failed-pod backoff by node name.
     type Memory = Map<Str, Failure>;
 
     const PROFILE: Profile = Profile {
@@ -53,8 +53,9 @@ impl Owner for DaemonSetKind {
     const RESOURCE: Resource = Resource::DAEMONSETS;
     const LOOKS_AT: &'static [Resource] = &[Resource::NODES, Resource::CONTROLLERREVISIONS];
 
-    /// Only what it makes or deletes because of a node has it look at all again: the status goes on
-    /// telling what it did where a pod may stay. Models syncNodeUpdate.
+    /// Returns true only if the node needs a pod created or deleted, or has a pod while the status
+    /// counts misscheduled ones. Otherwise the status is not refreshed, even if it is now stale.
+    /// Models syncNodeUpdate.
     fn minds(owner: &Object, node: &Object, caches: &Caches) -> bool {
         let value = owner.to_value();
         let template = PodTemplateSpec::load(value.at_path(&["spec", "template"]));
@@ -68,7 +69,7 @@ impl Owner for DaemonSetKind {
     }
 
     fn plan(sight: &Sight<'_>, failures: &mut Self::Memory) -> Plan {
-        // What it owned may be gone before its pods are.
+        // A terminating DaemonSet's revisions may be deleted before its pods.
         if sight.owner.meta().is_deleting() {
             return Plan::default();
         }
@@ -91,14 +92,14 @@ impl Owner for DaemonSetKind {
     }
 }
 
-/// A set, the nodes and its pods on them.
+/// A DaemonSet's nodes and pods during one sync.
 struct Daemons<'a> {
     sight: &'a Sight<'a>,
-    /// Of the newest revision.
+    /// The hash of the newest revision.
     hash: &'a str,
-    /// The nodes, whether one is to have a pod, and whether one that is there may stay.
+    /// Each node, whether it should run a pod, and whether an existing pod may keep running.
     nodes: VecMap<&'a str, (&'a Object, bool, bool)>,
-    /// The pods by the nodes that they are on or are meant for, the oldest first.
+    /// The pods by target node: bound pods first, then oldest first.
     pods: VecMap<Str, Vec<&'a Object>>,
 }
 
@@ -112,7 +113,7 @@ impl<'a> Daemons<'a> {
         };
         let nodes = sight.caches.of(Resource::NODES).objects().iter().map(place).collect();
         let mut pods: VecMap<Str, Vec<&Object>> = VecMap::new();
-        // Whoever has ended and is being deleted is no concern of the set's any longer.
+        // A pod that is both terminal and terminating is ignored.
         let is_there = |pod: &&Object| !(body(pod).is_terminal() && pod.meta().is_deleting());
         for pod in sight.pods.iter().filter(is_there) {
             if let Some(node) = placement::target(&body(pod).spec) {
@@ -135,8 +136,7 @@ impl<'a> Daemons<'a> {
         revision_of(pod) == self.hash
     }
 
-    /// Makes and deletes pods so that every node has one that is to have one.
-    /// Models podsShouldBeOnNode.
+    /// Creates and deletes pods so that every eligible node runs one. Models podsShouldBeOnNode.
     fn manage(&self, failures: &mut Map<Str, Failure>, plan: &mut Plan) {
         let (mut missing, mut surplus) = (Vec::new(), Vec::new());
         for (name, &(node, should_run, may_stay)) in &self.nodes {
@@ -157,14 +157,15 @@ impl<'a> Daemons<'a> {
             }
             surplus.extend(self.too_many(running));
         }
-        // Nobody else takes away what waits for a node that is gone.
+        // No other controller deletes unscheduled pods that are pinned to a deleted node.
         let lost = self.pods.iter().filter(|(name, _)| !self.nodes.contains_key(name.as_str()));
         let waits = |pod: &&&Object| !body(pod).is_assigned() && !pod.meta().is_deleting();
         surplus.extend(lost.flat_map(|(_, pods)| pods.iter().filter(waits)));
         plan.actions = self.act(surplus, missing);
     }
 
-    /// Deletes pods and makes one for each of some nodes, up to a bound. Models syncNodes.
+    /// Deletes the `surplus` pods and creates a pod for each `missing` node, up to the burst limit.
+    /// Models syncNodes.
     fn act(&self, surplus: Vec<&Object>, missing: Vec<&Object>) -> Vec<Action> {
         let deletions = surplus.into_iter().take(BURST_MAX).map(|pod| Action::Delete(pod.clone()));
         let mut actions: Vec<Action> = deletions.collect();
@@ -185,7 +186,7 @@ impl<'a> Daemons<'a> {
         actions
     }
 
-    /// Whether a pod that has ended may be deleted now, which is then told.
+    /// Returns whether a terminal pod may be deleted now, and if so adds an event.
     fn may_go(
         &self,
         pod: &Object,
@@ -208,7 +209,8 @@ impl<'a> Daemons<'a> {
         true
     }
 
-    /// How long a node is spared yet; else its pause begins.
+    /// Returns the backoff duration if the node is still backing off; otherwise starts the next
+    /// backoff and returns `None`.
     fn spare(&self, node: &str, failures: &mut Map<Str, Failure>) -> Option<Duration> {
         let (now, [first, longest]) = (self.sight.now, PAUSES);
         let generation =
@@ -224,8 +226,8 @@ impl<'a> Daemons<'a> {
         None
     }
 
-    /// The running pods of a node that are too many: all but the oldest, or where new ones are made
-    /// beside old ones all but one of each, until the new one does.
+    /// Returns a node's excess running pods: all but the oldest. With surge, one old and one new
+    /// pod are kept until the new one is available or the old one is not ready.
     fn too_many(&self, running: Vec<&'a Object>) -> Vec<&'a Object> {
         if self.surge_max(1) == 0 {
             return running.into_iter().skip(1).collect();
@@ -240,7 +242,7 @@ impl<'a> Daemons<'a> {
         new.into_iter().skip(1).chain(old.into_iter().skip(kept)).collect()
     }
 
-    /// Models updateDaemonSetStatus.
+    /// Computes the status. Models updateDaemonSetStatus.
     fn status(&self) -> Value {
         let [mut desired, mut current, mut misplaced] = [0i64; 3];
         let [mut ready, mut updated, mut available] = [0i64; 3];
@@ -260,7 +262,7 @@ impl<'a> Daemons<'a> {
         let mut status = self.sight.value.at("status").clone();
         let observed = match self.sight.settled {
             true => self.sight.owner.meta().generation,
-            // What is new in the spec has not been looked at.
+            // The latest spec has not been acted on yet.
             false => status.at("observedGeneration").as_int().unwrap_or(0),
         };
         let counts = [

@@ -1,4 +1,4 @@
-//! Pods of old templates are replaced, as few at a time as the strategy says.
+//! DaemonSet rolling update: replaces outdated pods within `maxUnavailable` or `maxSurge`.
 //!
 //! Models pkg/controller/daemon/update.go.
 
@@ -7,7 +7,7 @@ use crate::pod_owners::Action;
 use orrery_api::{Codec, IntOrString, Object, Value};
 
 impl<'a> Daemons<'a> {
-    /// A bound of the strategy for so many pods; zero where it is not said.
+    /// Resolves a `rollingUpdate` limit against `desired` pods; zero if unset.
     fn bound(&self, field: &str, wanted: i32) -> i32 {
         let strategy = self.sight.value.at_path(&["spec", "updateStrategy"]);
         match strategy.at_path(&["rollingUpdate", field]) {
@@ -17,12 +17,12 @@ impl<'a> Daemons<'a> {
         }
     }
 
-    /// How many pods may run beside those that they are to replace. Models SurgeCount.
+    /// Returns the maximum number of new pods that may run next to old ones. Models SurgeCount.
     pub(super) fn surge_max(&self, wanted: i32) -> i32 {
         self.bound("maxSurge", wanted)
     }
 
-    /// The next pods to be replaced. Models rollingUpdate.
+    /// Returns the next actions of the rolling update. Models rollingUpdate.
     pub(super) fn roll(&self) -> Vec<Action> {
         if self.sight.value.at_path(&["spec", "updateStrategy", "type"]).text() == "OnDelete" {
             return Vec::new();
@@ -34,8 +34,8 @@ impl<'a> Daemons<'a> {
         }
     }
 
-    /// The new and the old pod of a node; `None` if there are several of either.
-    /// Models findUpdatedPodsOnNode.
+    /// Returns a node's new and old pod; `None` if there are several of either. Models
+    /// findUpdatedPodsOnNode.
     fn pair(&self, pods: &[&'a Object]) -> Option<(Option<&'a Object>, Option<&'a Object>)> {
         let staying = pods.iter().copied().filter(|pod| !pod.meta().is_deleting());
         let (new, old): (Vec<&Object>, Vec<&Object>) = staying.partition(|pod| self.is_new(pod));
@@ -43,8 +43,7 @@ impl<'a> Daemons<'a> {
         is_plain.then(|| (new.first().copied(), old.first().copied()))
     }
 
-    /// Deletes old pods, those that do not work first: no more than may be missing altogether, but
-    /// of what is broken anyway all.
+    /// Deletes all unavailable old pods, then available ones as far as `unavailable_max` allows.
     fn replace(&self, unavailable_max: i32) -> Vec<Action> {
         let (mut missing, mut broken, mut candidates) = (0, Vec::new(), Vec::new());
         for pods in self.pods.values() {
@@ -62,8 +61,8 @@ impl<'a> Daemons<'a> {
         self.act(broken.into_iter().chain(candidates.into_iter().take(free)).collect(), Vec::new())
     }
 
-    /// Makes new pods beside old ones, as many as may be, and deletes the old ones that the new
-    /// ones have replaced. Where the old one does not work anyway, a new one is made at once.
+    /// Creates new pods next to old ones, up to `surge_max`, and deletes old pods whose replacement
+    /// is available. An unavailable old pod gets its replacement regardless of the limit.
     fn surge(&self, wanted: i32, surge_max: i32) -> Vec<Action> {
         let (mut surging, mut available) = (0, 0);
         let (mut replaced, mut unwanted) = (Vec::new(), Vec::new());
@@ -85,7 +84,8 @@ impl<'a> Daemons<'a> {
                 (None, Some((node, ..))) => broken.push(*node),
             }
         }
-        // Where no pod is wanted any longer, one goes when another does its work.
+        // Available pods on nodes that are no longer eligible are deleted only while more than the
+        // desired number are available.
         let spare = (available - wanted).max(0) as usize;
         replaced.extend(unwanted.into_iter().take(spare));
         let free = (surge_max - surging).max(0) as usize;

@@ -1,4 +1,4 @@
-//! How long a job waits before it replaces pods that have failed.
+//! Job pod failure backoff: the delay before failed pods are replaced.
 //!
 //! Models pkg/controller/job/backoff_utils.go.
 
@@ -6,22 +6,22 @@ use super::tally::Tally;
 use crate::pod_owners::Sight;
 use orrery_api::{Timestamp, Uid};
 
-/// How long to wait after the first failure, and at most.
+/// The initial and maximum backoff, in seconds.
 const BACK_OFF: i64 = 10;
 const BACK_OFF_MAX: i64 = 600;
 
-/// How pods of a job have failed one after another. Models backoffRecord.
+/// A Job's consecutive pod failures. Models backoffRecord.
 #[derive(Clone, Debug, Default)]
 pub struct BackOff {
-    /// How many have since one ended well, those among them that do not count as failed.
+    /// The number of failures since the last success, including ignored ones.
     failures: i64,
     last_failure: Option<Timestamp>,
-    /// Pods that have been looked at, until the status names them.
+    /// Pods already recorded here that the status does not list yet.
     noted: Vec<Uid>,
 }
 
 impl BackOff {
-    /// Counts the pods that have ended since the last time. Models newBackoffRecord.
+    /// Records the pods that finished since the last call. Models newBackoffRecord.
     pub fn note(&mut self, tally: &Tally<'_>) {
         let news = |ended: &[(Uid, Timestamp)]| -> Vec<Timestamp> {
             ended.iter().filter(|(uid, _)| !self.noted.contains(uid)).map(|(_, at)| *at).collect()
@@ -36,14 +36,14 @@ impl BackOff {
         self.last_failure = failed.into_iter().max().or(self.last_failure);
     }
 
-    /// How many seconds have to pass before another pod is made.
+    /// Returns the seconds until the next pod may be created; not positive if there is no wait.
     pub fn left(&self, sight: &Sight<'_>) -> i64 {
         let Some(last) = self.last_failure.filter(|_| self.failures > 0) else { return 0 };
         last.0 + pause(self.failures) - Timestamp::at(sight.now).0
     }
 }
 
-/// How many seconds to wait after so many failures in a row.
+/// Returns the backoff in seconds after `failures` consecutive failures.
 pub fn pause(failures: i64) -> i64 {
     (BACK_OFF << (failures - 1).clamp(0, 10)).min(BACK_OFF_MAX)
 }
@@ -63,7 +63,7 @@ mod tests {
             (back_off.failures, back_off.last_failure.map(|at| at.0))
         };
         assert_eq!(note(&[], &[(1, 10), (2, 12)]), (2, Some(12)));
-        // Nothing counts twice, however often it is looked at before the status names it.
+        // A pod counts once, even if several syncs see it before the status lists it.
         assert_eq!(note(&[], &[(1, 10), (2, 12), (3, 11)]), (3, Some(11)));
         assert_eq!(note(&[(4, 20)], &[(5, 15), (6, 21)]), (1, Some(21)));
         assert_eq!(note(&[(7, 30)], &[]), (0, None));

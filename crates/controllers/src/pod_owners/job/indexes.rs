@@ -1,15 +1,15 @@
-//! Sets of completion indexes, and their text: `0,2-4`.
+//! Indexed Job completion indexes, stored as intervals and formatted as `0,2-4`.
 //!
 //! Models pkg/controller/job/indexed_job_utils.go orderedIntervals.
 
 use std::fmt::{self, Display};
 
-/// Indexes as ranges, first and last, in order and apart from one another.
+/// A set of indexes as sorted, non-adjacent, inclusive ranges.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Indexes(Vec<(i64, i64)>);
 
 impl Indexes {
-    /// Those of a text that are below `end`. What cannot be read ends the reading.
+    /// Parses the indexes below `end`, stopping at the first malformed entry.
     pub fn parse(text: &str, end: i64) -> Self {
         let mut all = Self::default();
         for part in text.split(',').filter(|part| !part.is_empty()) {
@@ -22,7 +22,7 @@ impl Indexes {
         all
     }
 
-    /// Adds a range behind all others.
+    /// Appends a range, merging it with the last one if they touch.
     fn push(&mut self, (first, last): (i64, i64)) {
         match self.0.last_mut() {
             Some((_, end)) if *end + 1 >= first => *end = last.max(*end),
@@ -30,7 +30,6 @@ impl Indexes {
         }
     }
 
-    /// Adds one index.
     pub fn insert(&mut self, index: i64) {
         if self.contains(index) {
             return;
@@ -41,18 +40,17 @@ impl Indexes {
         all.into_iter().for_each(|range| self.push(range));
     }
 
-    /// Whether an index is among them.
     pub fn contains(&self, index: i64) -> bool {
         let at = self.0.partition_point(|(first, _)| *first <= index);
         at > 0 && index <= self.0[at - 1].1
     }
 
-    /// How many there are.
+    /// Returns the number of indexes.
     pub fn total(&self) -> i64 {
         self.0.iter().map(|(first, last)| last - first + 1).sum()
     }
 
-    /// How many there are in both.
+    /// Returns the size of the intersection with `other`.
     pub fn shared(&self, other: &Self) -> i64 {
         let overlap = |(a, b): &(i64, i64), (c, d): &(i64, i64)| (b.min(d) - a.max(c) + 1).max(0);
         self.0.iter().map(|one| other.0.iter().map(|two| overlap(one, two)).sum::<i64>()).sum()
@@ -65,7 +63,7 @@ impl Display for Indexes {
             let comma = if at > 0 { "," } else { "" };
             match last - first {
                 0 => write!(f, "{comma}{first}")?,
-                // Two neighbours are no range.
+                // Two consecutive indexes are printed as a list, not a range.
                 1 => write!(f, "{comma}{first},{last}")?,
                 _ => write!(f, "{comma}{first}-{last}")?,
             }

@@ -1,4 +1,4 @@
-//! Jobs: pods that are to end well so many times.
+//! The Job controller: runs pods until the required number have succeeded or the Job fails.
 //!
 //! Models pkg/controller/job/job_controller.go.
 
@@ -18,14 +18,14 @@ use orrery_api::types::ObjectMeta;
 use orrery_api::{Codec, Fields, Key, Object, Resource, Timestamp, Uid, Value};
 use orrery_sim::{Duration, VecSet};
 
-/// The controller of Jobs.
+/// The [`Owner`] implementation for Jobs.
 #[derive(Clone, Debug)]
 pub enum JobKind {}
 
-/// How many pods are made or deleted at once. Models MaxPodCreateDeletePerSync.
+/// Maximum number of pods created or deleted per sync. Models MaxPodCreateDeletePerSync.
 const BURST_MAX: usize = 500;
 
-/// Why jobs end.
+/// The reasons of a Job's terminal conditions.
 const REASONS: [&str; 8] = [
     "BackoffLimitExceeded",
     "CompletionsReached",
@@ -37,18 +37,19 @@ const REASONS: [&str; 8] = [
     "Unknown",
 ];
 
-/// What is known of a job beyond its status.
+/// The in-memory state of a Job.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
     back_off: BackOff,
-    /// Pods that were let go, until the cache shows it. Models uidTrackingExpectations.
+    /// Pods whose finalizer was removed, until the cache reflects that. Models
+    /// uidTrackingExpectations.
     gone: Vec<Uid>,
 }
 
 impl Owner for JobKind {
     type Memory = Memory;
 
-    /// Models DefaultJobApiBackOff and MaxJobApiBackOff.
+    /// The requeue delays. Models DefaultJobApiBackOff and MaxJobApiBackOff.
     const PROFILE: Profile = Profile {
         delays: (Duration::from_secs(1), Duration::from_secs(60)),
         awaits: &[Resource::PODS, Resource::JOBS],
@@ -101,17 +102,17 @@ impl Owner for JobKind {
     }
 }
 
-/// A job and how its pods stand.
+/// A Job and its pods during one sync.
 struct Job<'a> {
     spec: &'a Value,
     status: &'a Value,
     active: Vec<&'a Object>,
-    /// Those that are being deleted and run still.
+    /// The pods that are being deleted but are not yet terminal.
     leaving: Vec<&'a Object>,
     tally: Tally<'a>,
 }
 
-/// How a job ends: whether well, the reason and the message.
+/// The outcome of a Job: success or failure, with the condition's reason and message.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Ending {
     is_success: bool,
@@ -128,7 +129,7 @@ impl Ending {
         Self::new(false, reason, message)
     }
 
-    /// The conditions: that it is going to end so, and that it has.
+    /// Returns the interim and the terminal condition type.
     fn kinds(&self) -> [&'static str; 2] {
         if self.is_success {
             ["SuccessCriteriaMet", "Complete"]
@@ -160,12 +161,12 @@ impl<'a> Job<'a> {
         })
     }
 
-    /// The condition that says that it has ended.
+    /// Returns the `Complete` or `Failed` condition, if the Job has finished.
     fn ended(&self) -> Option<&'a Value> {
         self.condition("Complete").or_else(|| self.condition("Failed"))
     }
 
-    /// Models syncJob from where the pods have been counted.
+    /// Plans the sync of an unfinished Job. Models syncJob after the pods have been counted.
     fn plan(&self, sight: &Sight<'_>, back_off: &mut BackOff) -> Plan {
         let now = Timestamp::at(sight.now);
         let suspended = self.spec.at("suspend").as_bool() == Some(true);
@@ -210,13 +211,13 @@ impl<'a> Job<'a> {
         plan
     }
 
-    /// How many seconds the job may go on.
+    /// Returns the seconds left until `activeDeadlineSeconds`.
     fn time_left(&self, start: Option<Timestamp>, now: Timestamp) -> Option<i64> {
         let limit = self.number("activeDeadlineSeconds")?;
         Some(start?.0.saturating_add(limit) - now.0)
     }
 
-    /// The ending that has been decided in an earlier sync.
+    /// Returns the outcome that an earlier sync recorded in an interim condition.
     fn foreseen(&self) -> Option<Ending> {
         let one = |kind, is_success| {
             let condition = self.condition(kind)?;
@@ -227,7 +228,7 @@ impl<'a> Job<'a> {
         one("SuccessCriteriaMet", true).or_else(|| one("FailureTarget", false))
     }
 
-    /// Whether the job has to end, and why, other than by enough pods that ended well.
+    /// Returns the outcome if the Job must finish for a reason other than reaching its completions.
     fn ending(&self, is_late: bool) -> Option<Ending> {
         let tally = &self.tally;
         if let Some(why) = &tally.failure {
@@ -254,8 +255,8 @@ impl<'a> Job<'a> {
         Some(Ending::new(true, "SuccessPolicy", &rule))
     }
 
-    /// Whether containers that are restarted in place have failed too often.
-    /// Models pastBackoffLimitOnFailure.
+    /// Returns whether container restarts under `OnFailure` have reached the backoff limit. Models
+    /// pastBackoffLimitOnFailure.
     fn restarts_too_often(&self) -> bool {
         let limit = self.number("backoffLimit").unwrap_or(6);
         let policy = self.spec.at_path(&["template", "spec", "restartPolicy"]).text();
@@ -268,7 +269,7 @@ impl<'a> Job<'a> {
         policy == "OnFailure" && restarts > 0 && restarts >= limit
     }
 
-    /// Deletes the pods of a job that ends. Where it ends badly, they count as failed.
+    /// Deletes the active pods of a finishing Job. They count as failed if the Job fails.
     fn end_pods(&self, ending: &Option<Ending>, plan: &mut Plan) {
         let is_success = ending.as_ref().is_some_and(|ending| ending.is_success);
         for pod in &self.active {
@@ -279,13 +280,13 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// How many pods run when the plan has been carried out.
+    /// Returns the number of active pods after the plan is executed.
     fn active_after(&self, plan: &Plan) -> i64 {
         let change = |action: &Action| if matches!(action, Action::Create(_)) { 1 } else { -1 };
         self.active.len() as i64 + plan.actions.iter().map(change).sum::<i64>()
     }
 
-    /// Writes the numbers.
+    /// Writes the pod counts, indexes and uncounted pods into `status`.
     fn tell(&self, status: &mut Value, plan: &Plan) {
         let gone = |pod: &Object| {
             let is_it =
@@ -296,7 +297,7 @@ impl<'a> Job<'a> {
             self.active.iter().partition(|pod| gone(pod));
         let ready = staying.iter().filter(|pod| body(pod).is_ready()).count() as i64;
         let [succeeded, failed] = self.tally.counted;
-        // While a failure is waited out, none is said to run.
+        // No active pods are reported during a failure backoff.
         let active = if plan.waits { 0 } else { self.active_after(plan) };
         for (field, count) in [("active", active), ("failed", failed), ("succeeded", succeeded)] {
             match count {
@@ -326,7 +327,7 @@ impl<'a> Job<'a> {
         *status.entry("uncountedTerminatedPods") = uncounted.into();
     }
 
-    /// Says that the job is going to end, and when all pods are gone and counted that it has.
+    /// Adds the interim condition and, once all pods are terminal and counted, the terminal one.
     /// Models enactJobFinished.
     fn end(
         &self,
@@ -360,7 +361,7 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// Says that the job is suspended, or goes on again.
+    /// Updates the `Suspended` condition and `startTime` when the Job is suspended or resumed.
     fn note_suspension(
         &self,
         suspended: bool,
@@ -388,8 +389,8 @@ impl<'a> Job<'a> {
         plan.events.push((false, event, message.into()));
     }
 
-    /// Makes pods that are missing, after a pause if pods have failed, and deletes those that are
-    /// too many. Models manageJob.
+    /// Creates missing pods, subject to the failure backoff, and deletes excess ones. Models
+    /// manageJob.
     fn scale(&self, sight: &Sight<'_>, suspended: bool, back_off: &BackOff, plan: &mut Plan) {
         let parallelism = self.number("parallelism").unwrap_or(1);
         let there = self.active.len() as i64;
@@ -420,14 +421,15 @@ impl<'a> Job<'a> {
         self.create(sight, BURST_MAX.min(missing as usize), plan);
     }
 
-    /// What is left to do for a job that has ended.
+    /// Plans the cleanup for a finished Job.
     fn after_end(&self, sight: &Sight<'_>) -> Plan {
         let mut plan = Plan::default();
         self.release(sight, &mut plan);
         plan
     }
 
-    /// Lets the pods go that have been counted; all of them if the job itself goes or has ended.
+    /// Removes the tracking finalizer from counted pods, or from all pods if the Job is terminating
+    /// or finished.
     fn release(&self, sight: &Sight<'_>, plan: &mut Plan) {
         let is_over = sight.owner.meta().is_deleting() || self.ended().is_some();
         let all = sight.pods.iter().filter(|pod| is_over && is_tracked(pod));
@@ -436,7 +438,7 @@ impl<'a> Job<'a> {
     }
 }
 
-/// Deletes a pod that does not count.
+/// Deletes a pod and removes its tracking finalizer, so that it does not count as failed.
 fn withdraw(pod: &Object, plan: &mut Plan) {
     if is_tracked(pod) {
         plan.calls.push(release(pod));
@@ -444,7 +446,7 @@ fn withdraw(pod: &Object, plan: &mut Plan) {
     plan.actions.push(Action::Delete(pod.clone()));
 }
 
-/// The request that lets a pod go.
+/// Builds the patch that removes a pod's tracking finalizer.
 fn release(pod: &Object) -> Call {
     metadata_patch(pod, |meta| {
         let others = meta.finalizers.iter().filter(|finalizer| **finalizer != tally::TRACKED);

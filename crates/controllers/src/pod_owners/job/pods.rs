@@ -1,4 +1,4 @@
-//! The pods that a job makes.
+//! Job pods: builds new pods, indexed or not, and selects excess pods for deletion.
 //!
 //! Models manageJob and pkg/controller/job/indexed_job_utils.go.
 
@@ -12,15 +12,14 @@ use orrery_api::types::ObjectMeta;
 use orrery_api::{Object, Str, Timestamp, Value};
 use orrery_sim::{Duration, VecMap, VecSet};
 
-/// How long a name may be before the characters that make it its own.
-/// Models MaxGeneratedNameLength.
+/// Maximum length of a generated name before its random suffix. Models MaxGeneratedNameLength.
 const NAME_MAX: usize = 58;
 
-/// Where the containers of a pod find its index.
+/// The environment variable that holds a pod's completion index.
 const VARIABLE: &str = "JOB_COMPLETION_INDEX";
 
 impl Job<'_> {
-    /// Makes so many pods, of the lowest indexes that are free where pods have them.
+    /// Creates up to `count` pods; an Indexed Job uses the lowest free indexes.
     pub(super) fn create(&self, sight: &Sight<'_>, count: usize, plan: &mut Plan) {
         let template = self.spec.at("template");
         let Some(done) = &self.tally.indexes else {
@@ -62,8 +61,8 @@ impl Job<'_> {
 }
 
 impl Job<'_> {
-    /// At least so many of the pods that run: first those of indexes that are no part of the job,
-    /// or that another pod has. Models activePodsForRemoval.
+    /// Selects at least `count` active pods to delete, starting with all that have an invalid or
+    /// duplicate index. Models activePodsForRemoval.
     pub(super) fn surplus(&self, sight: &Sight<'_>, count: usize) -> Vec<Object> {
         let choose = |pods, count| pods_to_delete(pods, [].iter(), count, sight.now);
         let mut left: Vec<Object> = self.active.iter().map(|pod| (*pod).clone()).collect();
@@ -89,7 +88,7 @@ impl Job<'_> {
     }
 }
 
-/// The last pod of an index that failed.
+/// Returns the latest failed pod of an index.
 fn last_failed<'a>(sight: &Sight<'a>, index: i64) -> Option<&'a Object> {
     let spec = sight.value.at("spec");
     let of_index = sight.pods.iter().filter(|pod| index_of(pod) == Some(index));
@@ -97,14 +96,15 @@ fn last_failed<'a>(sight: &Sight<'a>, index: i64) -> Option<&'a Object> {
     failed.max_by_key(|pod| (failures_before(pod).iter().sum::<i64>(), tally::ended_at(pod)))
 }
 
-/// How often pods of an index have failed after this one did. Models getNewIndexFailureCounts.
+/// Returns an index's counted and ignored failures, including this pod's. Models
+/// getNewIndexFailureCounts.
 fn failures_after(spec: &Value, pod: &Object) -> [i64; 2] {
     let mut failures = failures_before(pod);
     failures[usize::from(verdict(spec, pod) == Verdict::Ignore)] += 1;
     failures
 }
 
-/// The template with the variable that tells each container its index.
+/// Returns the template with the completion index variable added to every container.
 fn with_variable(template: &Value) -> Value {
     let mut template = template.clone();
     let path = format!("metadata.labels['{INDEX}']");
@@ -125,7 +125,8 @@ fn with_variable(template: &Value) -> Value {
     template
 }
 
-/// The pod of an index; `failures` is how often others of it failed, where that is counted.
+/// Builds the pod for an index. `failures` holds its counted and ignored failures, if the Job has
+/// `backoffLimitPerIndex`.
 fn indexed(job: &Object, template: &Value, index: i64, failures: Option<[i64; 2]>) -> Object {
     let mut template = template.clone();
     *template.entry_path(&["spec", "hostname"]) = format!("{}-{index}", job.name()).into();
@@ -134,24 +135,24 @@ fn indexed(job: &Object, template: &Value, index: i64, failures: Option<[i64; 2]
     tracked(pod).with_meta(|meta| {
         meta.annotations = meta.annotations.with(INDEX, Str::from(index.as_str()));
         for (at, count) in failures.into_iter().flatten().enumerate() {
-            // Those that do not count are not told where there are none.
+            // The ignored-failure annotation is omitted when it is zero.
             if at == 0 || count > 0 {
                 meta.annotations = meta.annotations.with(FAILURES[at], count.to_string());
             }
         }
         let end = format!("-{index}-");
-        // A long name is cut before the index, not behind it.
+        // The Job name is truncated so that the index is preserved.
         let kept = job.name().len().min(NAME_MAX - end.len());
         meta.generate_name = format!("{}{end}", &job.name()[..kept]).into();
     })
 }
 
-/// A pod that stays until it has been counted.
+/// Returns the pod with the tracking finalizer.
 fn tracked(pod: Object) -> Object {
     pod.with_meta(track)
 }
 
-/// Has a pod stay until it has been counted.
+/// Adds the tracking finalizer, which keeps a pod until it is counted.
 pub fn track(meta: &mut ObjectMeta) {
     let own = meta.finalizers.iter().filter(|finalizer| **finalizer != TRACKED);
     meta.finalizers = own.cloned().chain([Str::new_static(TRACKED)]).collect();

@@ -1,24 +1,24 @@
-//! What the policies of a job say of pods that have ended.
+//! Job pod failure policy and success policy: matches their rules against finished pods.
 //!
 //! Models pkg/controller/job/{pod_failure_policy,success_policy}.go.
 
 use super::indexes::Indexes;
 use orrery_api::{Object, Value};
 
-/// What the policy says of a pod that has failed.
+/// The action that the pod failure policy selects for a failed pod.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
-    /// It counts as any other.
+    /// The failure counts toward the backoff limit.
     Count,
-    /// It does not count.
+    /// The failure does not count toward the backoff limit.
     Ignore,
-    /// Its index is not to be tried again.
+    /// The pod's index fails without further retries.
     FailIndex,
-    /// The job fails, for this reason.
+    /// The Job fails with this message.
     FailJob(String),
 }
 
-/// The verdict of the first rule that speaks of the pod.
+/// Returns the action of the first rule that matches the pod.
 pub fn verdict(spec: &Value, pod: &Object) -> Verdict {
     let rules = spec.at_path(&["podFailurePolicy", "rules"]).items();
     if rules.is_empty() {
@@ -40,7 +40,7 @@ pub fn verdict(spec: &Value, pod: &Object) -> Verdict {
     Verdict::Count
 }
 
-/// What of the pod a rule speaks of, in words.
+/// Describes how the pod matches a rule; `None` if it does not.
 fn matched(rule: &Value, status: &Value, pod: &Object) -> Option<String> {
     let codes = rule.at("onExitCodes");
     if codes.is_null() {
@@ -67,7 +67,7 @@ fn matched(rule: &Value, status: &Value, pod: &Object) -> Option<String> {
     })
 }
 
-/// Which rule of the success policy holds, in words.
+/// Returns a message naming the first success policy rule that is met.
 pub fn success(spec: &Value, succeeded: &Indexes) -> Option<String> {
     let rules = spec.at_path(&["successPolicy", "rules"]).items();
     let end = spec.at("completions").as_int().unwrap_or(0);

@@ -1,8 +1,8 @@
-//! How often the pods of a job have ended.
+//! Job tracking with finalizers: counts succeeded and failed pods.
 //!
-//! Models trackJobStatusAndRemoveFinalizers in pkg/controller/job/job_controller.go. A pod carries
-//! a finalizer until it has been counted: first the status names it as uncounted, then, in the next
-//! sync, it is let go and the number grows, so that none is lost and none counts twice.
+//! Models trackJobStatusAndRemoveFinalizers in pkg/controller/job/job_controller.go. A pod keeps a
+//! finalizer until it is counted. One sync lists it in `uncountedTerminatedPods`; the next removes
+//! the finalizer and increments the counter, so no pod is lost or counted twice.
 
 use super::indexes::Indexes;
 use super::policy::{Verdict, verdict};
@@ -10,54 +10,54 @@ use crate::pod_owners::{Sight, body};
 use orrery_api::types::PodCondition;
 use orrery_api::{Codec, Object, Timestamp, Uid, Value};
 
-/// The finalizer of pods that have not been counted.
+/// The finalizer on pods that have not been counted.
 pub const TRACKED: &str = "batch.kubernetes.io/job-tracking";
-/// The label and annotation of a pod that has an index.
+/// The label and annotation that hold a pod's completion index.
 pub const INDEX: &str = "batch.kubernetes.io/job-completion-index";
-/// How often pods of the index had failed when this one was made: so that it counts, and so that
-/// it does not.
+/// The annotations that hold an index's counted and ignored failures at the time the pod was
+/// created.
 pub const FAILURES: [&str; 2] = [
     "batch.kubernetes.io/job-index-failure-count",
     "batch.kubernetes.io/job-index-ignored-failure-count",
 ];
 
-/// The pods of a job that have ended, and what is left to count.
+/// The accounting of a Job's finished pods for one sync. Each pair is `[succeeded, failed]`.
 #[derive(Clone, Debug, Default)]
 pub struct Tally<'a> {
-    /// How many have ended well, and how many badly, all in all.
+    /// The totals of succeeded and failed pods, including uncounted ones.
     pub succeeded: i64,
     pub failed: i64,
-    /// The numbers as the status is to tell them: of those that are let go by then.
+    /// The counters for the status, which exclude uncounted pods.
     pub counted: [i64; 2],
-    /// The pods the status is to name as uncounted.
+    /// The UIDs for `status.uncountedTerminatedPods`.
     pub uncounted: [Vec<Value>; 2],
-    /// The indexes that ended well; `None` where pods have none.
+    /// The succeeded indexes; `None` if the Job is not Indexed.
     pub indexes: Option<Indexes>,
-    /// The indexes that are given up; `None` where they have no limit of their own.
+    /// The failed indexes; `None` without `backoffLimitPerIndex`.
     pub given_up: Option<Indexes>,
-    /// Pods that have been counted and are let go now.
+    /// The pods whose finalizer this sync removes.
     pub released: Vec<&'a Object>,
-    /// Pods that were let go, although the cache does not show it yet.
+    /// Pods whose finalizer was removed, although the cache does not reflect that yet.
     pub gone: &'a [Uid],
-    /// Why the job fails by its policy.
+    /// The message of a matched `FailJob` rule.
     pub failure: Option<String>,
-    /// Whether the status says that the job is going to fail.
+    /// Whether the status has the `FailureTarget` condition.
     pub is_failing: bool,
-    /// Pods that have ended since the last time, well and badly, and when.
+    /// The newly finished pods, with their finish times.
     pub fresh: [Vec<(Uid, Timestamp)>; 2],
 }
 
-/// Whether a pod still has to be counted.
+/// Returns whether a pod has the tracking finalizer.
 pub fn is_tracked(pod: &Object) -> bool {
     pod.meta().finalizers.iter().any(|finalizer| *finalizer == TRACKED)
 }
 
-/// The index of a pod.
+/// Returns a pod's completion index.
 pub fn index_of(pod: &Object) -> Option<i64> {
     pod.meta().annotation(INDEX)?.parse().ok().filter(|index| *index >= 0)
 }
 
-/// How often pods of an index had failed when this one was made, as [`FAILURES`] has it.
+/// Reads a pod's [`FAILURES`] annotations: the counted and ignored failures of its index before it.
 pub fn failures_before(pod: &Object) -> [i64; 2] {
     FAILURES.map(|key| {
         let count = pod.meta().annotation(key).and_then(|count| count.parse::<i32>().ok());
@@ -65,12 +65,12 @@ pub fn failures_before(pod: &Object) -> [i64; 2] {
     })
 }
 
-/// Whether a job waits for a pod to end before it is replaced.
+/// Returns whether the Job replaces a terminating pod only after it has failed.
 pub fn replaces_failed_only(spec: &Value) -> bool {
     !spec.at("podFailurePolicy").is_null() || spec.at("podReplacementPolicy").text() == "Failed"
 }
 
-/// Whether a pod has failed, or counts as if it had since it is being deleted.
+/// Returns whether a pod has failed, or counts as failed because it is terminating.
 pub fn has_failed(pod: &Object, spec: &Value) -> bool {
     match body(pod).status.phase.as_str() {
         "Failed" => true,
@@ -80,8 +80,7 @@ pub fn has_failed(pod: &Object, spec: &Value) -> bool {
 }
 
 impl<'a> Tally<'a> {
-    /// Counts. `gone` are pods that were let go before; `is_active` tells of an index whether a pod
-    /// of it runs.
+    /// Counts a Job's pods. `is_active` returns whether an index has an active pod.
     pub fn of(sight: &Sight<'a>, gone: &'a [Uid], is_active: impl Fn(i64) -> bool) -> Self {
         let (spec, status) = (sight.value.at("spec"), sight.value.at("status"));
         let end = spec.at("completions").as_int().unwrap_or(0);
@@ -116,7 +115,7 @@ impl<'a> Tally<'a> {
     }
 
     fn add(&mut self, spec: &Value, pod: &'a Object, end: i64, is_active: impl Fn(i64) -> bool) {
-        // Once the job fails, all that are deleted have failed with it.
+        // Once the Job is failing, every terminating pod counts as failed.
         let has_failed = has_failed(pod, spec)
             || self.is_failing && pod.meta().is_deleting() && !body(pod).is_terminal();
         let is_gone = !is_tracked(pod) || self.gone.contains(&pod.uid());
@@ -131,7 +130,7 @@ impl<'a> Tally<'a> {
             self.fresh[usize::from(has_failed)].push(ended);
         }
         match (&mut self.indexes, index) {
-            // Those that are no part of the job do not count.
+            // A pod without a valid index is not counted.
             (Some(_), None) if has_failed || body(pod).is_terminal() => self.released.push(pod),
             (Some(indexes), Some(index)) if body(pod).status.phase == "Succeeded" => {
                 match indexes.contains(index) {
@@ -158,8 +157,9 @@ impl<'a> Tally<'a> {
         }
     }
 
-    /// Gives an index up that has failed too often; else the last pod of it that failed stays
-    /// until the next is there, which has to know how often that was.
+    /// Marks the pod's index as failed if the policy or its backoff limit requires it. Returns
+    /// whether the pod must keep its finalizer until a replacement exists, which inherits its
+    /// failure counts.
     fn awaits_successor(
         &mut self,
         spec: &Value,
@@ -181,7 +181,7 @@ impl<'a> Tally<'a> {
     }
 }
 
-/// When a pod ended, as far as it tells. Models getFinishedTime.
+/// Estimates when a pod finished. Models getFinishedTime.
 pub fn ended_at(pod: &Object) -> Option<Timestamp> {
     let value = pod.to_value();
     let containers = value.at_path(&["status", "containerStatuses"]).items().iter();

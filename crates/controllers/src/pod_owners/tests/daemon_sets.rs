@@ -1,4 +1,4 @@
-//! DaemonSets against a small apiserver.
+//! Tests of the DaemonSet controller against a fake apiserver.
 
 use super::*;
 use orrery_api::types::{Node, NodeCondition};
@@ -26,7 +26,7 @@ fn every_node_that_will_have_one_gets_a_pod() {
     assert_eq!(world.all::<Pod>().len(), 3);
 }
 
-/// A cluster of so many nodes with a DaemonSet whose pods run; `spec` is what is said beside.
+/// Builds a cluster of `nodes` nodes with a running DaemonSet; `spec` holds extra JSON fields.
 fn with_daemons(nodes: usize, spec: &str) -> World {
     let mut world = world(nodes);
     world.pods_run = false;
@@ -84,7 +84,7 @@ fn a_node_whose_pods_fail_is_spared_longer_and_longer() {
         deleted.push(world.now.since(failed).as_secs());
         world.run(200);
     }
-    // One is deleted at once; then the pauses are 1, 2 and 4 seconds long.
+    // The first pod is deleted immediately; the backoffs that follow are 1, 2 and 4 seconds.
     assert_eq!(deleted[0], 0);
     assert!(deleted[2] >= 1 && deleted[3] >= 3, "{deleted:?}");
     assert_eq!(world.events("FailedDaemonPod").len(), 4);
@@ -94,7 +94,7 @@ fn a_node_whose_pods_fail_is_spared_longer_and_longer() {
 fn a_pod_is_tied_to_its_node_and_tolerates_what_it_has_to() {
     let mut world = world(2);
     world.pods_run = false;
-    // What the controller of nodes taints.
+    // The node lifecycle controller turns this condition into a taint.
     world.change::<Node>("node-2", |node| {
         let mut status = (*node.status).clone();
         let offline = NodeCondition {

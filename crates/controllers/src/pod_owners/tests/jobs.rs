@@ -1,11 +1,11 @@
-//! Jobs against a small apiserver.
+//! Tests of the Job controller against a fake apiserver.
 
 use super::*;
 use orrery_sim::SharedSort;
 
 const JOBS: Resource = Resource::JOBS;
 
-/// The names of pods that are not being deleted: nobody ends them here.
+/// Returns the names of pods that are not terminating; nothing here finishes terminating pods.
 fn staying(world: &World) -> Vec<String> {
     let pods = world.all::<Pod>();
     let staying = pods.iter().filter(|pod| !pod.object().meta().is_deleting());
@@ -53,7 +53,7 @@ fn no_more_than_five_hundred_pods_are_made_at_once() {
             counts.push(active);
         }
     }
-    // Two may have got the same name in this small apiserver: the second is made again.
+    // The fake apiserver may generate a name twice; the second creation is then retried.
     assert!(counts[1] > 400 && counts[1] <= 500 && counts.last() == Some(&560), "{counts:?}");
 }
 

@@ -1,4 +1,4 @@
-//! DaemonSets, StatefulSets and Jobs against a small apiserver.
+//! Tests of the DaemonSet, StatefulSet and Job controllers against a fake apiserver.
 
 mod daemon_sets;
 mod jobs;
@@ -43,7 +43,7 @@ fn names(world: &World) -> Vec<String> {
     world.all::<Pod>().iter().map(|pod| pod.name().to_owned()).collect()
 }
 
-/// A person changes what is said at `path` of an owner.
+/// Sets the field at `path` of an owner and increments its generation, like a user's edit.
 fn edit(world: &mut World, resource: Resource, name: &str, path: &[&str], to: Value) {
     let object = world.stored(resource, &Key::new("default", name)).expect("the owner");
     let mut value = object.to_value();
@@ -52,13 +52,13 @@ fn edit(world: &mut World, resource: Resource, name: &str, path: &[&str], to: Va
     world.replace(object);
 }
 
-/// Another image is to run.
+/// Changes the image in an owner's pod template.
 fn change_image(world: &mut World, resource: Resource, name: &str, image: &str) {
     let container = testkit::json(&format!(r#"[{{"name":"c","image":"{image}"}}]"#));
     edit(world, resource, name, &["spec", "template", "spec", "containers"], container);
 }
 
-/// A pod runs in this phase, ready or not, on the node that it is meant for.
+/// Binds a pod to its target node and sets its phase and readiness.
 fn run(world: &mut World, name: &str, phase: &str, is_ready: bool) {
     let now = Some(Timestamp::at(world.now));
     world.change::<Pod>(name, |pod| {
@@ -78,7 +78,7 @@ fn run(world: &mut World, name: &str, phase: &str, is_ready: bool) {
     });
 }
 
-/// All pods that do not run yet do, and whatever follows from that.
+/// Starts all new pods as ready, in several rounds so that their successors start too.
 fn run_all(world: &mut World) {
     for _ in 0..4 {
         let waiting = world.all::<Pod>();

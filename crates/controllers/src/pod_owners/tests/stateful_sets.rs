@@ -1,4 +1,4 @@
-//! StatefulSets against a small apiserver.
+//! Tests of the StatefulSet controller against a fake apiserver.
 
 use super::*;
 use orrery_api::rpc::DeleteOptions;
@@ -39,7 +39,7 @@ fn a_surplus_pod_that_is_not_ready_waits_for_one_below_that_is_not() {
     edit(&mut world, SETS, "web", &["spec", "replicas"], 1.into());
     world.run(5000);
     assert_eq!(names(&world).len(), 4);
-    // Now it is the lowest that is not ready, and goes; so do the others.
+    // web-3 becomes the first unready pod and is deleted; the others follow.
     run(&mut world, "web-2", "Running", true);
     world.run(5000);
     assert_eq!(names(&world), ["web-0"]);
@@ -89,7 +89,7 @@ fn a_set_that_is_made_again_at_once_gets_its_pods() {
     world.create(set.clone());
     world.run(5000);
     let options = DeleteOptions::default();
-    world.remove(SETS, &Key::new("default", "web"), &options).expect("it can be deleted");
+    world.remove(SETS, &Key::new("default", "web"), &options).expect("the object can be deleted");
     world.create(set);
     let uid = world.stored(SETS, &Key::new("default", "web")).expect("the set").uid();
     world.run(30_000);
@@ -110,7 +110,7 @@ fn a_pod_is_not_made_while_its_claim_is_going() {
     let claim = world.stored(Resource::PERSISTENTVOLUMECLAIMS, &key).expect("the claim").clone();
     world.replace(claim.with_meta(|meta| meta.finalizers = ["example.com/held".into()].into()));
     let options = DeleteOptions::default();
-    world.remove(Resource::PERSISTENTVOLUMECLAIMS, &key, &options).expect("it can be deleted");
+    world.remove(Resource::PERSISTENTVOLUMECLAIMS, &key, &options).expect("the object can be deleted");
     world.delete::<Pod>("web-0", &options);
     world.run(2000);
     assert_eq!(names(&world).len(), 0);
