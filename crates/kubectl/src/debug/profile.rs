@@ -1,40 +1,41 @@
-//! What a container for looking around may do, and the pods that are made for one.
+//! `kubectl debug --profile`: the debug container's privileges, and the pods generated for it.
 //!
-//! Models kubectl/pkg/cmd/debug/profiles.go. Pure: pods in, pods out.
+//! Models kubectl/pkg/cmd/debug/profiles.go. Pure: it only transforms pod manifests.
 
 use crate::error::Error;
 use crate::flags::Flags;
 use orrery_api::{Fields, Object, Value};
 
-/// A set of rights.
+/// A debugging profile: a preset of privileges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Profile {
-    /// What containers had before there were profiles.
+    /// The behavior that predates profiles.
     Legacy,
-    /// To trace processes; on nodes, to see everything.
+    /// Adds `SYS_PTRACE`; on a node, gives access to the host's namespaces and root filesystem
+    /// instead.
     General,
-    /// What the pod security standard of that name allows.
+    /// Compatible with the Baseline Pod Security Standard.
     Baseline,
-    /// What the strictest pod security standard allows.
+    /// Compatible with the Restricted Pod Security Standard.
     Restricted,
-    /// To change the network.
+    /// Adds `NET_ADMIN` and `NET_RAW`.
     NetAdmin,
-    /// Everything.
+    /// Runs the container as privileged.
     SysAdmin,
 }
 
-/// Where the container is.
+/// The way the debug container is deployed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Style {
-    /// In a pod that runs.
+    /// As an ephemeral container in a running pod.
     Added,
-    /// In a copy of a pod.
+    /// In a copy of a pod (`--copy-to`).
     Copy(Kept),
-    /// In a pod of its own, on a node.
+    /// In a new pod on a node.
     Node,
 }
 
-/// What a copy keeps of its pod.
+/// The `--keep-*` flags: the parts of the original pod that a copy retains.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Kept {
     metadata: [(&'static str, bool); 2],
@@ -43,7 +44,6 @@ pub struct Kept {
 }
 
 impl Kept {
-    /// What the flags say.
     pub fn of(flags: &Flags) -> Self {
         Self {
             metadata: [
@@ -59,7 +59,7 @@ impl Kept {
         }
     }
 
-    /// Takes out of a copy what it does not keep.
+    /// Removes from the copy the parts that are not kept.
     fn apply(self, pod: &mut Value) {
         let drop = |value: &mut Value, fields: &[(&str, bool)]| {
             for (field, _) in fields.iter().filter(|(_, is_kept)| !is_kept) {
@@ -75,7 +75,7 @@ impl Kept {
 }
 
 impl Profile {
-    /// The profile of this name. Models NewProfileApplier.
+    /// Parses a profile name. Models NewProfileApplier.
     pub fn named(name: &str) -> Result<Self, Error> {
         Ok(match name {
             "legacy" => Self::Legacy,
@@ -88,7 +88,8 @@ impl Profile {
         })
     }
 
-    /// Gives the container called `name` of a pod its rights, and the pod what they need.
+    /// Sets the security context of the container `name`, and the pod fields that the profile
+    /// needs.
     pub fn apply(self, pod: &mut Value, name: &str, style: Style) {
         if let Style::Copy(kept) = style
             && self != Self::Legacy
@@ -140,7 +141,7 @@ impl Profile {
     }
 }
 
-/// Puts the fields of `new` over those of `value`.
+/// Overwrites fields of `value` with the booleans and non-empty fields of `new`.
 pub fn overlay(value: &mut Value, new: &Value) {
     for (name, field) in new.as_map().into_iter().flat_map(Fields::iter) {
         if !field.is_empty() || field.as_bool().is_some() {
@@ -149,7 +150,7 @@ pub fn overlay(value: &mut Value, new: &Value) {
     }
 }
 
-/// A pod on a node, which bears with anything there. Models generateNodeDebugPod.
+/// Generates a pod bound to `node` that tolerates every taint. Models generateNodeDebugPod.
 pub fn pod_on(node: &str, name: &str, container: Value) -> Value {
     let labels = Value::map([("app.kubernetes.io/managed-by", "kubectl-debug".into())]);
     Value::map([
@@ -168,7 +169,7 @@ pub fn pod_on(node: &str, name: &str, container: Value) -> Value {
     ])
 }
 
-/// A copy of a pod that can be created. Models generatePodCopyWithDebugContainer.
+/// Generates a copy of `pod`, ready to be created. Models generatePodCopyWithDebugContainer.
 pub fn copy_of(pod: &Object, flags: &Flags) -> Value {
     let value = pod.to_value();
     let mut spec = value.at("spec").clone();
@@ -203,7 +204,7 @@ pub fn copy_of(pod: &Object, flags: &Flags) -> Value {
     ])
 }
 
-/// Lets a container see the files of its node.
+/// Mounts the node's root filesystem at `/host` in the container `name`.
 fn mount_root(pod: &mut Value, name: &str) {
     let volume = Value::map([
         ("hostPath", Value::map([("path", "/".into())])),

@@ -1,11 +1,11 @@
-//! Addresses of services: a ServiceCIDR and an IPAddress.
+//! `kubectl describe` for ServiceCIDRs and IPAddresses.
+//!
 //! Models kubectl/pkg/describe describeServiceCIDRV1 and describeIPAddressV1.
 
 use super::sheet::{Sheet, joined, moment};
 use crate::script::{Ctx, Flow};
 use orrery_api::Object;
 
-/// Writes a range of addresses down.
 pub fn describe_range(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());
@@ -26,7 +26,7 @@ pub fn describe_range(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Fl
     Ok(())
 }
 
-/// Writes an address down, with what it belongs to.
+/// Describes an IPAddress and its parent reference.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());

@@ -1,4 +1,6 @@
-//! A HorizontalPodAutoscaler. Models kubectl/pkg/describe describeHorizontalPodAutoscalerV2.
+//! `kubectl describe` for HorizontalPodAutoscalers.
+//!
+//! Models kubectl/pkg/describe describeHorizontalPodAutoscalerV2.
 
 use super::sheet::{Sheet, scalar};
 use crate::script::{Ctx, Flow};
@@ -6,7 +8,6 @@ use orrery_api::{Object, Value};
 
 const UNKNOWN: &str = "<unknown>";
 
-/// Writes an autoscaler down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
@@ -45,7 +46,7 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-/// How it scales in one direction. Models printDirectionBehavior.
+/// Writes the scaling rules of one direction. Models printDirectionBehavior.
 fn rules(direction: &str, rules: &Value, sheet: &mut Sheet) {
     if rules.is_null() {
         return;

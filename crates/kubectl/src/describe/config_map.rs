@@ -1,10 +1,9 @@
-//! A ConfigMap. Models kubectl/pkg/describe ConfigMapDescriber.
+//! `kubectl describe` for ConfigMaps. Models kubectl/pkg/describe ConfigMapDescriber.
 
 use super::sheet::Sheet;
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, Value, base64};
 
-/// Writes a config map down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.heading(&value);

@@ -1,11 +1,13 @@
-//! The containers of a pod or of a template. Models kubectl/pkg/describe describeContainers.
+//! `kubectl describe`: the container sections of a pod or pod template.
+//!
+//! Models kubectl/pkg/describe describeContainers.
 
 use super::sheet::{Sheet, joined, moment, or_none, scalar, truth};
 use orrery_api::{Quantity, Value};
 use orrery_sim::SharedSort;
 
-/// Writes containers down; with their statuses and pod, if there is one. `space` moves those of a
-/// template in.
+/// Describes containers. `running` holds their statuses and their pod, and is `None` for a
+/// template. `space` is a template's extra indentation.
 pub fn describe(
     label: &str,
     containers: &[Value],
@@ -64,7 +66,7 @@ fn basics(container: &Value, status: Option<&Value>, sheet: &mut Sheet) {
     seccomp(container, 2, sheet);
 }
 
-/// The seccomp profile that a security context names.
+/// Writes the seccomp profile from the security context of a pod spec or container.
 pub fn seccomp(holder: &Value, level: usize, sheet: &mut Sheet) {
     let profile = holder.at_path(&["securityContext", "seccompProfile"]);
     if !profile.is_null() {
@@ -93,7 +95,7 @@ fn states(status: &Value, sheet: &mut Sheet) {
     sheet.field(2, "Restart Count", status.at("restartCount").as_int().unwrap_or(0));
 }
 
-/// Models describeStatus.
+/// Writes a container state. Models describeStatus.
 fn state(title: &str, state: &Value, sheet: &mut Sheet) {
     let (running, ended) = (state.at("running"), state.at("terminated"));
     if !running.is_null() {
@@ -115,7 +117,7 @@ fn state(title: &str, state: &Value, sheet: &mut Sheet) {
     }
 }
 
-/// Limits and requests.
+/// Writes resource limits and requests.
 pub fn resources(resources: &Value, level: usize, sheet: &mut Sheet) {
     for (title, field) in [("Limits", "limits"), ("Requests", "requests")] {
         if let Some(map) = resources.at(field).as_map().filter(|map| !map.is_empty()) {
@@ -127,7 +129,7 @@ pub fn resources(resources: &Value, level: usize, sheet: &mut Sheet) {
     }
 }
 
-/// Models DescribeProbe.
+/// Formats a probe on one line. Models DescribeProbe.
 fn probe(probe: &Value) -> String {
     let number = |field: &str| probe.at(field).as_int().unwrap_or(0);
     let attributes = format!(
@@ -191,7 +193,7 @@ fn environment(container: &Value, pod: Option<&Value>, sheet: &mut Sheet) {
     }
 }
 
-/// What a variable is set to, or from where.
+/// Returns the lines that show an environment variable's value or its `valueFrom` source.
 fn value_of(variable: &Value, container: &Value, pod: Option<&Value>) -> Vec<String> {
     let from = variable.at("valueFrom");
     if from.is_null() {
@@ -222,8 +224,8 @@ fn value_of(variable: &Value, container: &Value, pod: Option<&Value>) -> Vec<Str
     vec![format!("<set to the key '{key}' {kind} '{name}'>\tOptional: {optional}")]
 }
 
-/// What a container asks for or may use, in the unit that is wanted, rounded up. Models
-/// ExtractContainerResourceValue.
+/// Resolves a `resourceFieldRef`: the container's request or limit, divided by the divisor and
+/// rounded up. Models ExtractContainerResourceValue.
 pub fn amount(reference: &Value, container: &Value) -> String {
     let path: Vec<&str> = reference.at("resource").text().splitn(2, '.').collect();
     let [part, name] = path[..] else { return String::new() };

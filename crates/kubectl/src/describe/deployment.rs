@@ -1,4 +1,4 @@
-//! A Deployment. Models kubectl/pkg/describe describeDeployment.
+//! `kubectl describe` for Deployments. Models kubectl/pkg/describe describeDeployment.
 
 use super::sheet::{Sheet, or_none, scalar};
 use super::{replicas, template};
@@ -6,7 +6,6 @@ use crate::revisions;
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, Value};
 
-/// Writes a deployment down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));

@@ -1,11 +1,12 @@
-//! A PodDisruptionBudget. Models kubectl/pkg/describe describePodDisruptionBudget.
+//! `kubectl describe` for PodDisruptionBudgets.
+//!
+//! Models kubectl/pkg/describe describePodDisruptionBudget.
 
 use super::sheet::{Sheet, scalar};
 use super::template;
 use crate::script::{Ctx, Flow};
 use orrery_api::Object;
 
-/// Writes a budget down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));

@@ -1,4 +1,4 @@
-//! An EndpointSlice. Models kubectl/pkg/describe describeEndpointSliceV1.
+//! `kubectl describe` for EndpointSlices. Models kubectl/pkg/describe describeEndpointSliceV1.
 
 use super::sheet::{Sheet, joined, scalar, truth};
 use crate::script::{Ctx, Flow};
@@ -6,7 +6,6 @@ use orrery_api::{Object, Value};
 
 const UNSET: &str = "<unset>";
 
-/// Writes an endpoint slice down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.heading(&value);

@@ -1,10 +1,9 @@
-//! Endpoints. Models kubectl/pkg/describe describeEndpoints.
+//! `kubectl describe` for Endpoints. Models kubectl/pkg/describe describeEndpoints.
 
 use super::sheet::{Sheet, or_none, scalar};
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, Value};
 
-/// Writes endpoints down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.heading(&value);

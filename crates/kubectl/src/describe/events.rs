@@ -1,6 +1,7 @@
-//! The events about an object, which end its description.
+//! `kubectl describe`: the Events section that ends a description.
 //!
-//! Models kubectl/pkg/describe searchEvents and DescribeEvents. Invariant: the oldest come first.
+//! Models kubectl/pkg/describe searchEvents and DescribeEvents. Invariant: events are sorted oldest
+//! first.
 
 use super::sheet::Sheet;
 use crate::script::{Ctx, Flow};
@@ -9,10 +10,11 @@ use orrery_api::rpc::Selection;
 use orrery_api::{Codec, MicroTime, Object, Resource, Timestamp, Value, age};
 use orrery_sim::{SharedSort, Time};
 
-/// Asks for the events about `object` and shows them.
+/// Lists the events that involve `object` and writes them as a table.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let (name, kind) = (object.name(), object.resource().info().kind);
-    // What kubelets tell of their nodes, whose identity they do not know, is not among them.
+    // Selecting by UID excludes the events that a kubelet records for its node, whose UID it does
+    // not know.
     let uid = identity(object);
     let fields =
         format!("involvedObject.name={name},involvedObject.kind={kind},involvedObject.uid={uid}");
@@ -21,7 +23,7 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<(
         fields: FieldSelector::parse(&fields).unwrap_or_default(),
         ..Selection::all(Resource::EVENTS)
     };
-    // Whoever may not see any is told that there are none.
+    // A failed list, such as a forbidden one, is shown as no events.
     let events = ctx.list(selection)?.map(|(events, _)| events).unwrap_or_default();
     let events: Vec<Value> = sorted(events.iter().map(Object::to_value).collect());
     if events.is_empty() {
@@ -43,20 +45,21 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<(
     Ok(())
 }
 
-/// By what events know an object: a static pod by what its kubelet calls it.
+/// Returns the UID by which events refer to `object`. For a mirror pod this is the UID of the
+/// static pod.
 fn identity(object: &Object) -> String {
     let value = object.to_value();
     let uid = value.at_path(&["metadata", "uid"]).text();
     object.meta().annotation("kubernetes.io/config.mirror").unwrap_or(uid).to_owned()
 }
 
-/// Events by the moment at which they were seen last. Models SortableEvents.
+/// Sorts events by the time they were last seen. Models SortableEvents.
 pub fn sorted(mut events: Vec<Value>) -> Vec<Value> {
     events.shared_sort_by_key(last_seen);
     events
 }
 
-/// When an event was seen last.
+/// Returns the time an event was last seen.
 pub fn last_seen(event: &Value) -> MicroTime {
     let series = event.at_path(&["series", "lastObservedTime"]);
     match (series, event.at("lastTimestamp"), event.at("eventTime")) {
@@ -67,7 +70,7 @@ pub fn last_seen(event: &Value) -> MicroTime {
     }
 }
 
-/// How long ago it was seen, how often, and over which time.
+/// Formats an event's age, with count and time span if it repeated: `5s (x3 over 1m)`.
 pub fn interval(event: &Value, now: Time) -> String {
     let since = |value: &Value| match value {
         Value::Null => age::since(None, now),
@@ -94,7 +97,7 @@ pub fn interval(event: &Value, now: Time) -> String {
     }
 }
 
-/// The message, after the part of the object that it is about.
+/// Returns the event's message, prefixed with the involved object's field path, if any.
 fn message(event: &Value) -> String {
     let message = event.at("message").text().trim();
     match event.at_path(&["involvedObject", "fieldPath"]).text() {

@@ -1,12 +1,12 @@
-//! An object of a kind that has no description of its own: field by field.
+//! `kubectl describe` for kinds without a describer: prints the object field by field.
 //!
-//! Models kubectl/pkg/describe genericDescriber. Invariant: it goes no deeper than the object.
+//! Models kubectl/pkg/describe genericDescriber. Invariant: recursion is bounded by the depth of
+//! the object.
 
 use super::sheet::{Sheet, scalar};
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, Value};
 
-/// Writes an object down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let mut value = object.to_value();
     sheet.field(0, "Name", object.name());
@@ -20,7 +20,7 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-/// Models printUnstructuredContent.
+/// Writes every field of a map. Models printUnstructuredContent.
 fn all(value: &Value, level: usize, sheet: &mut Sheet) {
     for (key, part) in value.as_map().into_iter().flat_map(|map| map.iter()) {
         one(&title(key), part, level, sheet);
@@ -47,7 +47,7 @@ fn one(title: &str, value: &Value, level: usize, sheet: &mut Sheet) {
     }
 }
 
-/// `observedGeneration` as `Observed Generation`. Models smartLabelFor.
+/// Turns `observedGeneration` into `Observed Generation`. Models smartLabelFor.
 fn title(field: &str) -> String {
     if field.chars().any(|c| !c.is_alphabetic()) {
         return field.to_owned();

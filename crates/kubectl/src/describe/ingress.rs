@@ -1,11 +1,12 @@
-//! An Ingress. Models kubectl/pkg/describe describeIngressV1.
+//! `kubectl describe` for Ingresses and IngressClasses.
+//!
+//! Models kubectl/pkg/describe describeIngressV1.
 
 use super::service::endpoints_of_port;
 use super::sheet::{Sheet, joined, or_none, scalar};
 use crate::script::{Ctx, Flow};
 use orrery_api::{Key, Object, Resource, Value};
 
-/// Writes an ingress class down.
 pub fn describe_class(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());
@@ -23,7 +24,6 @@ pub fn describe_class(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Fl
     Ok(())
 }
 
-/// Writes an ingress down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
@@ -76,7 +76,7 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<(
     Ok(())
 }
 
-/// `service:port (addresses)`. Models describeBackendV1.
+/// Formats a backend as `service:port (endpoints)`. Models describeBackendV1.
 fn backend(ctx: &mut Ctx<'_>, namespace: &str, backend: &Value) -> Flow<String> {
     let service = backend.at("service");
     if service.is_null() {

@@ -1,4 +1,6 @@
-//! Jobs and CronJobs. Models kubectl/pkg/describe describeJob and describeCronJob.
+//! `kubectl describe` for Jobs and CronJobs.
+//!
+//! Models kubectl/pkg/describe describeJob and describeCronJob.
 
 use super::sheet::{Sheet, controlled_by, moment, scalar, truth};
 use super::template;
@@ -11,7 +13,6 @@ fn or_unset(value: &Value) -> String {
     if value.is_null() { UNSET.to_owned() } else { scalar(value) }
 }
 
-/// Writes a job down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
@@ -52,7 +53,6 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-/// Writes a cron job down.
 pub fn describe_cron(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));

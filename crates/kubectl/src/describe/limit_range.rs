@@ -1,18 +1,19 @@
-//! A LimitRange. Models kubectl/pkg/describe LimitRangeDescriber and describeLimitRangeSpec.
+//! `kubectl describe` for LimitRanges.
+//!
+//! Models kubectl/pkg/describe LimitRangeDescriber and describeLimitRangeSpec.
 
 use super::sheet::{Sheet, scalar};
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, Str, Value};
 use orrery_sim::VecSet;
 
-/// The columns, and where each looks in a limit.
+/// The fields of a LimitRangeItem, in column order.
 const PARTS: [&str; 5] = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
 const TITLES: &str =
     "Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio";
 const LINES: &str = "----\t--------\t---\t---\t---------------\t-------------\t\
                      -----------------------";
 
-/// Writes a limit range down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.heading(&value);
@@ -20,7 +21,7 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-/// A table of all limits.
+/// Writes the limits of all `ranges` as one table, indented by `space`.
 pub fn table(ranges: &[Value], space: &str, sheet: &mut Sheet) {
     sheet.line(0, format!("{space}{TITLES}"));
     sheet.line(0, format!("{space}{LINES}"));

@@ -1,8 +1,10 @@
-//! `kubectl describe`: all there is to know about objects, and what happened to them.
+//! `kubectl describe`: prints objects in detail, followed by their events.
 //!
-//! Models kubectl/pkg/cmd/describe/describe.go and kubectl/pkg/describe/describe.go. One file a
-//! kind, listed once, here; kinds without one are shown field by field. Invariant: a describer
-//! reads what it is given and what it asks the server for, and keeps nothing.
+//! Models kubectl/pkg/cmd/describe/describe.go and kubectl/pkg/describe/describe.go. Each kind has
+//! a describer module, registered in `DESCRIBERS`; other kinds are printed field by field.
+//!
+//! Invariant: describers are stateless; they read only their object and what they request from the
+//! server.
 
 mod address;
 mod autoscaler;
@@ -47,7 +49,6 @@ use orrery_api::rpc::Selection;
 use orrery_api::{Key, Object, Resource};
 use sheet::Sheet;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "describe",
     usage: "(-f FILENAME | TYPE [NAME_PREFIX | -l label] | TYPE/NAME)",
@@ -63,10 +64,10 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// Writes an object down.
+/// A function that writes the description of one object.
 type Describe = fn(&mut Ctx<'_>, &Object, &mut Sheet) -> Flow<()>;
 
-/// How each kind is described, and whether events follow.
+/// The describer of each resource, and whether events are appended.
 const DESCRIBERS: &[(Resource, Describe, bool)] = &[
     (Resource::CERTIFICATESIGNINGREQUESTS, signing_request::describe, true),
     (Resource::CLUSTERROLEBINDINGS, role::describe_binding, false),
@@ -106,15 +107,16 @@ const DESCRIBERS: &[(Resource, Describe, bool)] = &[
     (Resource::VOLUMEATTRIBUTESCLASSES, storage::describe_attributes, true),
 ];
 
-/// What `describe` still has to do.
+/// The state of a running `kubectl describe`.
 #[derive(Clone, Debug)]
 pub struct DescribeTask {
     walk: Walk,
     found: Keys,
     count: usize,
-    /// Whether events follow; `None` if that depends on how much is described.
+    /// The value of `--show-events`. `None` if not given: events are then shown only for a single
+    /// object.
     with_events: Option<bool>,
-    /// Whether the objects are those whose names begin with what was given.
+    /// True if the objects were matched by name prefix.
     by_prefix: bool,
     everywhere: bool,
 }
@@ -138,7 +140,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl DescribeTask {
-    /// Finds or describes the next object.
+    /// Describes the next pending object, or resolves the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if let Some((resource, key)) = self.found.pop() {
             let outcome = self.describe(ctx, resource, &key)?;
@@ -153,7 +155,7 @@ impl DescribeTask {
                 Err(error) => Err(error),
             };
             let outcome = found.map(|(keys, is_exact)| {
-                // Of several objects the events are not told unless they are asked for.
+                // Events of multiple objects are shown only with an explicit `--show-events`.
                 let is_alone = is_only && is_exact && keys.len() == 1;
                 self.with_events.get_or_insert(is_alone);
                 self.by_prefix = !is_exact;
@@ -176,8 +178,8 @@ impl DescribeTask {
         }
     }
 
-    /// The objects meant; if there is none of that name, those whose names begin with it. Says
-    /// too whether they are what was meant. Models DescribeMatchingResources.
+    /// Resolves a target to keys, falling back to a name prefix match if no object has the name.
+    /// The flag is `false` after that fallback. Models DescribeMatchingResources.
     fn find(&self, ctx: &mut Ctx<'_>, target: &Target) -> Flow<Result<(Keys, bool), Error>> {
         let Target::Named(resource, key) = target else {
             let keys = self.walk.targets.keys(ctx, target)?;

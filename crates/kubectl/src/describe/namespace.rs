@@ -1,4 +1,6 @@
-//! A Namespace with its quotas and limits. Models kubectl/pkg/describe describeNamespace.
+//! `kubectl describe` for Namespaces, including their ResourceQuotas and LimitRanges.
+//!
+//! Models kubectl/pkg/describe describeNamespace.
 
 use super::sheet::{Sheet, moment};
 use super::{limit_range, quota};
@@ -6,7 +8,6 @@ use crate::script::{Ctx, Flow};
 use orrery_api::rpc::Selection;
 use orrery_api::{Object, Resource, Value};
 
-/// Writes a namespace down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());

@@ -1,11 +1,10 @@
-//! A NetworkPolicy. Models kubectl/pkg/describe describeNetworkPolicy.
+//! `kubectl describe` for NetworkPolicies. Models kubectl/pkg/describe describeNetworkPolicy.
 
 use super::sheet::{Sheet, joined, scalar};
 use super::template;
 use crate::script::{Ctx, Flow};
 use orrery_api::{Codec, Object, Timestamp, Value};
 
-/// Writes a network policy down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
@@ -39,7 +38,8 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-/// Models printNetworkPolicySpecIngressFrom and printNetworkPolicySpecEgressTo.
+/// Writes ingress or egress rules. Models printNetworkPolicySpecIngressFrom and
+/// printNetworkPolicySpecEgressTo.
 fn rules(rules: &[Value], way: &str, field: &str, sheet: &mut Sheet) {
     if rules.is_empty() {
         let text = format!("<none> (Selected pods are isolated for {way} connectivity)");

@@ -1,4 +1,6 @@
-//! A node with its pods and what they ask for. Models kubectl/pkg/describe describeNode.
+//! `kubectl describe` for Nodes, including their pods and allocated resources.
+//!
+//! Models kubectl/pkg/describe describeNode.
 
 use super::sheet::{Sheet, moment, or_none, scalar, truth};
 use crate::script::{Ctx, Flow};
@@ -9,11 +11,9 @@ use orrery_api::types::{Pod, ResourceList};
 use orrery_api::{Key, Object, Quantity, Resource, Value, age};
 use orrery_sim::SharedSort;
 
-/// The labels that say what a node is for.
 const ROLE: &str = "node-role.kubernetes.io/";
 const NAMESPACE_OF_LEASES: &str = "kube-node-lease";
 
-/// Writes a node down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let node = object.to_value();
     let (spec, status) = (node.at("spec"), node.at("status"));
@@ -56,7 +56,7 @@ fn taints(taints: &[Value], sheet: &mut Sheet) {
             format!("{key}{equals}{value}:{effect}")
         })
         .collect();
-    // By effect, then by key, as printTaintsMultiline sorts them.
+    // printTaintsMultiline sorts by effect, then by key.
     lines.shared_sort_by_key(|line| {
         let (rest, effect) = line.rsplit_once(':').unwrap_or((line, ""));
         (effect.to_owned(), rest.to_owned())
@@ -123,7 +123,7 @@ fn system(info: &Value, sheet: &mut Sheet) {
     }
 }
 
-/// Models describeNodeResource.
+/// Writes the node's non-terminated pods and their resource totals. Models describeNodeResource.
 fn pods(ctx: &mut Ctx<'_>, object: &Object, node: &Value, sheet: &mut Sheet) -> Flow<()> {
     let fields =
         format!("spec.nodeName={},status.phase!=Succeeded,status.phase!=Failed", object.name());
@@ -180,7 +180,7 @@ fn allocated(amounts: &Value, sums: &Sums, sheet: &mut Sheet) {
     sheet.line(1, "Resource\tRequests\tLimits");
     sheet.line(1, "--------\t--------\t------");
     let names = amounts.as_map().into_iter().flat_map(|map| map.iter()).map(|(name, _)| name);
-    // Beside the three that are always shown come huge pages and extended resources.
+    // Huge pages and extended resources follow the three resources that are always shown.
     let is_shown = |name: &&str| {
         !matches!(*name, "cpu" | "memory" | "ephemeral-storage" | "pods")
             && (name.starts_with("hugepages-") || name.contains('/'))
@@ -200,7 +200,7 @@ fn allocated(amounts: &Value, sums: &Sums, sheet: &mut Sheet) {
 
 const ZERO: Quantity = Quantity::new(0, orrery_api::Format::DecimalSi);
 
-/// What all pods of a node ask for together.
+/// The summed requests and limits of a node's pods.
 #[derive(Default)]
 struct Sums {
     requests: Vec<(String, Quantity)>,
@@ -236,7 +236,7 @@ fn quantity(value: &Value) -> Quantity {
     Quantity::parse(&scalar(value)).unwrap_or(ZERO)
 }
 
-/// How much of what a node has `amount` is, in whole percents, cut off.
+/// Returns `amount` as a percentage of `allocatable`, truncated.
 fn percent(name: &str, amount: Quantity, has: Quantity) -> i128 {
     let of = |quantity: Quantity| match name {
         "cpu" => quantity.milli_value(),

@@ -1,4 +1,4 @@
-//! A pod. Models kubectl/pkg/describe describePod.
+//! `kubectl describe` for Pods. Models kubectl/pkg/describe describePod.
 
 use super::sheet::{Sheet, controlled_by, or_none, terminating};
 use super::{containers, template, volumes};
@@ -7,7 +7,6 @@ use orrery_api::qos::QosClass;
 use orrery_api::{Object, Value};
 use orrery_sim::Time;
 
-/// Writes a pod down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let pod = object.to_value();
     let (spec, status) = (pod.at("spec"), pod.at("status"));

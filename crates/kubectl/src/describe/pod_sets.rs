@@ -1,5 +1,6 @@
-//! DaemonSets and StatefulSets. Models kubectl/pkg/describe describeDaemonSet and
-//! describeStatefulSet.
+//! `kubectl describe` for DaemonSets and StatefulSets.
+//!
+//! Models kubectl/pkg/describe describeDaemonSet and describeStatefulSet.
 
 use super::sheet::{Sheet, joined, or_none, selector_of};
 use super::{replicas, template};
@@ -12,7 +13,6 @@ fn count(status: &Value, field: &str) -> i64 {
     status.at(field).as_int().unwrap_or(0)
 }
 
-/// Writes a daemon set down.
 pub fn describe_daemon_set(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
@@ -37,7 +37,6 @@ pub fn describe_daemon_set(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet
     Ok(())
 }
 
-/// Writes a stateful set down.
 pub fn describe_stateful_set(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));

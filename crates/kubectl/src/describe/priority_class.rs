@@ -1,10 +1,9 @@
-//! A PriorityClass. Models kubectl/pkg/describe describePriorityClass.
+//! `kubectl describe` for PriorityClasses. Models kubectl/pkg/describe describePriorityClass.
 
 use super::sheet::{Sheet, or_none, scalar, truth};
 use crate::script::{Ctx, Flow};
 use orrery_api::Object;
 
-/// Writes a priority class down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());

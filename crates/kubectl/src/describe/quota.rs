@@ -1,11 +1,10 @@
-//! A ResourceQuota. Models kubectl/pkg/describe describeQuota.
+//! `kubectl describe` for ResourceQuotas. Models kubectl/pkg/describe describeQuota.
 
 use super::sheet::{Sheet, scalar};
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, Value};
 use orrery_sim::SharedSort;
 
-/// Writes a quota down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.heading(&value);
@@ -18,7 +17,7 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-/// Each resource with how much of it is used and how much may be.
+/// Returns the name, used amount and hard limit of each resource.
 pub fn amounts(quota: &Value) -> Vec<(String, String, String)> {
     let (hard, used) = (quota.at_path(&["status", "hard"]), quota.at_path(&["status", "used"]));
     let all = hard.as_map().into_iter().flat_map(|map| map.iter());
@@ -30,7 +29,7 @@ pub fn amounts(quota: &Value) -> Vec<(String, String, String)> {
     .collect()
 }
 
-/// What a quota is limited to.
+/// Writes the quota's scopes, with their help texts.
 pub fn scopes(quota: &Value, level: usize, sheet: &mut Sheet) {
     let mut scopes: Vec<&str> =
         quota.at_path(&["spec", "scopes"]).items().iter().map(Value::text).collect();

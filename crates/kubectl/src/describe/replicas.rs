@@ -1,4 +1,4 @@
-//! A ReplicaSet or a ReplicationController.
+//! `kubectl describe` for ReplicaSets and ReplicationControllers.
 //!
 //! Models kubectl/pkg/describe describeReplicaSet and describeReplicationController.
 
@@ -10,7 +10,6 @@ use orrery_api::rpc::Selection;
 use orrery_api::types::{LabelSelector, Pod};
 use orrery_api::{Codec, Object, Resource, StrMap};
 
-/// Writes it down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
@@ -36,7 +35,8 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<(
     Ok(())
 }
 
-/// How many of its pods are in which phase. Models getPodStatusForController.
+/// Formats the number of pods that `owner` controls in each phase. Models
+/// getPodStatusForController.
 pub fn pods(ctx: &mut Ctx<'_>, owner: &Object, labels: Selector) -> Flow<String> {
     let namespace = owner.namespace().into();
     let selection = Selection { namespace, labels, ..Selection::all(Resource::PODS) };
@@ -54,7 +54,7 @@ pub fn pods(ctx: &mut Ctx<'_>, owner: &Object, labels: Selector) -> Flow<String>
     Ok(format!("{running} Running / {waiting} Waiting / {succeeded} Succeeded / {failed} Failed"))
 }
 
-/// Conditions with their reasons.
+/// Writes a table of conditions: type, status and reason.
 pub fn conditions(conditions: &[orrery_api::Value], sheet: &mut Sheet) {
     if conditions.is_empty() {
         return;

@@ -1,11 +1,12 @@
-//! Roles and their bindings. Models kubectl/pkg/describe RoleDescriber and its siblings.
+//! `kubectl describe` for Roles, ClusterRoles and their bindings.
+//!
+//! Models kubectl/pkg/describe RoleDescriber and the other RBAC describers.
 
 use super::sheet::Sheet;
 use crate::rules;
 use crate::script::{Ctx, Flow};
 use orrery_api::Object;
 
-/// Writes a role down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());
@@ -18,7 +19,6 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-/// Writes a binding down.
 pub fn describe_binding(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());

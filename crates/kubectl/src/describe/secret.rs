@@ -1,14 +1,15 @@
-//! A Secret: how long its values are, not what they say. Models kubectl/pkg/describe
-//! SecretDescriber.
+//! `kubectl describe` for Secrets: prints the size of each value instead of its content.
+//!
+//! Models kubectl/pkg/describe SecretDescriber.
 
 use super::sheet::Sheet;
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, base64};
 
-/// The type whose values are shown: who can read them has them already.
+/// The Secret type whose `token` is printed in full; a user who can describe it can already read
+/// it.
 const TOKEN: &str = "kubernetes.io/service-account-token";
 
-/// Writes a secret down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let kind = value.at("type").text();

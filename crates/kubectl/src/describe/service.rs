@@ -1,4 +1,4 @@
-//! A Service. Models kubectl/pkg/describe describeService.
+//! `kubectl describe` for Services. Models kubectl/pkg/describe describeService.
 
 use super::sheet::{Sheet, joined, or_none, scalar, selector_of, truth};
 use crate::script::{Ctx, Flow};
@@ -6,10 +6,9 @@ use orrery_api::labels::Selector;
 use orrery_api::rpc::Selection;
 use orrery_api::{Object, Resource, Str, StrMap, Value};
 
-/// How many endpoints are shown of a port.
+/// Maximum number of endpoints listed per port.
 const SHOWN_MAX: usize = 3;
 
-/// Writes a service down.
 pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
@@ -82,12 +81,12 @@ fn slices(ctx: &mut Ctx<'_>, service: &Object) -> Flow<Option<Vec<Value>>> {
     Ok(listed.map(|(slices, _)| slices.iter().map(Object::to_value).collect()))
 }
 
-/// The endpoints of one port of a service.
+/// Fetches a Service's EndpointSlices and formats the endpoints of the named port.
 pub fn endpoints_of_port(ctx: &mut Ctx<'_>, service: &Object, port: &str) -> Flow<String> {
     Ok(endpoints(&slices(ctx, service)?.unwrap_or_default(), port))
 }
 
-/// Models formatEndpointSlices.
+/// Formats the ready endpoints of the named port. Models formatEndpointSlices.
 fn endpoints(slices: &[Value], name: &str) -> String {
     if slices.is_empty() {
         return "<none>".to_owned();

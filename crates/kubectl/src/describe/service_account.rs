@@ -1,10 +1,9 @@
-//! A ServiceAccount. Models kubectl/pkg/describe describeServiceAccount.
+//! `kubectl describe` for ServiceAccounts. Models kubectl/pkg/describe describeServiceAccount.
 
 use super::sheet::{Sheet, or_none};
 use crate::script::{Ctx, Flow};
 use orrery_api::Object;
 
-/// Writes a service account down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.heading(&value);

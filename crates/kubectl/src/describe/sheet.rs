@@ -1,4 +1,4 @@
-//! Where descriptions are written: lines of names and values, two spaces deeper a level.
+//! PrefixWriter: writes the `Name: value` lines of a description, indented two spaces per level.
 //!
 //! Models kubectl/pkg/describe PrefixWriter and its helpers for labels, annotations and times.
 
@@ -11,38 +11,39 @@ use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 use orrery_sim::Time;
 
-/// How long an annotation may be before it gets lines of its own, cut to this length.
+/// Maximum length in bytes of an inline annotation. Longer values get their own lines, truncated to
+/// this length.
 const ANNOTATION_MAX: usize = 140;
 
-/// A description being written.
+/// A buffer for one description.
 #[derive(Clone, Debug)]
 pub struct Sheet {
     writer: TabWriter,
 }
 
 impl Sheet {
-    /// Nothing yet.
+    /// Creates a writer that aligns tab-separated columns.
     pub fn new() -> Self {
         Self { writer: TabWriter::description() }
     }
 
-    /// The same, with tabs as they are: where kubectl writes without aligning.
+    /// Creates a writer that leaves tabs as they are, for output that kubectl does not align.
     pub fn unaligned() -> Self {
         Self { writer: TabWriter::raw() }
     }
 
-    /// What has been written.
+    /// Takes the text written so far.
     pub fn take(&mut self) -> Text {
         self.writer.take()
     }
 
-    /// Ends the columns.
+    /// Ends the current block of aligned columns.
     pub fn flush(&mut self) {
         self.writer.flush();
     }
 
-    /// A line, its cells parted by tabs. Where the text has several lines, only the first is
-    /// moved in.
+    /// Writes a line of tab-separated cells. If `text` has several lines, only the first is
+    /// indented.
     pub fn line(&mut self, level: usize, text: impl AsRef<str>) {
         let text = "  ".repeat(level) + &escaped(text.as_ref());
         for line in text.split('\n') {
@@ -50,37 +51,36 @@ impl Sheet {
         }
     }
 
-    /// A name and its value.
+    /// Writes `name: value`.
     pub fn field(&mut self, level: usize, name: &str, value: impl Display) {
         self.line(level, format!("{name}:\t{value}"));
     }
 
-    /// The same, unless the value is empty.
+    /// Writes `name: value` unless the value is empty.
     pub fn field_if(&mut self, level: usize, name: &str, value: &str) {
         if !value.is_empty() {
             self.field(level, name, value);
         }
     }
 
-    /// A name and a moment.
+    /// Writes a field whose value is a timestamp.
     pub fn time(&mut self, level: usize, name: &str, value: &Value) {
         self.field(level, name, moment(value));
     }
 
-    /// The name of an object, and its namespace if it has one.
+    /// Writes an object's name, and its namespace if it has one.
     pub fn heading(&mut self, object: &Value) {
         let meta = object.at("metadata");
         self.field(0, "Name", meta.at("name").text());
         self.field_if(0, "Namespace", meta.at("namespace").text());
     }
 
-    /// Its labels and annotations.
     pub fn labels_and_annotations(&mut self, object: &Value) {
         self.pairs("Labels", object.at_path(&["metadata", "labels"]));
         self.annotations("Annotations", object.at_path(&["metadata", "annotations"]));
     }
 
-    /// `key=value` lines under one title.
+    /// Writes a map as `key=value` lines under `title`.
     pub fn pairs(&mut self, title: &str, map: &Value) {
         let pairs = map.as_map().into_iter().flat_map(|fields| fields.iter());
         let lines: Vec<String> =
@@ -88,7 +88,7 @@ impl Sheet {
         self.lines(title, &lines);
     }
 
-    /// Lines under one title.
+    /// Writes `lines` aligned under `title`, or `<none>` if there are none.
     pub fn lines(&mut self, title: &str, lines: &[String]) {
         let Some((first, rest)) = lines.split_first() else {
             return self.field(0, title, "<none>");
@@ -99,7 +99,7 @@ impl Sheet {
         }
     }
 
-    /// Annotations under one title. Models printAnnotationsMultiline.
+    /// Writes annotations, except the last applied configuration. Models printAnnotationsMultiline.
     pub fn annotations(&mut self, title: &str, map: &Value) {
         let mut lines: Vec<String> = Vec::new();
         let all = map.as_map().into_iter().flat_map(|fields| fields.iter());
@@ -125,29 +125,29 @@ fn shortened(line: &str) -> String {
     }
 }
 
-/// A moment as descriptions show it.
+/// Formats a timestamp in RFC 1123 format.
 pub fn moment(value: &Value) -> String {
     Timestamp::load(value).rfc1123()
 }
 
-/// What stands for the state of an object that is being deleted, if it is.
+/// Returns `Terminating (lasts <age>)` if the object has a deletion timestamp.
 pub fn terminating(object: &Value, now: Time) -> Option<String> {
     let deleted = object.at_path(&["metadata", "deletionTimestamp"]);
     let since = (!deleted.is_null()).then(|| age::since(Some(Timestamp::load(deleted)), now))?;
     Some(format!("Terminating (lasts {since})"))
 }
 
-/// `text`, or `<none>` where it is empty.
+/// Returns `text`, or `<none>` if it is empty.
 pub fn or_none(text: &str) -> &str {
     if text.is_empty() { "<none>" } else { text }
 }
 
-/// A truth as Go prints it.
+/// Returns a boolean field's value, defaulting to `false` as in Go.
 pub fn truth(value: &Value) -> bool {
     value.as_bool().unwrap_or(false)
 }
 
-/// A scalar as text.
+/// Formats a scalar without quotes; null becomes the empty string.
 pub fn scalar(value: &Value) -> String {
     match value {
         Value::Str(text) => text.to_string(),
@@ -156,12 +156,12 @@ pub fn scalar(value: &Value) -> String {
     }
 }
 
-/// Texts of a list, with commas between them.
+/// Joins a list of strings with `separator`.
 pub fn joined(list: &Value, comma: &str) -> String {
     list.items().iter().map(Value::text).collect::<Vec<_>>().join(comma)
 }
 
-/// `Kind/name` of the owner that manages the object.
+/// Writes the `Kind/name` of the object's controller owner reference, if any.
 pub fn controlled_by(sheet: &mut Sheet, object: &Value) {
     let owners = object.at_path(&["metadata", "ownerReferences"]).items();
     if let Some(owner) = owners.iter().find(|owner| truth(owner.at("controller"))) {
@@ -170,7 +170,7 @@ pub fn controlled_by(sheet: &mut Sheet, object: &Value) {
     }
 }
 
-/// A map in one line, as Go writes labels: `a=b,c=d`.
+/// Formats a map as Go formats labels, `a=b,c=d`, or as `<none>` if it is empty.
 pub fn selector_of(map: &Value) -> String {
     let pairs = map.as_map().into_iter().flat_map(|fields| fields.iter());
     let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={}", value.text())).collect();

@@ -1,4 +1,6 @@
-//! A CertificateSigningRequest. Models kubectl/pkg/describe describeCertificateSigningRequest.
+//! `kubectl describe` for CertificateSigningRequests.
+//!
+//! Models kubectl/pkg/describe describeCertificateSigningRequest.
 
 use std::net::{Ipv4Addr, Ipv6Addr};
 
@@ -7,7 +9,7 @@ use crate::error::Error;
 use crate::script::{Ctx, Flow};
 use orrery_api::{Object, SigningRequest, Value, age};
 
-/// Parts of a subject, by their numbers.
+/// The X.509 subject attributes, each with the last arc of its OID (2.5.4.n).
 const SUBJECT: [(&str, u8); 7] = [
     ("Organization", SigningRequest::ORGANIZATION),
     ("Organizational Unit", 11),
@@ -17,11 +19,10 @@ const SUBJECT: [(&str, u8); 7] = [
     ("StreetAddress", 9),
     ("PostalCode", 17),
 ];
-/// Kinds of other names.
+/// The kinds of subject alternative name, each with its GeneralName tag.
 const NAMES: [(&str, u8); 4] =
     [("DNS Names", 2), ("Email Addresses", 1), ("URIs", 6), ("IP Addresses", 7)];
 
-/// Writes a request down.
 pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (meta, spec) = (value.at("metadata"), value.at("spec"));
@@ -56,7 +57,7 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
     Ok(())
 }
 
-/// Models printListHelper.
+/// Writes one value per line, with the title on the first. Models printListHelper.
 fn list(title: &str, values: &[impl AsRef<str>], sheet: &mut Sheet) {
     let mut title = format!("{title}:");
     for value in values {
@@ -64,7 +65,7 @@ fn list(title: &str, values: &[impl AsRef<str>], sheet: &mut Sheet) {
     }
 }
 
-/// A name as text; addresses are bytes.
+/// Formats a subject alternative name. IP addresses (tag 7) are stored as raw bytes.
 fn shown(kind: u8, name: &[u8]) -> String {
     match (kind, <[u8; 4]>::try_from(name), <[u8; 16]>::try_from(name)) {
         (7, Ok(short), _) => Ipv4Addr::from(short).to_string(),
@@ -73,7 +74,7 @@ fn shown(kind: u8, name: &[u8]) -> String {
     }
 }
 
-/// How far a request is. Models extractCSRStatus.
+/// Returns the CSR's status, such as `Approved,Issued`. Models extractCSRStatus.
 fn state(status: &Value) -> String {
     let conditions = status.at("conditions").items();
     let is = |kind: &str| conditions.iter().any(|condition| condition.at("type").text() == kind);

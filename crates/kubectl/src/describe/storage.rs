@@ -1,5 +1,8 @@
-//! Volumes, their claims and classes. Models kubectl/pkg/describe describePersistentVolume,
-//! describePersistentVolumeClaim and describeStorageClass.
+//! `kubectl describe` for PersistentVolumes, PersistentVolumeClaims, StorageClasses, CSINodes and
+//! VolumeAttributesClasses.
+//!
+//! Models kubectl/pkg/describe describePersistentVolume, describePersistentVolumeClaim and
+//! describeStorageClass.
 
 use super::sheet::{Sheet, joined, scalar, selector_of, terminating};
 use super::volumes;
@@ -17,7 +20,7 @@ fn finalizers(object: &Value) -> String {
     format!("[{}]", joined(object.at_path(&["metadata", "finalizers"]), " "))
 }
 
-/// Writes a claim down.
+/// Describes a PersistentVolumeClaim, including the pods that use it.
 pub fn describe_claim(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
@@ -52,7 +55,7 @@ pub fn describe_claim(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> 
     Ok(())
 }
 
-/// Writes a volume down.
+/// Describes a PersistentVolume.
 pub fn describe_volume(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
@@ -114,7 +117,6 @@ fn node_affinity(affinity: &Value, sheet: &mut Sheet) {
     }
 }
 
-/// Writes a storage class down.
 pub fn describe_class(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     let annotations = value.at_path(&["metadata", "annotations"]);
@@ -144,7 +146,7 @@ pub fn describe_class(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Fl
     Ok(())
 }
 
-/// Where volumes of a class may be made. Models printAllowedTopologies.
+/// Writes a StorageClass's `allowedTopologies`. Models printAllowedTopologies.
 fn topologies(terms: &Value, sheet: &mut Sheet) {
     if terms.is_null() {
         return;
@@ -164,7 +166,7 @@ fn topologies(terms: &Value, sheet: &mut Sheet) {
     }
 }
 
-/// Writes down what drivers of volumes a node has. Models describeCSINode.
+/// Describes a CSINode and its drivers. Models describeCSINode.
 pub fn describe_drivers(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());
@@ -193,7 +195,7 @@ pub fn describe_drivers(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> 
     Ok(())
 }
 
-/// Writes a class of attributes of volumes down. Models describeVolumeAttributesClass.
+/// Describes a VolumeAttributesClass. Models describeVolumeAttributesClass.
 pub fn describe_attributes(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
     let value = object.to_value();
     sheet.field(0, "Name", object.name());

@@ -1,4 +1,6 @@
-//! The template from which pods are made. Models kubectl/pkg/describe DescribePodTemplate.
+//! `kubectl describe`: the Pod Template section of a workload.
+//!
+//! Models kubectl/pkg/describe DescribePodTemplate.
 
 use super::sheet::Sheet;
 use super::{containers, volumes};
@@ -7,7 +9,6 @@ use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Value};
 use orrery_sim::SharedSort;
 
-/// Writes a template down.
 pub fn describe(template: &Value, sheet: &mut Sheet) {
     sheet.line(0, "Pod Template:");
     let (meta, spec) = (template.at("metadata"), template.at("spec"));
@@ -28,7 +29,7 @@ pub fn describe(template: &Value, sheet: &mut Sheet) {
     sheet.lines("  Tolerations", &tolerations(spec.at("tolerations").items()));
 }
 
-/// Tolerations, a line each, by their keys. Models printTolerationsMultilineWithIndent.
+/// Formats tolerations, one per line, sorted by key. Models printTolerationsMultilineWithIndent.
 pub fn tolerations(tolerations: &[Value]) -> Vec<String> {
     let mut sorted: Vec<&Value> = tolerations.iter().collect();
     sorted.shared_sort_by_key(|toleration| toleration.at("key").text().to_owned());
@@ -53,7 +54,7 @@ pub fn tolerations(tolerations: &[Value]) -> Vec<String> {
     sorted.iter().map(line).collect()
 }
 
-/// Models describeTopologySpreadConstraints.
+/// Writes the topology spread constraints, if any. Models describeTopologySpreadConstraints.
 pub fn spread_constraints(spec: &Value, space: &str, sheet: &mut Sheet) {
     let mut constraints: Vec<&Value> =
         spec.at("topologySpreadConstraints").items().iter().collect();
@@ -74,7 +75,7 @@ pub fn spread_constraints(spec: &Value, space: &str, sheet: &mut Sheet) {
     }
 }
 
-/// A label selector as text. Models FormatLabelSelector.
+/// Formats a label selector. Models FormatLabelSelector.
 pub fn selector(value: &Value) -> String {
     let selector = Selector::from(&LabelSelector::load(value)).to_string();
     if selector.is_empty() { "<none>".to_owned() } else { selector }

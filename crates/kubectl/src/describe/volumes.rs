@@ -1,9 +1,11 @@
-//! The volumes of a pod or of a template. Models kubectl/pkg/describe describeVolumes.
+//! `kubectl describe`: the Volumes section of a pod or pod template.
+//!
+//! Models kubectl/pkg/describe describeVolumes.
 
 use super::sheet::{Sheet, or_none, scalar, truth};
 use orrery_api::{Fields, Value};
 
-/// Writes volumes down. `space` moves those of a template in.
+/// Describes volumes. `space` is a template's extra indentation.
 pub fn describe(volumes: &[Value], space: &str, sheet: &mut Sheet) {
     if volumes.is_empty() {
         return sheet.line(0, format!("{space}Volumes:\t<none>"));
@@ -16,8 +18,8 @@ pub fn describe(volumes: &[Value], space: &str, sheet: &mut Sheet) {
     }
 }
 
-/// Writes down where a volume comes from.
-// long: one arm a kind of volume.
+/// Describes a volume's source.
+// long: one match arm per volume type.
 pub fn source(volume: &Value, sheet: &mut Sheet) {
     let mut of = |kind: &str, about: &str, fields: &[(&str, String)]| {
         sheet.field(2, "Type", format!("{kind} ({about})"));
@@ -107,7 +109,7 @@ pub fn source(volume: &Value, sheet: &mut Sheet) {
     }
 }
 
-/// A disk of a cloud; `name` is what its name is called.
+/// Returns the fields of an AWS or GCE disk. `name` is the title of its ID field.
 fn disk<'a>(name: &'a str, source: &Value) -> [(&'a str, String); 4] {
     let id = if name == "PDName" { "pdName" } else { "volumeID" };
     let partition = source.at("partition").as_int().unwrap_or(0);
@@ -143,7 +145,7 @@ fn ephemeral(source: &Value, sheet: &mut Sheet) {
     sheet.field(2, "Volume", claim.at("volumeName").text());
     sheet.pairs("    Labels", template.at_path(&["metadata", "labels"]));
     sheet.annotations("    Annotations", template.at_path(&["metadata", "annotations"]));
-    // What the claim has got, which a template never has.
+    // Capacity and access modes come from the claim's status, which a template never has.
     sheet.field(2, "Capacity", "");
     sheet.field(2, "Access Modes", "");
     sheet.field(2, "VolumeMode", claim.at("volumeMode").text());

@@ -1,7 +1,10 @@
-//! `kubectl explain`: the fields of a kind and what they are for.
+//! `kubectl explain`: prints the documentation of a resource and its fields.
 //!
-//! Models kubectl/pkg/explain/v2 with its template for plain text. `schema` is what it reads.
-//! Invariant: it goes no deeper than the schema, and enters no type within itself.
+//! Models kubectl/pkg/explain/v2 with its plaintext template. The `schema` module supplies types
+//! and descriptions.
+//!
+//! Invariant: recursion is bounded by the schema's depth, and a recursive type is not expanded
+//! inside itself.
 
 mod schema;
 
@@ -14,35 +17,32 @@ use orrery_api::schema::Type;
 use orrery_api::{Key, Resource, quote};
 use schema::Schema;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "explain",
     usage: "TYPE [--recursive=FALSE|TRUE] [--api-version=api-version-group] \
             [-o|--output=plaintext|plaintext-openapiv2]",
     about: "Show the fields of a kind",
     flags: &[&[
-        Flag::text("api-version", "The version that is meant, as group/version."),
+        Flag::text("api-version", "The API version to explain, as group/version."),
         Flag::text("output", "Output format: plaintext.").short('o').default("plaintext"),
-        Flag::switch("recursive", "Show the fields of fields as well.").short('R'),
+        Flag::switch("recursive", "Show nested fields as well.").short('R'),
     ]],
     required: &[],
     start,
 };
 
-/// How wide descriptions are, before they are moved in.
+/// The column at which descriptions are wrapped, before indentation.
 const WIDTH: usize = 76;
 
-/// How many of the values allowed stand beside a field.
+/// Maximum number of enum values listed beside a field.
 const VALUES_MAX: usize = 4;
 
-/// What `explain` has to do.
+/// The arguments of `kubectl explain`.
 #[derive(Clone, Debug)]
 pub struct Explain {
-    /// The resource.
     resource: Resource,
-    /// The fields on the way.
+    /// The path to the field to explain; empty for the resource itself.
     steps: Vec<String>,
-    /// Whether fields of fields are shown.
     recursive: bool,
 }
 
@@ -72,7 +72,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         let name = quote(name);
         env.unknown(Error::Bare(format!("the server doesn't have a resource type {name}")))
     })?;
-    // The group may stand behind the plural.
+    // The plural may be followed by its API group, which is not part of the field path.
     let info = resource.info();
     let has_group = !info.group.is_empty() && name == info.plural;
     let rest = match rest.strip_prefix(info.group).filter(|_| has_group) {
@@ -85,7 +85,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(Explain { resource, steps, recursive: flags.is_on("recursive") }))
 }
 
-/// What stands above everything that is said of a resource.
+/// Returns the `GROUP`, `KIND` and `VERSION` header.
 fn heading(resource: Resource) -> String {
     let info = resource.info();
     let group = match info.group {
@@ -107,15 +107,15 @@ fn of_version(resource: Resource, version: &str) -> Result<Resource, Error> {
 }
 
 impl Explain {
-    /// Finds the schema and shows what it says.
+    /// Resolves the field path in the schema and prints the documentation.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let mut schema = self.root(ctx)?;
         let mut text = heading(self.resource);
         for step in &self.steps {
             let Some(field) = schema.fields().into_iter().find(|field| field.name == *step) else {
                 ctx.print(text);
-                // The last field is named, whichever of them it is that is not there.
-                let last = quote(self.steps.last().expect("there is this one"));
+                // The error names the last field of the path, whichever one is missing.
+                let last = quote(self.steps.last().expect("the path is not empty"));
                 return Err(Error::plain(format!("field {last} does not exist")).into());
             };
             schema = field.schema;
@@ -140,7 +140,7 @@ impl Explain {
         Ok(Next::Exit(0))
     }
 
-    /// The schema of the resource. A custom one is read off its definition.
+    /// Returns the resource's schema, fetching the CRD for a custom resource.
     fn root(&self, ctx: &mut Ctx<'_>) -> Flow<Schema> {
         if !self.resource.is_custom() {
             return Ok(Schema::Type(self.resource.ty()));
@@ -155,7 +155,8 @@ impl Explain {
     }
 }
 
-/// Lists the fields of a schema; `within` are the types that they are fields of.
+/// Appends the fields of `schema` to `text`. `ancestors` holds the enclosing types, to detect
+/// cycles.
 fn list(
     schema: &Schema,
     level: usize,
@@ -198,8 +199,8 @@ fn indent(text: &str, columns: usize) -> String {
     format!("{space}{}", text.replace('\n', &format!("\n{space}")))
 }
 
-/// Breaks lines between words where they would be wider than `limit`; what has no gap stays whole.
-/// Models github.com/mitchellh/go-wordwrap.
+/// Wraps lines at whitespace to `limit` columns, never splitting a word. Models
+/// github.com/mitchellh/go-wordwrap.
 fn wrap(text: &str, limit: usize) -> String {
     let mut out = String::new();
     for (at, line) in text.split('\n').enumerate() {
@@ -213,7 +214,7 @@ fn wrap(text: &str, limit: usize) -> String {
             let end = word.find(char::is_whitespace).unwrap_or(word.len());
             let (word, behind) = word.split_at(end);
             let (space, length) = (gap.chars().count(), word.chars().count());
-            // A word that fits no line at all begins one of its own.
+            // A word longer than the limit starts a new line.
             if width + space + length.min(limit - 1) > limit {
                 out.push('\n');
                 width = length;

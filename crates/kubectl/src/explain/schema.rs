@@ -1,39 +1,36 @@
-//! What `explain` can say of a field: read off the field table, or off the schema that a
-//! CustomResourceDefinition has.
+//! `kubectl explain` schemas: one view over the field table of built-in types and the OpenAPI
+//! schemas of CustomResourceDefinitions.
 //!
 //! Models the helpers of kubectl/pkg/explain/v2/templates/plaintext.tmpl: typeGuess, description,
-//! and the way through lists and maps to the fields of what is in them.
+//! and the descent through lists and maps to their elements' fields.
 
 use crate::describe::sheet::scalar;
 use orrery_api::schema::{Field, Ty, Type, TypeId, descriptions};
 use orrery_api::{Fields, Resource, Str, Value};
 use orrery_sim::SharedSort;
 
-/// What is to be explained.
+/// The schema of a resource or field.
 #[derive(Clone, Debug)]
 pub enum Schema {
-    /// A type of the field table.
+    /// A built-in type from the field table.
     Type(&'static Type),
-    /// A field of such a type.
+    /// A field of a built-in type.
     Field(&'static Type, &'static Field),
-    /// A field of a custom resource.
+    /// The OpenAPI schema of a custom resource's field.
     Custom(Value),
-    /// A custom resource itself.
+    /// The top-level OpenAPI schema of a custom resource.
     Root(Value),
 }
 
-/// A field with its name, and whether it is required.
+/// A named field of a schema.
 pub struct Named {
-    /// Its name.
     pub name: String,
-    /// Whether it is required.
     pub required: bool,
-    /// What it holds.
     pub schema: Schema,
 }
 
 impl Schema {
-    /// What is said of its type: `[]Container`, `map[string]string`.
+    /// Returns the type as `explain` prints it: `[]Container`, `map[string]string`.
     pub fn type_name(&self) -> String {
         match self {
             Self::Type(ty) => ty.name.to_owned(),
@@ -42,7 +39,7 @@ impl Schema {
         }
     }
 
-    /// The values allowed, if they are listed.
+    /// Returns the allowed values; empty if the schema is not an enum.
     pub fn values(&self) -> Vec<String> {
         let values: Vec<String> = match self {
             Self::Type(_) => Vec::new(),
@@ -55,7 +52,7 @@ impl Schema {
         values.into_iter().map(visible).collect()
     }
 
-    /// What is said of it itself.
+    /// Returns the description of this type or field alone.
     pub fn description(&self) -> String {
         match self {
             Self::Type(ty) => descriptions::of_type(ty),
@@ -64,7 +61,7 @@ impl Schema {
         }
     }
 
-    /// What is said of it and of what is in it, a line for each.
+    /// Returns this schema's description followed by that of its type or elements, one per line.
     pub fn descriptions(&self) -> String {
         let inner = match self {
             Self::Type(_) => String::new(),
@@ -80,7 +77,8 @@ impl Schema {
         line(self.description()) + &line(inner)
     }
 
-    /// The type of the table whose fields it has, if it has such.
+    /// Returns the built-in object type, unwrapping lists and maps. `None` for scalars and CRD
+    /// schemas.
     pub fn ty(&self) -> Option<&'static Type> {
         match self {
             Self::Type(ty) => Some(ty),
@@ -92,7 +90,7 @@ impl Schema {
         }
     }
 
-    /// Its fields, or those of what is in it, sorted by name.
+    /// Returns the fields (of the elements, for a list or map), sorted by name.
     pub fn fields(&self) -> Vec<Named> {
         let known = |ty: &'static Type| {
             let named = |field: &'static Field| Named {
@@ -107,7 +105,7 @@ impl Schema {
             Self::Custom(schema) => custom(schema),
             Self::Root(schema) => {
                 let mut fields = custom(schema);
-                // What every object has is described alike everywhere.
+                // The fields common to all objects get their built-in documentation, not the CRD's.
                 let mut common = known(Resource::NAMESPACES.ty());
                 common.retain(|field| TypeId::CUSTOM.get().field(&field.name).is_some());
                 fields.retain(|field| !common.iter().any(|common| common.name == field.name));
@@ -124,7 +122,7 @@ fn line(text: String) -> String {
     if text.is_empty() { text } else { text + "\n" }
 }
 
-/// What is in the lists and maps of a type.
+/// Unwraps nested lists and maps to their element type.
 fn innermost(ty: Ty) -> Ty {
     match ty {
         Ty::List(item) | Ty::Map(item) => innermost(*item),
@@ -132,10 +130,10 @@ fn innermost(ty: Ty) -> Ty {
     }
 }
 
-/// The schema of what a list or a map holds.
+/// Returns the schema of a list's items or a map's values.
 fn held(schema: &Value) -> Option<&Value> {
     ["items", "additionalProperties"].map(|name| schema.at(name)).into_iter().find(|inner| {
-        // A map may also say `true` of its values.
+        // `additionalProperties` may be `true` instead of a schema.
         inner.as_map().is_some()
     })
 }

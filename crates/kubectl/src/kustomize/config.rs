@@ -1,7 +1,8 @@
-//! Which places of which kinds hold names, labels, images and what else kustomizations change.
+//! Kustomize transformer configuration: the field specs that locate names, labels, images and other
+//! transformed fields in each kind.
 //!
-//! Models kustomize/api/internal/konfig/builtinpluginconsts and the files of `configurations`,
-//! which add to them.
+//! Models kustomize/api/internal/konfig/builtinpluginconsts and the `configurations` files that
+//! extend it.
 
 use super::fields;
 use super::id::Gvk;
@@ -10,12 +11,13 @@ use super::resource;
 use orrery_api::{Str, Value};
 use orrery_manifest as manifest;
 
-/// Lines of paths, and behind a colon the kinds that have them: `KIND.VERSION.GROUP`, of which the
-/// last may be left out. `+` is a path that is made where it is missing, `^` one within the spec of
-/// a pod.
+/// Field specs, one per line: a path, then optionally a colon and the kinds it applies to.
+///
+/// A kind is written `KIND.VERSION.GROUP`; trailing parts may be omitted. A leading `+` creates the
+/// field if it is missing, and `^` makes the path relative to the pod spec.
 type Lines = &'static str;
 
-/// Kinds with pods, as three parts of upstream's table know them.
+/// The first of the three sets of pod-bearing kinds that different parts of upstream's table use.
 const PODS: &str = "Pod.v1 PodTemplate Deployment ReplicaSet DaemonSet StatefulSet Job CronJob";
 const WORKLOADS: &str = "Pod StatefulSet Deployment ReplicationController CronJob Job DaemonSet";
 const RUNNING: &str = "Pod Deployment ReplicaSet DaemonSet StatefulSet Job CronJob";
@@ -77,7 +79,7 @@ const VARIABLES: Lines = "^containers/args:RUNNING
     metadata/labels
     metadata/annotations";
 
-/// The lists of places by their names in a file of `configurations`.
+/// The default field specs of each section of a `configurations` file.
 const SECTIONS: [(&str, &[Lines]); 10] = [
     ("namePrefix", &["metadata/name"]),
     ("nameSuffix", &["metadata/name"]),
@@ -91,7 +93,7 @@ const SECTIONS: [(&str, &[Lines]); 10] = [
     ("replicas", &[REPLICAS]),
 ];
 
-/// Kinds, and where others name one of them.
+/// Name references: each kind, with the fields that refer to it by name.
 const REFERENCES: [(&str, Lines); 15] = [
     (
         "StorageClass.v1.storage.k8s.io",
@@ -171,11 +173,11 @@ const REFERENCES: [(&str, Lines); 15] = [
 
 const SCALED: Lines = "spec/scaleTargetRef/name:HorizontalPodAutoscaler";
 
-/// The places.
+/// The field specs of all transformers.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Config {
     sections: [Vec<Place>; SECTIONS.len()],
-    /// Kinds, and where others name one of them.
+    /// Each kind, with the fields that refer to it by name.
     pub references: Vec<(Gvk, Vec<Place>)>,
 }
 
@@ -218,7 +220,7 @@ fn places(lines: Lines) -> Vec<Place> {
     places
 }
 
-/// Where an object of a kind has the spec of its pods.
+/// Returns the path of the pod spec in an object of `kind`.
 fn spec_of_pods(kind: &str) -> &'static str {
     match kind {
         "Pod" => "spec",
@@ -229,13 +231,13 @@ fn spec_of_pods(kind: &str) -> &'static str {
 }
 
 impl Config {
-    /// The places of a section.
+    /// Returns the field specs of a section. Panics if it is not in `SECTIONS`.
     pub fn of(&self, section: &str) -> &[Place] {
         let at = SECTIONS.iter().position(|(name, _)| *name == section);
-        &self.sections[at.expect("sections are named as in the table")]
+        &self.sections[at.expect("the section is listed in SECTIONS")]
     }
 
-    /// Adds what another configuration has.
+    /// Merges another configuration into this one.
     pub fn merge(&mut self, other: &Self) -> Result<(), String> {
         let pairs = self.sections.iter_mut().zip(&other.sections);
         for ((own, other), (name, _)) in pairs.zip(SECTIONS) {
@@ -254,7 +256,7 @@ impl Config {
         Ok(())
     }
 
-    /// Adds what a file of `configurations` says.
+    /// Parses a `configurations` file and merges it in.
     pub fn add(&mut self, text: &str) -> Result<(), String> {
         let (documents, error) = manifest::read(text);
         if let Some(error) = error {
@@ -272,7 +274,8 @@ impl Config {
     }
 }
 
-/// Adds places to others. Models FsSlice.MergeAll.
+/// Appends the specs of `other` that `existing` lacks; fails if they disagree on `create`. Models
+/// FsSlice.MergeAll.
 pub fn merge(own: &mut Vec<Place>, other: &[Place]) -> Result<(), String> {
     for place in other {
         let is_it = |own: &&Place| own.path == place.path && own.gvk.is_meant_by(&place.gvk);

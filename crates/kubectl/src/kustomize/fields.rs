@@ -1,14 +1,16 @@
-//! What the fields of a kustomization are called and what they hold.
+//! The Kustomization schema: validates field names and types.
 //!
-//! Models the structs of kustomize/api/types as encoding/json fills them, with its complaints:
-//! names may be written in small or big letters, and a field that is not known is an error.
-//! Invariant: what comes out has only known fields, by their own names, and none is `null`.
+//! Models how encoding/json unmarshals the structs of kustomize/api/types, including its error
+//! messages: field names are case-insensitive, and an unknown field is an error.
+//!
+//! Invariant: the result has only known fields, in their canonical spelling, and none is `null`.
 
 use orrery_api::{Fields, Str, Value, quote};
 
-/// The structs: their names, then `name:type` for each field. What stands before the last dot of a
-/// name are the structs that it comes from. Types are `s` text, `b` a boolean, `i` a whole number,
-/// `a` anything, `[x]` a list, `{s}` a map of texts, and the name of a struct.
+/// Each struct's name, then `name:type` for each of its fields.
+///
+/// A dotted prefix names the embedded structs that a field comes from. The types are `s` string,
+/// `b` boolean, `i` integer, `a` any, `[x]` list, `{s}` string map, or a struct name.
 const STRUCTS: &[(&str, &str)] = &[
     (
         "Kustomization",
@@ -62,7 +64,7 @@ const STRUCTS: &[(&str, &str)] = &[
     ("NameBackReferences", "Gvk.group:s Gvk.version:s Gvk.kind:s fieldSpecs:[FieldSpec]"),
 ];
 
-/// Only secrets have a type.
+/// The fields of `ConfigMapArgs` and `SecretArgs`. `type` is valid only in the latter.
 const GENERATOR: &str = "GeneratorArgs.namespace:s GeneratorArgs.name:s GeneratorArgs.behavior:s \
                          GeneratorArgs.KvPairSources.literals:[s] \
                          GeneratorArgs.KvPairSources.files:[s] \
@@ -70,7 +72,7 @@ const GENERATOR: &str = "GeneratorArgs.namespace:s GeneratorArgs.name:s Generato
                          GeneratorArgs.KvPairSources.env:s GeneratorArgs.options:GeneratorOptions \
                          type:s";
 
-/// Reads `value` as the struct `name`.
+/// Unmarshals `value` as the struct `name`.
 pub fn read(name: &str, value: &Value) -> Result<Value, String> {
     if !matches!(value, Value::Map(_) | Value::Null) {
         let kind = value.go_kind();
@@ -87,7 +89,7 @@ fn object(name: &str, value: &Value, path: &str) -> Result<Value, String> {
         let own =
             |place: &str| place.rsplit('.').next().is_some_and(|n| n.eq_ignore_ascii_case(key));
         let found = field.filter(|(place, _)| own(place)).find(|(place, _)| {
-            // The field that only secrets have.
+            // Only `SecretArgs` has a `type` field.
             (name, *place) != ("ConfigMapArgs", "type")
         });
         let Some((place, ty)) = found else {
@@ -102,7 +104,7 @@ fn object(name: &str, value: &Value, path: &str) -> Result<Value, String> {
     Ok(read.into())
 }
 
-/// Reads `value`, which stands at a place of a struct, as one of type `ty`.
+/// Unmarshals `value` as type `ty`. `location` is the struct name and field path, for errors.
 fn typed(ty: &str, value: &Value, place: (&str, &str)) -> Result<Value, String> {
     let inner = &ty[1..ty.len().max(2) - 1];
     match (ty, value) {
@@ -135,7 +137,7 @@ fn typed(ty: &str, value: &Value, place: (&str, &str)) -> Result<Value, String> 
     }
 }
 
-/// What Go calls a type of the table.
+/// Returns the Go name of a type in `STRUCTS`.
 fn go_type(ty: &str) -> String {
     match ty {
         "s" => "string".into(),

@@ -1,4 +1,4 @@
-//! `configMapGenerator` and `secretGenerator`: objects made of literal values and files.
+//! `configMapGenerator` and `secretGenerator`: generate objects from literals and files.
 //!
 //! Models kustomize/api/internal/generators and api/kv.
 
@@ -6,10 +6,10 @@ use super::loader::Loader;
 use super::resource::Resource;
 use orrery_api::{Fields, Str, Value, base64, quote};
 
-/// What a secret's text in base64 is cut into, in characters.
+/// The line length of base64-encoded Secret data, in characters.
 const LINE: usize = 70;
 
-/// The objects that a kustomization says are to be made, config maps first.
+/// Runs a kustomization's generators, ConfigMaps first.
 pub fn run(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Resource>, String> {
     let lists = [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")];
     let all = lists.iter().flat_map(|(list, kind)| {
@@ -67,7 +67,7 @@ fn make(
     Ok(resource)
 }
 
-/// Text in base64, a long one in several lines.
+/// Encodes `text` as base64, splitting long output into lines.
 fn encoded(text: &str) -> String {
     let text = base64::encode(text.as_bytes());
     if text.len() < LINE {
@@ -77,7 +77,7 @@ fn encoded(text: &str) -> String {
     letters.map(|line| format!("{line}\n")).collect()
 }
 
-/// The data: of files with lines `key=value`, of literals, and of files as they are.
+/// Loads a generator's key-value pairs from env files, literals and whole files, in that order.
 fn data(arguments: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
     let list =
         |field: &str| arguments.at(field).items().iter().map(Value::text).collect::<Vec<_>>();
@@ -123,7 +123,7 @@ fn unquoted(text: &str) -> &str {
     inner('"').or_else(|| inner('\'')).unwrap_or(text)
 }
 
-/// `key=path`, or a path whose last part is the key. Models ParseFileSource.
+/// Parses `key=path`, or a path whose base name is the key. Models ParseFileSource.
 fn source(text: &str) -> Result<(&str, &str), String> {
     match text.split_once('=') {
         None => Ok((text.trim_end_matches('/').rsplit('/').next().unwrap_or(text), text)),

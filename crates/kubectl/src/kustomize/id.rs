@@ -1,40 +1,36 @@
-//! What an object is called: group, version, kind, name and namespace.
+//! Kustomize resource IDs: group, version, kind, name and namespace.
 //!
-//! Models kustomize/kyaml/resid. An object without a namespace is in the default one.
+//! Models kustomize/kyaml/resid. An object without a namespace counts as being in `default`.
 
 use std::fmt;
 
 use orrery_api::{Resource, Str, Value};
 
-/// A kind with its group and version. As a selector, what is empty means any.
+/// A group, version and kind. In a selector, an empty part matches anything.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Gvk {
-    /// The group; none for the core.
+    /// The API group; empty for the core group.
     pub group: Str,
-    /// The version.
     pub version: Str,
-    /// The kind.
     pub kind: Str,
 }
 
-/// An object by its name.
+/// The identity of an object.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Id {
-    /// Its kind.
     pub gvk: Gvk,
-    /// Its name.
     pub name: Str,
-    /// Its namespace, as far as it says one.
+    /// The namespace as written; may be empty.
     pub namespace: Str,
-    /// Whether it is known to be in no namespace.
+    /// True if the kind is known to be cluster-scoped.
     pub is_global: bool,
 }
 
-/// Where objects are that are in no namespace.
+/// The effective namespace of cluster-scoped objects.
 const NOWHERE: &str = "_non_namespaceable_";
 
 impl Gvk {
-    /// The kind that `value` says it is of.
+    /// Reads an object's `apiVersion` and `kind`.
     pub fn of(value: &Value) -> Self {
         Self::new(value.at("apiVersion").text(), value.at("kind").text())
     }
@@ -44,20 +40,19 @@ impl Gvk {
         Self { group: group.into(), version: version.into(), kind: kind.into() }
     }
 
-    /// What a selector or a place says in its fields `group`, `version` and `kind`.
+    /// Reads the `group`, `version` and `kind` fields of a selector or field spec.
     pub fn named(value: &Value) -> Self {
         let [group, version, kind] =
             ["group", "version", "kind"].map(|name| value.at(name).text().into());
         Self { group, version, kind }
     }
 
-    /// Group and version as an object has them.
     pub fn api_version(&self) -> String {
         let slash = if self.group.is_empty() { "" } else { "/" };
         format!("{}{slash}{}", self.group, self.version)
     }
 
-    /// Whether `selector` means this kind.
+    /// Returns whether `selector` matches this GVK.
     pub fn is_meant_by(&self, selector: &Self) -> bool {
         let fits = |wanted: &Str, own: &Str| wanted.is_empty() || wanted == own;
         fits(&selector.group, &self.group)
@@ -66,7 +61,7 @@ impl Gvk {
     }
 }
 
-/// `Deployment.v1.apps`.
+/// Formats as `Deployment.v1.apps`.
 impl fmt::Display for Gvk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let or =
@@ -77,7 +72,7 @@ impl fmt::Display for Gvk {
 }
 
 impl Id {
-    /// What the object `value` is called.
+    /// Returns the ID of an object.
     pub fn of(value: &Value) -> Self {
         let (gvk, meta) = (Gvk::of(value), value.at("metadata"));
         let known = Resource::of_kind(&gvk.api_version(), &gvk.kind);
@@ -89,7 +84,7 @@ impl Id {
         }
     }
 
-    /// Where the object is, whether it says so or not.
+    /// Returns the namespace, with `default` for an empty one and a placeholder if cluster-scoped.
     pub fn place(&self) -> &str {
         match self.namespace.as_str() {
             _ if self.is_global => NOWHERE,
@@ -98,12 +93,12 @@ impl Id {
         }
     }
 
-    /// Whether both mean the same object.
+    /// Returns whether both IDs identify the same object.
     pub fn is_same(&self, other: &Self) -> bool {
         self.name == other.name && self.place() == other.place() && self.gvk == other.gvk
     }
 
-    /// As Go prints the struct, which some messages do.
+    /// Formats the ID in Go struct syntax, as some upstream errors do.
     pub fn printed(&self) -> String {
         let Gvk { group, version, kind } = &self.gvk;
         format!(
@@ -114,7 +109,7 @@ impl Id {
     }
 }
 
-/// `Deployment.v1.apps/web.default`.
+/// Formats as `Deployment.v1.apps/web.default`.
 impl fmt::Display for Id {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = if self.name.is_empty() { "[noName]" } else { &self.name };

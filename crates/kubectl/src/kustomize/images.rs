@@ -1,4 +1,4 @@
-//! `images` and `replicas`: other images and other numbers, by name.
+//! The `images` and `replicas` transformers: override images and replica counts by name.
 //!
 //! Models kustomize/api/filters/imagetag, api/internal/image and
 //! api/internal/builtins/ReplicaCountTransformer.
@@ -9,7 +9,7 @@ use super::resource::scalar;
 use super::resources::Resources;
 use orrery_api::Value;
 
-/// Puts other images in the place of those that are named.
+/// Applies the kustomization's `images` overrides.
 pub fn replace(resources: &mut Resources, config: &Config, settings: &Value) -> Result<(), String> {
     for image in settings.at("images").items() {
         let name = image.at("name").text();
@@ -30,7 +30,8 @@ pub fn replace(resources: &mut Resources, config: &Config, settings: &Value) -> 
             if resource.value.at("kind").text() == "CustomResourceDefinition" {
                 continue;
             }
-            // Both ways, one after the other: so a suffix is added twice, upstream as well.
+            // The legacy filter and the field specs both run, so `tagSuffix` is appended twice, as
+            // upstream does.
             in_containers(&mut resource.value, &mut change)?;
             for place in config.of("images") {
                 place.visit(&mut resource.value, Made::Nothing, &mut change)?;
@@ -40,8 +41,7 @@ pub fn replace(resources: &mut Resources, config: &Config, settings: &Value) -> 
     Ok(())
 }
 
-/// Does `change` to the images of all containers, wherever in an object they are. Models
-/// imagetag/legacy.go.
+/// Calls `change` on the image of every container, at any depth. Models imagetag/legacy.go.
 fn in_containers(value: &mut Value, change: place::Change<'_>) -> Result<(), String> {
     match value {
         Value::List(items) if !items.is_empty() => {
@@ -65,7 +65,7 @@ fn in_containers(value: &mut Value, change: place::Change<'_>) -> Result<(), Str
     }
 }
 
-/// An image with what `change` says of it.
+/// Returns `image` with the new name, tag or digest from the `images` entry `change`.
 fn renewed(image: &str, change: &Value) -> String {
     let (mut name, mut tag, mut digest) = split(image);
     let new = |field: &str| change.at(field).text();
@@ -87,7 +87,7 @@ fn renewed(image: &str, change: &Value) -> String {
     format!("{name}{}{}", mark(":", tag), mark("@", digest))
 }
 
-/// The name, the tag and the digest of an image. A colon before the first slash is that of a port.
+/// Splits an image into name, tag and digest. A colon before the first slash introduces a port.
 fn split(image: &str) -> (&str, &str, &str) {
     let start = image.find('/').unwrap_or(0);
     let (name, digest) = match image[start..].find('@') {
@@ -100,7 +100,7 @@ fn split(image: &str) -> (&str, &str, &str) {
     }
 }
 
-/// Sets how many pods the objects of a name have.
+/// Applies the kustomization's `replicas` overrides.
 pub fn scale(resources: &mut Resources, config: &Config, settings: &Value) -> Result<(), String> {
     for replicas in settings.at("replicas").items() {
         let (name, count) = (replicas.at("name").text(), replicas.at("count").as_int());

@@ -1,4 +1,4 @@
-//! `labels`, `commonLabels` and `commonAnnotations`.
+//! The `labels`, `commonLabels` and `commonAnnotations` transformers.
 //!
 //! Models kustomize/api/internal/builtins {Label,Annotations}Transformer.
 
@@ -8,7 +8,7 @@ use super::place::{self, Made, Place};
 use super::resources::Resources;
 use orrery_api::{Fields, Str, Value};
 
-/// Adds the labels and annotations that a kustomization says.
+/// Adds the kustomization's labels and annotations to all resources.
 pub fn add(resources: &mut Resources, config: &Config, settings: &Value) -> Result<(), String> {
     for labels in settings.at("labels").items() {
         let failed = |why| format!("failed to merge labels: {why}");

@@ -1,25 +1,25 @@
-//! The files that a kustomization may read: those in its own folder and below it.
+//! The kustomize file loader: restricts a kustomization to the files in and below its directory.
 //!
-//! Models kustomize/api/internal/loader. Invariant: no folder is read again while what it leads to
-//! is being read, so that folders cannot lead in circles.
+//! Models kustomize/api/internal/loader. Invariant: a directory is never re-entered while it is
+//! being loaded, so references cannot form a cycle.
 
 use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::Files;
 
-/// The folder of a kustomization.
+/// A file loader rooted at a kustomization's directory.
 #[derive(Clone, Debug)]
 pub struct Loader<'a> {
     files: &'a Files,
-    /// Its path.
+    /// The absolute path of the directory.
     pub root: String,
-    /// The folders whose kustomizations led to it.
+    /// The roots of the kustomizations that led here, outermost first.
     above: Vec<String>,
-    /// Whether files elsewhere may be read.
+    /// True if files outside the root may be read (`LoadRestrictionsNone`).
     pub is_free: bool,
 }
 
 impl<'a> Loader<'a> {
-    /// The folder that a person names.
+    /// Creates the loader for the directory given on the command line.
     pub fn open(files: &'a Files, name: &str, is_free: bool) -> Result<Self, String> {
         if is_remote(name) {
             return Err(unreachable(name));
@@ -28,7 +28,7 @@ impl<'a> Loader<'a> {
         Ok(Self { files, root, above: Vec::new(), is_free })
     }
 
-    /// The text of a file.
+    /// Reads a file, enforcing the load restrictions.
     pub fn read(&self, name: &str) -> Result<Str, String> {
         if is_remote(name) {
             return Err(unreachable(name));
@@ -49,7 +49,7 @@ impl<'a> Loader<'a> {
         }
     }
 
-    /// Another folder with a kustomization.
+    /// Creates the loader for a referenced directory, rejecting cycles.
     pub fn enter(&self, name: &str) -> Result<Self, String> {
         if name.is_empty() {
             return Err("new root cannot be empty".to_owned());
@@ -71,7 +71,7 @@ impl<'a> Loader<'a> {
         Ok(Self { root, above, ..self.clone() })
     }
 
-    /// How many folders led to it.
+    /// Returns the nesting depth; 0 at the top level.
     pub fn depth(&self) -> usize {
         self.above.len()
     }
@@ -84,7 +84,7 @@ impl<'a> Loader<'a> {
     }
 }
 
-/// The path of the folder `name`, or why there is none.
+/// Resolves `name` to an absolute path; fails unless it is a directory.
 fn folder(files: &Files, name: &str) -> Result<String, String> {
     const BUILD: &str = "must build at directory: ";
     if name.is_empty() {
@@ -99,7 +99,7 @@ fn folder(files: &Files, name: &str) -> Result<String, String> {
     }
 }
 
-/// What the system says of a path that leads nowhere; `name` is how it was asked for.
+/// Returns the `lstat` error if `path` does not exist. `name` is the path as it was given.
 fn missing(files: &Files, name: &str, path: &str) -> Option<String> {
     let ends = path.match_indices('/').skip(1).map(|(at, _)| at).chain([path.len()]);
     let first = ends.map(|end| &path[..end]).find(|part| !files.has(part))?;
@@ -116,7 +116,7 @@ fn is_within(path: &str, folder: &str) -> bool {
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-/// Whether a name is a URL, or a repository of git.
+/// Returns whether `name` is a URL or a Git repository.
 pub fn is_remote(name: &str) -> bool {
     name.contains("://")
         || ["git@", "github.com/", "github.com:"].iter().any(|s| name.starts_with(s))

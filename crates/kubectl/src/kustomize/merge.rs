@@ -1,8 +1,9 @@
-//! Strategic merge patches as kustomize applies them: what a patch adds to a list comes first.
+//! Strategic merge patch, as kustomize applies it.
 //!
-//! Models kustomize/kyaml/yaml/{merge2,walk}. That is no patch of the API server's: items of a
-//! list that a patch names move to its beginning, and of items with the same keys one is left.
-//! Invariant: lists merge by key only where the field table says so.
+//! Models kustomize/kyaml/yaml/{merge2,walk}. Unlike in the API server's version, list items that
+//! the patch adds or names move to the front, and items with equal keys are deduplicated.
+//!
+//! Invariant: a list is merged by key only if the field table gives it a merge key.
 
 use super::place::wrong_kind;
 use super::resource::scalar;
@@ -11,10 +12,10 @@ use orrery_api::{Fields, Resource, Str, Value};
 use orrery_sim::SharedSort;
 
 const DIRECTIVE: &str = "$patch";
-/// Longer lists are not merged: each item is compared with all others.
+/// Maximum length of a merged list, because merging takes quadratic time.
 const ITEMS_MAX: usize = 1000;
 
-/// `object` changed by `patch`; nothing when the patch deletes it.
+/// Applies `patch` to `object`. Returns `None` if the patch deletes the object.
 pub fn apply(object: &Value, patch: &Value) -> Result<Option<Value>, String> {
     let text = |field: &str| object.at(field).text();
     let known = Resource::of_kind(text("apiVersion"), text("kind"));
@@ -22,7 +23,7 @@ pub fn apply(object: &Value, patch: &Value) -> Result<Option<Value>, String> {
     walk(Some(object), Some(patch), shape, None)
 }
 
-/// What is known of the type of a value.
+/// The schema of a value, as far as it is known.
 #[derive(Clone, Copy)]
 enum Shape {
     Struct(&'static Type),
@@ -56,7 +57,7 @@ impl Shape {
     }
 }
 
-/// What a patch says of the place it is for.
+/// A `$patch` directive.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Directive {
     Merge,
@@ -74,7 +75,7 @@ impl Directive {
         }
     }
 
-    /// Takes the directive out of a patch.
+    /// Removes the directive from a patch and returns it; the default is `Merge`.
     fn take(patch: &mut Value) -> Result<Self, String> {
         match patch {
             Value::Map(fields) if fields.contains_key(DIRECTIVE) => {
@@ -95,8 +96,8 @@ impl Directive {
     }
 }
 
-/// What comes of a value and the patch for it, each of which may be missing; nothing is what is to
-/// be taken away.
+/// Merges a value with its patch, either of which may be absent. Returns `None` to delete the
+/// value.
 fn walk(
     old: Option<&Value>,
     patch: Option<&Value>,
@@ -126,13 +127,13 @@ fn walk(
             alike("ScalarNode", |value| !matches!(value, Value::Map(_) | Value::List(_)))?;
             Ok(patch.or(old).filter(given).cloned())
         }
-        // What was there as `null` stays, what a patch says to be so goes.
+        // An existing `null` is kept; a `null` in the patch deletes the field.
         None => Ok(old.filter(|_| patch.is_none()).cloned()),
     }
 }
 
-/// What a value and its patch have to begin with: the value that is changed, and the patch without
-/// its directive. Nothing is what is to be taken away.
+/// Applies the patch's directive. Returns the base value to merge into and the patch without the
+/// directive, or `None` to delete the value.
 fn begin(old: Option<&Value>, patch: Option<&Value>) -> Result<Option<(Value, Value)>, String> {
     let mut patch = patch.cloned();
     let directive = patch.as_mut().map_or(Ok(Directive::Merge), Directive::take)?;
@@ -142,7 +143,8 @@ fn begin(old: Option<&Value>, patch: Option<&Value>) -> Result<Option<(Value, Va
         (_, Some(Value::Null)) | (None, None) => None,
         (Some(old), patch) if directive == Directive::Merge => {
             let mut old = old.clone();
-            // It is the patch itself where there was nothing.
+            // If there was no original, `old` is a copy of the patch and may still hold a
+            // directive.
             Directive::take(&mut old)?;
             Some((old, patch.unwrap_or_default()))
         }
@@ -172,7 +174,7 @@ fn maps(old: Option<&Value>, patch: Option<&Value>, shape: Shape) -> Result<Opti
     Ok(Some(merged))
 }
 
-/// The keys that tell items apart; none where they are plain values.
+/// Returns a list's merge keys; empty for a list of scalars.
 fn keys(merge: &Merge, key: &'static str) -> Vec<&'static str> {
     match &merge.list {
         ListType::Map(keys) => keys.clone(),
@@ -207,7 +209,7 @@ fn lists(
     if keys.len() > 1 {
         complete(&mut found);
     }
-    // Keys that no item has tell nothing.
+    // Keys that no item has are ignored.
     let is_used = |at: &usize| found.iter().any(|values| !values[*at].is_empty());
     let mut used: Vec<usize> = (0..keys.len()).filter(is_used).collect();
     if used.is_empty() {
@@ -240,7 +242,7 @@ fn lists(
     Ok(Some(merged.into()))
 }
 
-/// Fills in keys that an item leaves out with those of another that has the rest alike. Models
+/// Fills in an item's missing key values from another item that agrees on the rest. Models
 /// mergeValues.
 fn complete(found: &mut [Vec<Str>]) {
     let joined = |a: &[Str], b: &[Str]| {
@@ -264,7 +266,8 @@ fn is_nothing(item: &Value) -> bool {
     item.is_null() || item.as_map().is_some_and(Fields::is_empty)
 }
 
-/// Where the item is that has these values under these keys; empty ones are not asked for.
+/// Returns the index of the item whose `keys` have `values`. Empty values match anything, unless
+/// all are empty.
 fn find(items: &[Value], keys: &[&str], values: &[Str]) -> Option<usize> {
     let asks = values.iter().any(|value| !value.is_empty());
     items.iter().position(|item| {
@@ -278,8 +281,8 @@ fn find(items: &[Value], keys: &[&str], values: &[Str]) -> Option<usize> {
     })
 }
 
-/// Puts an item in the place of those with these values under these keys, or at the end; nothing
-/// takes them away. Models ElementSetter.
+/// Replaces the items whose `keys` have `values` with `new`, or appends it if none match. `None`
+/// deletes them. Models ElementSetter.
 fn set(items: &mut Vec<Value>, keys: &[&str], values: &[Str], new: Option<&Value>) {
     let is_by_key = !keys[0].is_empty() && values.first().is_some_and(|value| !value.is_empty());
     let has = |item: &Value| {
@@ -310,7 +313,7 @@ fn set(items: &mut Vec<Value>, keys: &[&str], values: &[Str], new: Option<&Value
     }
 }
 
-/// Puts an item among others where it belongs by its keys. Models appendListNode.
+/// Appends an item, or replaces the one with the same keys. Models appendListNode.
 fn append(items: &mut Vec<Value>, item: &Value, keys: &[&str]) {
     if keys[0].is_empty() {
         return set(items, keys, &[scalar(item)], Some(item));

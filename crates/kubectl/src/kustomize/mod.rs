@@ -1,9 +1,10 @@
-//! `kubectl kustomize DIR` and `-k DIR`: objects of files, changed as a `kustomization.yaml` says.
+//! `kubectl kustomize DIR` and `-k DIR`: builds objects from a `kustomization.yaml`.
 //!
-//! Models kustomize v5.8, which kubectl v1.36 brings, one file a concern: [`target`] puts a
-//! kustomization together with those it leads to, [`config`] knows where objects have names, labels
-//! and images. Left out are programs (helm, functions, plugins), the internet, and schemas of
-//! others. Invariant: what comes out depends on the files alone.
+//! Models kustomize v5.8, the version in kubectl v1.36. [`target`] accumulates a kustomization and
+//! those it references; [`config`] lists the fields that hold names, labels and images. External
+//! programs (helm, functions, plugins), remote resources and third-party schemas are not simulated.
+//!
+//! Invariant: the output depends only on the input files.
 
 mod config;
 mod fields;
@@ -37,25 +38,24 @@ use orrery_manifest as manifest;
 const ONLY_INSIDE: &str = "LoadRestrictionsRootOnly";
 const FREE: &str = "LoadRestrictionsNone";
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "kustomize",
     usage: "DIR [flags]",
-    about: "Build a kustomization of a folder",
+    about: "Build a kustomization from a directory",
     flags: &[&[
-        Flag::switch("as-current-user", "Run functions as yourself."),
-        Flag::switch("enable-alpha-plugins", "Let plugins run."),
-        Flag::switch("enable-helm", "Let helm run."),
+        Flag::switch("as-current-user", "Run functions as the current user."),
+        Flag::switch("enable-alpha-plugins", "Enable plugins."),
+        Flag::switch("enable-helm", "Enable helm."),
         Flag::text("env", "Variables for functions.").short('e').kind(Kind::List),
-        Flag::text("helm-api-versions", "What helm is told of the server.").kind(Kind::List),
-        Flag::text("helm-command", "The program of helm.").default("helm"),
-        Flag::switch("helm-debug", "Let helm say more."),
-        Flag::text("helm-kube-version", "The version helm is told."),
-        Flag::text("load-restrictor", "Whether files elsewhere may be read.").default(ONLY_INSIDE),
-        Flag::text("mount", "What functions may see of the disk.").kind(Kind::List),
+        Flag::text("helm-api-versions", "API versions passed to helm.").kind(Kind::List),
+        Flag::text("helm-command", "The helm executable.").default("helm"),
+        Flag::switch("helm-debug", "Enable debug output from helm."),
+        Flag::text("helm-kube-version", "The Kubernetes version passed to helm."),
+        Flag::text("load-restrictor", "Whether to allow files outside DIR.").default(ONLY_INSIDE),
+        Flag::text("mount", "Storage mounts for functions.").kind(Kind::List),
         Flag::switch("network", "Let functions use the network."),
-        Flag::text("network-name", "Which network.").default("bridge"),
-        Flag::text("output", "The file or folder for the result.").short('o'),
+        Flag::text("network-name", "The network for functions.").default("bridge"),
+        Flag::text("output", "The output file or directory.").short('o'),
     ]],
     required: &[],
     start,
@@ -84,8 +84,8 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Local::print(text, Next::Exit(0)))
 }
 
-/// What the kustomization in `folder` comes to, as text. What it says of old fields becomes a
-/// warning.
+/// Builds the kustomization in `dir` and returns it as YAML. Deprecation notices become a warning
+/// on `env`.
 pub fn build(env: &Env, folder: &str, is_free: bool) -> Result<String, Error> {
     let loader = Loader::open(&env.files, folder, is_free).map_err(Error::plain)?;
     let mut warnings = Vec::new();

@@ -1,7 +1,8 @@
-//! `namePrefix`, `nameSuffix` and `namespace`, and the hashes in names of generated objects.
+//! The `namePrefix`, `nameSuffix` and `namespace` transformers, and the hash suffix of generated
+//! objects.
 //!
-//! Models kustomize/api/internal/builtins {Prefix,Suffix,Namespace,Hash}Transformer. What an object
-//! was called before is remembered, so that others which name it can follow.
+//! Models kustomize/api/internal/builtins {Prefix,Suffix,Namespace,Hash}Transformer. Each records
+//! an object's previous ID, so that name references to it can be updated.
 
 use super::config::Config;
 use super::id::Gvk;
@@ -11,20 +12,18 @@ use super::resources::Resources;
 use crate::create::hash;
 use orrery_api::Value;
 
-/// Kinds whose names stay.
+/// The groups and kinds that never get a prefix or suffix.
 const UNNAMED: [(&str, &str); 3] =
     [("", "CustomResourceDefinition"), ("apiregistration.k8s.io", "APIService"), ("", "Namespace")];
 
-/// Which end of a name is added to.
+/// The end of a name that is extended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum End {
-    /// Its beginning.
     Prefix,
-    /// Its end.
     Suffix,
 }
 
-/// Adds `affix` to all names.
+/// Adds a prefix or suffix to the names of all resources.
 pub fn affix(
     resources: &mut Resources,
     config: &Config,
@@ -57,7 +56,7 @@ pub fn affix(
     Ok(())
 }
 
-/// Puts all objects into a namespace.
+/// Moves all resources to the namespace `name`.
 pub fn namespace(resources: &mut Resources, config: &Config, name: &str) -> Result<(), String> {
     for at in 0..resources.0.len() {
         let resource = &mut resources.0[at];
@@ -99,7 +98,8 @@ pub fn namespace(resources: &mut Resources, config: &Config, name: &str) -> Resu
     Ok(())
 }
 
-/// The service account `default` of a binding is that of the namespace.
+/// Sets the namespace of a binding's subjects that are named `default` (the default
+/// ServiceAccount).
 fn place_subjects(binding: &mut Value, namespace: &str) -> Result<(), String> {
     if binding.at("subjects").items().is_empty() {
         return Ok(());
@@ -112,7 +112,7 @@ fn place_subjects(binding: &mut Value, namespace: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// Adds the hash of its data to the name of each object that is to have one.
+/// Appends a content hash to the name of each resource that needs one.
 pub fn add_hashes(resources: &mut Resources) {
     for resource in resources.0.iter_mut().filter(|resource| resource.is_hashed) {
         let name = format!("{}-{}", resource.id().name, digest(resource));
@@ -121,8 +121,8 @@ pub fn add_hashes(resources: &mut Resources) {
     }
 }
 
-/// The hash of a config map or a secret. Its name does not count: upstream looks for it in a place
-/// where it never is. Models api/hasher.
+/// Hashes a ConfigMap or Secret. The name is not included, because upstream reads it from a path
+/// that never exists. Models api/hasher.
 fn digest(resource: &Resource) -> String {
     let kind = resource.id().gvk.kind;
     let is_secret = kind == "Secret";

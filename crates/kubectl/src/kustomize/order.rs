@@ -1,4 +1,4 @@
-//! The order in which objects come out: what others need first.
+//! `sortOptions`: orders the output, by default with dependencies first.
 //!
 //! Models kustomize/api/internal/builtins/SortOrderTransformer.
 
@@ -33,7 +33,7 @@ const FIRST: [&str; 22] = [
 ];
 const LAST: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
 
-/// Sorts the objects as `sortOptions` say.
+/// Sorts the resources according to `sortOptions`.
 pub fn sort(resources: &mut Resources, options: &Value) -> Result<(), String> {
     let lists = options.at("legacySortOptions");
     match options.at("order").text() {
@@ -69,7 +69,7 @@ pub fn sort(resources: &mut Resources, options: &Value) -> Result<(), String> {
     Ok(())
 }
 
-/// Group, version and kind as one text; what is missing comes last.
+/// Returns the sort key of a GVK. The empty (core) group sorts last.
 fn kind_key(gvk: &Gvk) -> String {
     let group = if gvk.group.is_empty() { "~G" } else { &gvk.group };
     format!("{group}_{}_{}", gvk.version, gvk.kind)

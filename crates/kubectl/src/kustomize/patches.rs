@@ -1,7 +1,7 @@
-//! `patches`, `patchesStrategicMerge` and `patchesJson6902`.
+//! The `patches`, `patchesStrategicMerge` and `patchesJson6902` transformers.
 //!
 //! Models kustomize/api/internal/builtins {Patch,PatchStrategicMerge,PatchJson6902}Transformer. All
-//! patches are read before the first is applied.
+//! patches are loaded before the first is applied.
 
 use super::loader::Loader;
 use super::merge;
@@ -11,17 +11,17 @@ use super::target::misconfigured;
 use orrery_api::{Fields, Str, Value, patch};
 use orrery_manifest as manifest;
 
-/// A patch that has been read.
+/// A parsed patch entry.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Patch {
     change: Change,
-    /// Which objects are meant; without it those that the patch names.
+    /// The target selector. If `None`, each patch applies to the object that it names.
     target: Option<Value>,
-    /// Where it is from, for messages.
+    /// The patch's path or inline text, for error messages.
     source: String,
-    /// Whether it may change the name of an object, and its kind.
+    /// The `allowNameChange` and `allowKindChange` options.
     renames: (bool, bool),
-    /// Whether it is of a list that later versions have put into `patches`.
+    /// True if it comes from the deprecated `patchesStrategicMerge` or `patchesJson6902`.
     is_old: bool,
 }
 
@@ -31,7 +31,7 @@ enum Change {
     Json(Value),
 }
 
-/// Reads `patchesStrategicMerge`.
+/// Loads `patchesStrategicMerge`.
 pub fn read_merges(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
     let paths = settings.at("patchesStrategicMerge");
     if paths.items().is_empty() {
@@ -65,7 +65,7 @@ pub fn read_merges(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, 
     Ok(vec![patch])
 }
 
-/// What is wrong with a text, and in which file. Models kusterr.Handler.
+/// Adds the file name to a malformed YAML error. Models kusterr.Handler.
 pub fn within(why: &str, file: &str) -> String {
     match why.contains("MalformedYAMLError") {
         true => format!("{why} in File: {file}"),
@@ -73,7 +73,7 @@ pub fn within(why: &str, file: &str) -> String {
     }
 }
 
-/// Reads `patches`.
+/// Loads `patches`.
 pub fn read(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
     let read = |item: &Value| {
         read_one(item, loader).map_err(|why| misconfigured("PatchTransformer", item, &why))
@@ -116,7 +116,7 @@ fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
     })
 }
 
-/// The operations of a JSON patch, which may be written in YAML unless it begins with a bracket.
+/// Parses a JSON patch: as JSON if it starts with `[`, otherwise as YAML.
 fn operations(text: &str) -> Result<Value, String> {
     let value = if text.starts_with('[') {
         manifest::parse_json(text).map_err(|error| error.message)?
@@ -135,7 +135,7 @@ fn operations(text: &str) -> Result<Value, String> {
     }
 }
 
-/// Reads `patchesJson6902`.
+/// Loads `patchesJson6902`.
 pub fn read_json(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
     let read = |item: &Value| {
         let config = [("jsonOp", "patch"), ("path", "path"), ("target", "target")];
@@ -176,7 +176,7 @@ fn read_one_json(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
 }
 
 impl Patch {
-    /// Changes the objects that are meant.
+    /// Applies the patch to its targets.
     pub fn apply(&self, resources: &mut Resources) -> Result<(), String> {
         match (&self.change, &self.target) {
             (Change::Json(_), None) => {
@@ -214,7 +214,7 @@ impl Patch {
         }
         let path = ["metadata", "annotations"];
         if resource.is_noted() && resource.value.at_path(&path).is_null() {
-            // There upstream keeps what it notes, so that patches find the place.
+            // Upstream's internal annotations make this map exist, so patches can rely on it.
             resource.value.entry_path(&path).make_map();
         }
         resource.value =
@@ -222,7 +222,8 @@ impl Patch {
         Ok(())
     }
 
-    /// Merges one patch into the objects at `meant`, and drops those that it deletes.
+    /// Merges one patch into the resources at the indexes `selected`, dropping those that it
+    /// deletes.
     fn merge(
         &self,
         resources: &mut Resources,

@@ -1,39 +1,39 @@
-//! Places in objects, by kind and path, and a walk to all that a path means.
+//! Kustomize field specs: select fields by kind and path, and visit every match.
 //!
-//! Models kustomize/api/filters/fieldspec. Invariant: a path goes through lists by itself, into
-//! each item.
+//! Models kustomize/api/filters/fieldspec. Invariant: a path implicitly descends into every item of
+//! a list.
 
 use super::id::{Gvk, Id};
 use orrery_api::{Fields, Str, Value};
 use orrery_manifest as manifest;
 
-/// A place that kustomizations change.
+/// A field that a transformer changes.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Place {
-    /// The kinds that have it.
+    /// The kinds it applies to.
     pub gvk: Gvk,
-    /// Its path, with a slash between two fields.
+    /// The slash-separated field path.
     pub path: Str,
-    /// Whether it is made where it is missing.
+    /// True if a missing field is created.
     pub is_made: bool,
 }
 
-/// What is put into a place that is made.
+/// The kind of node to create for a missing field.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Made {
-    /// Nothing: it stays away.
+    /// The field stays missing.
     Nothing,
-    /// A map.
+    /// An empty map.
     Map,
-    /// Something that is written over at once.
+    /// A placeholder that the visitor overwrites.
     Scalar,
 }
 
-/// What is done to each value found.
+/// A callback for each matched value.
 pub type Change<'a> = &'a mut dyn FnMut(&mut Value) -> Result<(), String>;
 
 impl Place {
-    /// Reads a place as configurations write it.
+    /// Parses a field spec from a configuration entry.
     pub fn read(value: &Value) -> Self {
         Self {
             gvk: Gvk::named(value),
@@ -42,7 +42,7 @@ impl Place {
         }
     }
 
-    /// Does `change` to each value at this place of an object, if it is of a kind that has it.
+    /// Calls `change` on each value at this path in `object`, if the object's kind matches.
     pub fn visit(&self, object: &mut Value, made: Made, change: Change<'_>) -> Result<(), String> {
         if !Gvk::of(object).is_meant_by(&self.gvk) {
             return Ok(());
@@ -55,7 +55,7 @@ impl Place {
     }
 }
 
-/// A path taken apart; a backslash keeps what stands behind it in its part. Models PathSplitter.
+/// Splits a path at each `delimiter` that is not escaped with a backslash. Models PathSplitter.
 pub fn parts(path: &str, mark: char) -> Vec<String> {
     let mut parts: Vec<String> = Vec::new();
     for part in path.strip_prefix(mark).unwrap_or(path).split(mark) {
@@ -101,12 +101,12 @@ fn walk(value: &mut Value, path: &[String], made: Made, change: Change<'_>) -> R
     }
 }
 
-/// Whether a map has a field, be it `null`.
+/// Returns whether a map has the field, even if it is `null`.
 pub fn has(value: &Value, name: &str) -> bool {
     value.as_map().is_some_and(|fields| fields.contains_key(name))
 }
 
-/// What is said of a value that should be of another kind. Models InvalidNodeKindError.
+/// Formats the error for a node of an unexpected kind. Models InvalidNodeKindError.
 pub fn wrong_kind(wanted: &str, value: &Value) -> String {
     let found = match value {
         Value::Map(_) => "MappingNode",
@@ -117,7 +117,7 @@ pub fn wrong_kind(wanted: &str, value: &Value) -> String {
     format!("wrong node kind: expected {wanted} but got {found}: node contents:\n{content}")
 }
 
-/// Puts an entry into a map.
+/// Inserts an entry into a map; `null` counts as an empty map.
 pub fn put(map: &mut Value, key: &str, value: &Value) -> Result<(), String> {
     match map {
         Value::Map(_) | Value::Null => {
@@ -128,7 +128,7 @@ pub fn put(map: &mut Value, key: &str, value: &Value) -> Result<(), String> {
     }
 }
 
-/// Puts another scalar in the place of one.
+/// Overwrites a scalar; fails on a map or list.
 pub fn write(scalar: &mut Value, value: Value) -> Result<(), String> {
     match scalar {
         Value::Map(_) | Value::List(_) => Err(wrong_kind("ScalarNode", scalar)),

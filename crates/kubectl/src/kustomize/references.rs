@@ -1,4 +1,4 @@
-//! Names in other objects follow the objects that were renamed.
+//! The name reference transformer: updates references to resources that were renamed.
 //!
 //! Models kustomize/api/filters/nameref and api/internal/accumulator/namereferencetransformer.go.
 
@@ -10,7 +10,8 @@ use super::resources::Resources;
 use orrery_api::{Str, Value};
 use orrery_manifest as manifest;
 
-/// What is asked of an object that others may name. None of it changes while names follow.
+/// A snapshot of a resource's IDs and name affixes, which do not change while references are
+/// updated.
 struct Known {
     now: Id,
     previous: Vec<Id>,
@@ -32,7 +33,8 @@ impl Known {
         self.previous.iter().any(is_meant)
     }
 
-    /// Whether what was put around both names ends alike; `lenient` takes nothing for anything.
+    /// Returns whether one resource's prefix and suffix lists end with the other's. If `lenient`,
+    /// an empty list matches any.
     fn has_affixes_of(&self, other: &Self, lenient: bool) -> bool {
         let pairs = self.affixes.iter().zip(&other.affixes);
         let mut alike = pairs.map(|(a, b)| match a.is_empty() || b.is_empty() {
@@ -43,7 +45,7 @@ impl Known {
     }
 }
 
-/// Changes all names that mean objects which are called otherwise now.
+/// Rewrites every reference to a renamed resource.
 pub fn follow(resources: &mut Resources, config: &Config) -> Result<(), String> {
     let known: Vec<Known> = resources.0.iter().map(Known::of).collect();
     for (at, referrer) in known.iter().enumerate() {
@@ -51,7 +53,7 @@ pub fn follow(resources: &mut Resources, config: &Config) -> Result<(), String> 
         for (target, places) in &config.references {
             let has = |place: &&Place| referrer.original.gvk.is_meant_by(&place.gvk);
             for place in places.iter().filter(has) {
-                // Role bindings say of which kind the role is.
+                // A binding's `roleRef` names the role's kind, which narrows the search.
                 let role = Some(resources.0[at].value.at("roleRef").clone())
                     .filter(|role| place.path.ends_with("roleRef/name") && is_role(role));
                 let search = Search { referrer, near: &near, target, role };
@@ -72,8 +74,8 @@ fn is_role(role: &Value) -> bool {
     ["apiGroup", "kind"].iter().all(|field| place::has(role, field))
 }
 
-/// The objects that one may name: those of its namespace, and those of none. Models
-/// SubsetThatCouldBeReferencedByResource.
+/// Returns the resources that `referrer` could refer to: mainly those in its namespace and
+/// cluster-scoped ones. Models SubsetThatCouldBeReferencedByResource.
 fn near<'a>(value: &Value, referrer: &Known, known: &'a [Known]) -> Vec<&'a Known> {
     let subjects = match referrer.now.gvk.kind.as_str() {
         "RoleBinding" => value.at("subjects").items(),
@@ -90,7 +92,7 @@ fn near<'a>(value: &Value, referrer: &Known, known: &'a [Known]) -> Vec<&'a Know
     known.iter().filter(is_near).collect()
 }
 
-/// The search for what a name in an object means.
+/// The context for resolving the name references in one field of a resource.
 struct Search<'a> {
     referrer: &'a Known,
     near: &'a [&'a Known],
@@ -99,7 +101,7 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Changes the name at a place, or the names in a list there.
+    /// Updates a reference, or each one in a list.
     fn change(&self, value: &mut Value, whole: &Value) -> Result<(), String> {
         match value {
             Value::Null => Ok(()),
@@ -118,7 +120,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Changes `name` and `namespace` of what names an object by both.
+    /// Updates a reference that is a map with `name` and, optionally, `namespace`.
     fn change_map(&self, value: &mut Value, whole: &Value) -> Result<(), String> {
         if !place::has(value, "name") {
             return Err("path config error; no 'name' field in node".to_owned());
@@ -145,7 +147,7 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// The object that was called `name`. Models selectReferral.
+    /// Finds the resource that was previously called `name`. Models selectReferral.
     fn find(
         &self,
         name: &str,

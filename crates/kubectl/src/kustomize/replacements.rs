@@ -1,7 +1,7 @@
-//! `replacements`: a value of one object, put into fields of others.
+//! The `replacements` transformer: copies a value from one resource into fields of others.
 //!
-//! Models kustomize/api/filters/replacement and kyaml/yaml/match.go. A path may lead into a text
-//! that is itself JSON or YAML.
+//! Models kustomize/api/filters/replacement and kyaml/yaml/match.go. A path may descend into a
+//! string that contains JSON or YAML.
 
 use super::fields;
 use super::id::{Gvk, Id};
@@ -13,7 +13,7 @@ use super::target::misconfigured;
 use orrery_api::{Value, quote};
 use orrery_manifest as manifest;
 
-/// Reads the replacements of a kustomization, and those in files that it names.
+/// Loads a kustomization's replacements, both inline and from files.
 pub fn read(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
     let all = settings.at("replacements");
     let config = || Value::map([("Replacements", all.clone())]);
@@ -46,7 +46,7 @@ fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
     }
 }
 
-/// Replaces, one after another.
+/// Applies the replacements in order.
 pub fn apply(resources: &mut Resources, replacements: &[Value]) -> Result<(), String> {
     for replacement in replacements {
         let (source, targets) = (replacement.at("source"), replacement.at("targets"));
@@ -66,7 +66,7 @@ pub fn apply(resources: &mut Resources, replacements: &[Value]) -> Result<(), St
     Ok(())
 }
 
-/// The value that a source means.
+/// Returns the value that a `source` selects.
 fn value_of(resources: &Resources, source: &Value) -> Result<Value, String> {
     let text = |field: &str| source.at(field).text();
     let wanted = Id {
@@ -111,7 +111,7 @@ fn value_of(resources: &Resources, source: &Value) -> Result<Value, String> {
 
 const ONLY_SCALARS: &str = "delimiter option can only be used with scalar nodes";
 
-/// Puts a value into the fields of a target.
+/// Writes `value` to the fields that `target` selects.
 fn put(resources: &mut Resources, value: &Value, target: &Value) -> Result<(), String> {
     if target.at("select").is_null() {
         return Err("target must specify resources to select".to_owned());
@@ -160,7 +160,8 @@ fn put_one(object: &mut Value, value: &Value, path: &str, options: &Value) -> Re
     }
 }
 
-/// Puts `value` into a field, or into a part of its text. What was a number stays one if it can.
+/// Writes `value` to a field, or to one delimited part of it. A numeric field stays numeric if
+/// possible.
 fn set(field: &mut Value, value: &Value, options: &Value) -> Result<(), String> {
     let mut value = value.clone();
     let mark = options.at("delimiter").text();
@@ -188,7 +189,7 @@ fn set(field: &mut Value, value: &Value, options: &Value) -> Result<(), String> 
     Ok(())
 }
 
-/// What `text` means where it stands without quotes.
+/// Parses `text` as an unquoted YAML scalar: a number, a boolean or a string.
 fn plain(text: &str) -> Value {
     let (documents, _) = manifest::read(text);
     let read = documents.into_iter().next().map(|document| document.value);
@@ -196,7 +197,7 @@ fn plain(text: &str) -> Value {
         .unwrap_or_else(|| text.into())
 }
 
-/// A path taken apart at its dots; what stands in brackets is one part.
+/// Splits a path at dots, except inside brackets.
 fn parts(path: &str) -> Vec<String> {
     let mut parts: Vec<String> = Vec::new();
     for part in place::parts(path, '.') {
@@ -213,7 +214,7 @@ fn parts(path: &str) -> Vec<String> {
     parts
 }
 
-/// The value at a path such as `spec.containers.0.name`, of which there is one.
+/// Returns the single value at a path such as `spec.containers.0.name`.
 pub fn lookup<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
     let path = path.replace('[', ".[").replace("..", ".");
     parts(&path).iter().try_fold(object, |value, part| match value {
@@ -227,13 +228,13 @@ pub fn lookup<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
     })
 }
 
-/// `[key=value]` taken apart.
+/// Parses a `[key=value]` path segment.
 fn keyed(part: &str) -> Option<(&str, &str)> {
     part.strip_prefix('[')?.strip_suffix(']')?.split_once('=')
 }
 
-/// Does `change` to everything at a path, and says how much that was. What is missing is made if
-/// there is something that it is made for.
+/// Calls `change` on every match of `path` and returns the match count. Missing fields are created
+/// if `create` is `Some`.
 fn visit(
     value: &mut Value,
     path: &[String],
@@ -277,7 +278,8 @@ fn visit(
     }
 }
 
-/// The same for the items of a list that are meant: all, or those with a value under a key.
+/// Continues `visit` in the list items that match `wanted`, a key and a regex, or in all items if
+/// it is `None`.
 fn visit_items(
     items: &mut Vec<Value>,
     wanted: Option<(&str, &str)>,
@@ -308,7 +310,7 @@ fn visit_items(
     Ok(count)
 }
 
-/// The same for a text that is JSON or YAML; what it became comes back.
+/// Continues `visit` in a string of JSON or YAML. Returns the new string and the match count.
 fn visit_text(
     text: &str,
     path: &[String],
@@ -325,7 +327,7 @@ fn visit_text(
     let text = match is_json {
         false => manifest::to_yaml(&inner).trim().to_owned(),
         true if text.contains('\n') && text.contains("  ") => {
-            // Two columns a level, where kubectl has four.
+            // Kustomize indents by two spaces, where kubectl's printer uses four.
             let lines = inner.to_json_pretty();
             let narrow = |line: &str| {
                 let inner = line.trim_start();
@@ -344,7 +346,7 @@ mod tests {
 
     #[track_caller]
     fn check(object: &str, path: &str, expected: &str) {
-        let mut object = manifest::parse_json(object).expect("it is JSON");
+        let mut object = manifest::parse_json(object).expect("valid JSON");
         let found = put_one(&mut object, &"5".into(), path, &Value::Null);
         assert_eq!(found.map_or_else(|why| why, |()| object.to_json()), expected, "{path}");
     }

@@ -1,30 +1,31 @@
-//! An object on its way through a kustomization, with the names it has had.
+//! A kustomize resource: an object and its build metadata, such as its previous IDs.
 //!
-//! Models kustomize/api/resource. Upstream keeps what it notes in annotations of the object, which
-//! it takes away at the end; here that stands beside the object.
+//! Models kustomize/api/resource. Upstream stores this metadata in internal annotations and strips
+//! them at the end; here it is held in separate fields.
 
 use super::id::Id;
 use orrery_api::{Fields, Str, Value};
 use orrery_manifest as manifest;
 
-/// An object, and what is remembered of it.
+/// An object and its build metadata.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Resource {
-    /// The object.
+    /// The manifest.
     pub value: Value,
-    /// What it was called before, the oldest name first.
+    /// Its previous IDs, oldest first.
     previous: Vec<Id>,
-    /// What was put before its name, and behind it.
+    /// The name prefixes and the name suffixes applied so far.
     pub affixes: [Vec<Str>; 2],
-    /// What a generator says about an object that is there already; nothing of one from a file.
+    /// The generator's `behavior` toward an existing object; `None` for an object loaded from a
+    /// file.
     pub behavior: Option<Str>,
-    /// Whether its name is to end with a hash of its data.
+    /// True if the name is to get a content hash suffix.
     pub is_hashed: bool,
-    /// The variables whose values are in it.
+    /// The names of the `vars` that take their value from this object.
     pub variables: Vec<Str>,
 }
 
-/// Lists may hold lists: no more than so many objects come of a text.
+/// Maximum number of objects parsed from one text, including the items of nested Lists.
 const OBJECTS_MAX: usize = 1000;
 
 impl From<Value> for Resource {
@@ -34,12 +35,12 @@ impl From<Value> for Resource {
 }
 
 impl Resource {
-    /// What it is called.
+    /// Returns the current ID.
     pub fn id(&self) -> Id {
         Id::of(&self.value)
     }
 
-    /// What it was called before.
+    /// Returns the previous IDs, oldest first, with the current group and version.
     pub fn previous(&self) -> impl Iterator<Item = Id> {
         let now = self.id().gvk;
         self.previous.iter().cloned().map(move |mut id| {
@@ -48,35 +49,34 @@ impl Resource {
         })
     }
 
-    /// What it was called at first.
+    /// Returns the ID from before any transformation.
     pub fn original(&self) -> Id {
         self.previous().next().unwrap_or_else(|| self.id())
     }
 
-    /// Everything that it is and was called.
+    /// Returns the previous IDs and the current one.
     pub fn ids(&self) -> impl Iterator<Item = Id> {
         self.previous().chain([self.id()])
     }
 
-    /// Remembers what it is called, before that changes.
+    /// Records the current ID; call this before changing it.
     pub fn remember(&mut self) {
         let id = self.id();
         let namespace = id.place().into();
         self.previous.push(Id { namespace, is_global: false, ..id });
     }
 
-    /// Whether anything is remembered of it. Upstream such an object has annotations.
+    /// Returns whether there is build metadata, in which case upstream's object has annotations.
     pub fn is_noted(&self) -> bool {
         !self.previous.is_empty() || self.behavior.is_some()
     }
 
-    /// Gives it another name.
     pub fn rename(&mut self, name: impl Into<Str>) {
         *self.value.entry_path(&["metadata", "name"]) = Value::Str(name.into());
     }
 
-    /// Takes over from `old`, in whose place it comes, what it does not say itself. Models
-    /// CopyMergeMetaDataFieldsFrom.
+    /// Prepares to replace `old`: takes its name, namespace and build metadata, and the labels and
+    /// annotations not set here. Models CopyMergeMetaDataFieldsFrom.
     pub fn succeed(&mut self, old: &Self) {
         for field in ["labels", "annotations"] {
             let path = ["metadata", field];
@@ -92,7 +92,7 @@ impl Resource {
         self.is_hashed &= old.is_hashed;
     }
 
-    /// Adds the data of `old` that it has not itself.
+    /// Adds the `data` and `binaryData` entries of `old` that are not set here.
     pub fn merge_data(&mut self, old: &Self) {
         for field in ["data", "binaryData"] {
             let merged = merged(old.value.at(field), self.value.at(field));
@@ -100,7 +100,7 @@ impl Resource {
         }
     }
 
-    /// Puts `value` at a path; nothing takes away what is there.
+    /// Sets the field at `path`, or removes it if `value` is empty.
     fn set(&mut self, path: &[&str], value: Value) {
         let [above @ .., last] = path else { return };
         match value.is_empty() {
@@ -109,7 +109,7 @@ impl Resource {
         }
     }
 
-    /// The object as it leaves: its annotations are text, whatever they were written as.
+    /// Returns the object for output, with annotation values converted to strings.
     pub fn finished(mut self) -> Value {
         let annotations = self.value.at_path(&["metadata", "annotations"]);
         let text = |(key, value): (&Str, &Value)| (key.clone(), Value::from(scalar(value)));
@@ -120,7 +120,7 @@ impl Resource {
     }
 }
 
-/// The text of a scalar; nothing of what is none.
+/// Returns a scalar as a string; empty for null, lists and maps.
 pub fn scalar(value: &Value) -> Str {
     match value {
         Value::Str(text) => text.clone(),
@@ -129,13 +129,13 @@ pub fn scalar(value: &Value) -> Str {
     }
 }
 
-/// The entries of both, as text; those of `new` count.
+/// Merges two maps, converting values to strings. Entries of `new` win.
 fn merged(old: &Value, new: &Value) -> Value {
     let all = [old, new].into_iter().filter_map(Value::as_map).flat_map(Fields::iter);
     all.map(|(key, value)| (key.clone(), scalar(value).into())).collect::<Fields>().into()
 }
 
-/// The objects that `text` describes; the items of lists stand behind all others. Models
+/// Parses the objects in `text`. Items of Lists come after all other objects. Models
 /// SliceFromBytes.
 pub fn read(text: &str) -> Result<Vec<Resource>, String> {
     let (documents, error) = manifest::read_with_words(text);
@@ -151,7 +151,7 @@ pub fn read(text: &str) -> Result<Vec<Resource>, String> {
         }
         check(&value)?;
         if left.len() > OBJECTS_MAX {
-            return Err(format!("more than {OBJECTS_MAX} objects are too many"));
+            return Err(format!("too many objects: the limit is {OBJECTS_MAX}"));
         }
         let is_list = value.at("kind").text().ends_with("List");
         match value.as_map().and_then(|fields| fields.get("items")).filter(|_| is_list) {
@@ -167,12 +167,12 @@ pub fn read(text: &str) -> Result<Vec<Resource>, String> {
     Ok(resources)
 }
 
-/// What is wrong with a text, without what kubectl puts before it.
+/// Returns a syntax error's message without kubectl's prefix.
 pub fn problem(error: &manifest::SyntaxError) -> &str {
     error.message.strip_prefix("error converting YAML to JSON: ").unwrap_or(&error.message)
 }
 
-/// Refuses what is no object. Models GetValidatedMetadata.
+/// Checks that `value` has a kind and, unless it is a List, a name. Models GetValidatedMetadata.
 fn check(value: &Value) -> Result<(), String> {
     let meta = value.at("metadata");
     let is_there = |value: &Value| !value.is_empty();

@@ -1,21 +1,20 @@
-//! The objects of a kustomization, in order, each name once.
+//! Kustomize's ResMap: an ordered list of resources with unique IDs, and selectors over it.
 //!
-//! Models kustomize/api/resmap. Invariant: no two objects have the same kind, name and namespace.
+//! Models kustomize/api/resmap. Invariant: no two resources have the same kind, name and namespace.
 
 use super::id::{Gvk, Id};
 use super::resource::Resource;
 use orrery_api::labels::Selector;
 use orrery_api::{Codec, StrMap, Value};
 
-/// More objects are not put together.
 const RESOURCES_MAX: usize = 1000;
 
-/// The objects.
+/// The resources of a kustomization, in order.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Resources(pub Vec<Resource>);
 
 impl Resources {
-    /// Adds an object.
+    /// Appends a resource; fails if its ID is taken or the list is full.
     pub fn append(&mut self, resource: Resource) -> Result<(), String> {
         let id = resource.id();
         let has_name = |other: &&Resource| {
@@ -26,19 +25,18 @@ impl Resources {
             return Err(format!("may not add resource with an already registered id: {id}"));
         }
         if self.0.len() >= RESOURCES_MAX {
-            return Err(format!("more than {RESOURCES_MAX} objects are too many"));
+            return Err(format!("too many objects: the limit is {RESOURCES_MAX}"));
         }
         self.0.push(resource);
         Ok(())
     }
 
-    /// Adds objects.
     pub fn append_all(&mut self, resources: Vec<Resource>) -> Result<(), String> {
         resources.into_iter().try_for_each(|resource| self.append(resource))
     }
 
-    /// Adds what a generator made, or lets it replace or change what is there. Models
-    /// appendReplaceOrMerge.
+    /// Adds a generated resource, or replaces or merges with an existing one according to its
+    /// `behavior`. Models appendReplaceOrMerge.
     pub fn absorb(&mut self, mut resource: Resource) -> Result<(), String> {
         let id = resource.id();
         let behavior = resource.behavior.clone().unwrap_or_default();
@@ -73,19 +71,20 @@ impl Resources {
         }
     }
 
-    /// Objects as messages show them.
+    /// Formats the resources at `indexes` for an error message.
     pub fn printed(&self, which: &[usize]) -> String {
         let all: Vec<String> = which.iter().map(|at| self.0[*at].value.to_json()).collect();
         format!("[{}]", all.join(" "))
     }
 
-    /// Where the objects are of which a name, be it an old one, is meant.
+    /// Returns the indexes of the resources with a current or previous ID that satisfies
+    /// `predicate`.
     pub fn matching(&self, is_meant: impl Fn(&Id) -> bool) -> Vec<usize> {
         let has = |at: &usize| self.0[*at].ids().any(|id| is_meant(&id));
         (0..self.0.len()).filter(has).collect()
     }
 
-    /// Where the one object is that `id` means or meant.
+    /// Returns the index of the only resource whose current or previous ID is `id`.
     pub fn find(&self, id: &Id) -> Result<usize, String> {
         let why = match self.matching(|other| other.is_same(id))[..] {
             [at] => return Ok(at),
@@ -95,7 +94,7 @@ impl Resources {
         Err(format!("{why} for Id {id}; failed to find unique target for patch {id}"))
     }
 
-    /// Where the objects are that a selector of a patch means.
+    /// Returns the indexes of the resources that a patch's `target` selects.
     pub fn select(&self, selector: &Value) -> Result<Vec<usize>, String> {
         let meant = Meant::by(selector)?;
         let is_meant = |at: &usize| {
@@ -110,17 +109,16 @@ impl Resources {
     }
 }
 
-/// Which objects a selector means: its texts are regular expressions for the whole of a name.
-/// Models SelectorRegex.
+/// A compiled selector. Each pattern is a regex that must match the whole value. Models
+/// SelectorRegex.
 pub struct Meant {
-    /// Group, version, kind, name and namespace.
+    /// The patterns for group, version, kind, name and namespace; `None` matches anything.
     patterns: [Option<regex_lite::Regex>; 5],
     labels: Selector,
     annotations: Selector,
 }
 
 impl Meant {
-    /// Reads a selector.
     pub fn by(selector: &Value) -> Result<Self, String> {
         let pattern = |name: &str| match selector.at(name).text() {
             "" => Ok(None),
@@ -148,33 +146,30 @@ impl Meant {
         self.patterns[at].as_ref().is_none_or(|pattern| pattern.is_match(text))
     }
 
-    /// Whether a kind is meant.
     pub fn has_kind(&self, gvk: &Gvk) -> bool {
         self.fits(0, &gvk.group) && self.fits(1, &gvk.version) && self.fits(2, &gvk.kind)
     }
 
-    /// Whether a name is meant.
     pub fn has_name(&self, name: &str) -> bool {
         self.fits(3, name)
     }
 
-    /// Whether a namespace is meant.
     pub fn has_place(&self, namespace: &str) -> bool {
         self.fits(4, namespace)
     }
 
-    /// Whether an object has labels and annotations that are meant.
+    /// Returns whether an object satisfies both the label and the annotation selector.
     pub fn has_labels(&self, value: &Value) -> bool {
         let map = |field: &str| StrMap::load(value.at_path(&["metadata", field]));
         self.labels.matches(&map("labels")) && self.annotations.matches(&map("annotations"))
     }
 
-    /// Whether it says anything of labels and annotations.
+    /// Returns whether a label or annotation selector is set.
     pub fn says_labels(&self) -> bool {
         !(self.labels.is_everything() && self.annotations.is_everything())
     }
 
-    /// Whether it says nothing of names and kinds.
+    /// Returns whether no GVK, name or namespace pattern is set.
     pub fn is_nameless(&self) -> bool {
         self.patterns.iter().all(Option::is_none)
     }

@@ -1,8 +1,8 @@
-//! A kustomization and all that it leads to, put together.
+//! The kustomize build: accumulates a kustomization and all that it references, and runs the
+//! generators and transformers.
 //!
-//! Models kustomize/api/internal/target and api/krusty. Invariant: it ends, however kustomizations
-//! lead to one another: no more than [`FOLDERS_MAX`] are read, and no more than [`DEPTH_MAX`]
-//! within one another.
+//! Models kustomize/api/internal/target and api/krusty. Invariant: the build always terminates; it
+//! loads at most [`MAX_DIRS`] directories, nested at most [`MAX_DEPTH`] deep.
 
 use super::config::Config;
 use super::loader::{self, Loader};
@@ -16,12 +16,12 @@ use orrery_manifest as manifest;
 
 const FOLDERS_MAX: usize = 200;
 const DEPTH_MAX: usize = 30;
-/// Messages within messages are quoted again and again: no longer ones are.
+/// Maximum characters kept of a nested error, because each level of nesting quotes it again.
 const MESSAGE_MAX: usize = 4000;
 
 const FILES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
-/// What this simulation leaves to the real kustomize: programs, and schemas of others.
+/// Kustomization fields that are not simulated: external programs and third-party schemas.
 const MISSING: [&str; 9] = [
     "openapi",
     "crds",
@@ -34,7 +34,7 @@ const MISSING: [&str; 9] = [
     "buildMetadata",
 ];
 
-/// Fields that later versions have others for, with those.
+/// Each deprecated field, its replacement, and a prefix for the warning's advice.
 const OLD: [(&str, &str, &str); 6] = [
     ("bases", "resources", ""),
     ("commonLabels", "labels", ""),
@@ -44,19 +44,19 @@ const OLD: [(&str, &str, &str); 6] = [
     ("vars", "replacements", "[EXPERIMENTAL] "),
 ];
 
-/// The objects that the kustomization in a folder comes to. What is to be said of fields that
-/// should not be used any more goes to `warnings`.
+/// Builds the kustomization at the loader's root. Deprecated fields and unused vars are reported in
+/// `warnings`.
 pub fn build(loader: &Loader<'_>, warnings: &mut Vec<String>) -> Result<Vec<Value>, String> {
     Builder { warnings, folders: 0 }.build(loader)
 }
 
-/// What goes wrong with the settings of a part. Models configureBuiltinPlugin.
+/// Formats the error for an invalid built-in plugin configuration. Models configureBuiltinPlugin.
 pub fn misconfigured(part: &str, config: &Value, why: &str) -> String {
     let config = manifest::to_yaml(config);
     format!("trouble configuring builtin {part} with config: `\n{config}`: {why}")
 }
 
-/// What has been put together so far.
+/// The resources, transformer configuration and vars accumulated so far.
 #[derive(Clone, Debug, Default)]
 struct Parts {
     resources: Resources,
@@ -87,7 +87,7 @@ impl Builder<'_> {
         Ok(resources.0.into_iter().map(resource::Resource::finished).collect())
     }
 
-    /// Reads the kustomization of a folder.
+    /// Loads and validates the kustomization file at the loader's root.
     fn load(&mut self, loader: &Loader<'_>) -> Result<Value, String> {
         let mut found = FILES.iter().filter_map(|file| loader.read(file).ok());
         let text = found.next().ok_or_else(|| {
@@ -123,7 +123,8 @@ impl Builder<'_> {
         Ok(settings)
     }
 
-    /// Adds to `parts` what a kustomization says, and changes all of them as it says.
+    /// Adds a kustomization's resources to `acc`, then runs its generators, components and
+    /// transformers.
     fn accumulate(
         &mut self,
         loader: &Loader<'_>,
@@ -139,7 +140,7 @@ impl Builder<'_> {
             config.add(&loader.read(path.text())?)?;
         }
         for resource in generators::run(settings, loader)? {
-            // Upstream shows where the generator is in memory.
+            // Upstream's message includes the generator's memory address.
             parts
                 .resources
                 .absorb(resource)
@@ -158,7 +159,7 @@ impl Builder<'_> {
         Ok(parts)
     }
 
-    /// Adds the objects of a file, or of the kustomization in a folder.
+    /// Accumulates one `resources` entry: a file, or a directory with a kustomization.
     fn add(&mut self, loader: &Loader<'_>, path: &str, parts: &mut Parts) -> Result<(), String> {
         let read = loader
             .read(path)
@@ -184,7 +185,7 @@ impl Builder<'_> {
         inner.map_err(|why| format!("accumulation err='{failed}': {why}"))
     }
 
-    /// Lets a component change what there is so far.
+    /// Applies a component to everything accumulated so far.
     fn add_component(
         &mut self,
         loader: &Loader<'_>,
@@ -200,7 +201,7 @@ impl Builder<'_> {
         changed.map_err(|why| format!("accumulateDirectory: {}", quoted(&why)))
     }
 
-    /// Reads the kustomization of a folder that another leads to, which has to be of a kind.
+    /// Loads a referenced kustomization, enforcing the limits and the expected `kind`.
     fn enter(&mut self, loader: &Loader<'_>, kind: &str) -> Result<Value, String> {
         let root = &loader.root;
         self.folders += 1;
@@ -226,7 +227,7 @@ impl Builder<'_> {
 }
 
 impl Parts {
-    /// Adds what another kustomization came to.
+    /// Merges in the result of another kustomization.
     fn merge(&mut self, other: Self) -> Result<(), String> {
         self.resources.append_all(other.resources.0)?;
         let config = self.config.get_or_insert_default();
@@ -235,7 +236,8 @@ impl Parts {
     }
 }
 
-/// Refuses a kustomization that says nothing, is of another kind, or wants what is not simulated.
+/// Rejects a kustomization that is empty, has the wrong kind or API version, or uses a field that
+/// is not simulated.
 fn check(settings: &Value, loader: &Loader<'_>) -> Result<(), String> {
     let mut fields = settings.as_map().into_iter().flat_map(Fields::iter);
     let says = |(name, value): &(&Str, &Value)| {
@@ -266,7 +268,7 @@ fn check(settings: &Value, loader: &Loader<'_>) -> Result<(), String> {
     }
 }
 
-/// Changes objects as a kustomization says. Whatever it names is read first.
+/// Runs the built-in transformers in upstream's order, after loading all patches and replacements.
 fn transform(
     resources: &mut Resources,
     config: &Config,

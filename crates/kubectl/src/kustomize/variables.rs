@@ -1,7 +1,7 @@
-//! `vars`: values of objects, put in the place of `$(NAME)` in others.
+//! Kustomize `vars`: substitutes `$(NAME)` with a field of another object.
 //!
-//! Models kustomize/api/types/var.go and api/filters/refvar. Kustomizations should use replacements
-//! now.
+//! Models kustomize/api/types/var.go and api/filters/refvar. Upstream deprecates vars in favor of
+//! replacements.
 
 use super::config::Config;
 use super::id::{Gvk, Id};
@@ -11,13 +11,13 @@ use super::resources::Resources;
 use orrery_api::{Str, Value};
 use orrery_sim::SharedSort;
 
-/// A variable.
+/// An entry of `vars`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Variable {
     name: Str,
-    /// The object that has its value.
+    /// The source object (`objref`).
     object: Id,
-    /// Where the object has it.
+    /// The path of the value in the source object.
     path: Str,
 }
 
@@ -40,13 +40,13 @@ impl Variable {
         Self { name: value.at("name").text().into(), object, path: path.into() }
     }
 
-    /// As Go prints the struct, which messages do.
+    /// Formats the variable as Go prints the struct in upstream's errors.
     fn printed(&self) -> String {
         format!("{{{} {} {{{}}}}}", self.name, self.object.gvk, self.path)
     }
 }
 
-/// Adds the variables of a kustomization, and notes in which objects their values are.
+/// Adds a kustomization's vars and marks the resource that each one refers to.
 pub fn add(
     variables: &mut Vec<Variable>,
     resources: &mut Resources,
@@ -75,7 +75,7 @@ pub fn add(
     merge(variables, new)
 }
 
-/// Adds variables to others, each name once.
+/// Appends `new` to `variables`; fails on a duplicate name.
 pub fn merge(variables: &mut Vec<Variable>, new: Vec<Variable>) -> Result<(), String> {
     for variable in new {
         if variables.iter().any(|other| other.name == variable.name) {
@@ -86,7 +86,7 @@ pub fn merge(variables: &mut Vec<Variable>, new: Vec<Variable>) -> Result<(), St
     Ok(())
 }
 
-/// Puts the values in. What comes back is to be said of variables that are nowhere.
+/// Substitutes all variables. Returns a warning if some were never used.
 pub fn resolve(
     resources: &mut Resources,
     config: &Config,
@@ -126,7 +126,7 @@ pub fn resolve(
     Ok((!unused.is_empty()).then_some(text))
 }
 
-/// A name, its value, and whether it has been put in anywhere.
+/// A variable's name, its value, and whether it has been used.
 type Known = (Str, Value, bool);
 
 fn put(value: &mut Value, known: &mut [Known]) -> Result<(), String> {
@@ -152,7 +152,7 @@ fn put(value: &mut Value, known: &mut [Known]) -> Result<(), String> {
     Ok(())
 }
 
-/// `text` with values in the place of `$(NAME)`; `$$` is a dollar. Models DoReplacements.
+/// Expands `$(NAME)` in `text`; `$$` is a literal `$`. Models DoReplacements.
 fn replaced(text: &str, known: &mut [Known]) -> Value {
     let (mut out, mut rest) = (String::new(), text);
     while let Some(at) = rest.find('$').filter(|at| at + 1 < rest.len()) {

@@ -15,17 +15,15 @@ use crate::{options, revisions, script};
 use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Key, Resource, Timestamp, Value, quote};
 
-/// `rollout restart`.
 pub const RESTART: Command = Command {
     path: "rollout restart",
     usage: "RESOURCE",
-    about: "Replace the pods of a workload by new ones of the same template",
+    about: "Restart the pods of a workload",
     flags: FLAGS,
     required: &[],
     start: |invocation, env| start(invocation, env, What::Restart),
 };
 
-/// `rollout pause`.
 pub const PAUSE: Command = Command {
     path: "rollout pause",
     about: "Mark a deployment as paused",
@@ -33,10 +31,9 @@ pub const PAUSE: Command = Command {
     ..RESTART
 };
 
-/// `rollout resume`.
 pub const RESUME: Command = Command {
     path: "rollout resume",
-    about: "Go on with a paused deployment",
+    about: "Resume a paused deployment",
     start: |invocation, env| start(invocation, env, What::Resume),
     ..RESTART
 };
@@ -47,7 +44,7 @@ const FLAGS: Tables = &[
     &[options::field_manager("kubectl-rollout")],
     output::FLAGS,
 ];
-/// The annotation that makes a template another one.
+/// The pod template annotation whose change triggers the new rollout.
 const RESTARTED: &str = "kubectl.kubernetes.io/restartedAt";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -57,7 +54,7 @@ enum What {
     Resume,
 }
 
-/// What such a command still has to do.
+/// The state of a running `rollout restart`, `pause` or `resume`.
 #[derive(Clone, Debug)]
 pub struct RolloutChange {
     walk: Walk,
@@ -71,7 +68,7 @@ fn start(invocation: &Invocation, env: &Env, what: What) -> Result<Task, Error> 
 }
 
 impl RolloutChange {
-    /// Changes the next target.
+    /// Patches the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(object) = self.walk.object(ctx)? else {
             return nothing_left(&mut self.walk, ctx);

@@ -1,4 +1,4 @@
-//! `kubectl rollout history`: the revisions of a workload.
+//! `kubectl rollout history`: lists the revisions of a workload.
 //!
 //! Models kubectl/pkg/cmd/rollout/rollout_history.go and polymorphichelpers/history.go.
 
@@ -17,10 +17,9 @@ use orrery_api::{Key, Object, Resource, quote};
 use orrery_cli_runtime::text::Text;
 use orrery_sim::SharedSort;
 
-/// The annotation that says why a revision was made.
+/// The annotation that records the reason for a revision.
 pub const CAUSE: &str = "kubernetes.io/change-cause";
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "rollout history",
     usage: "(TYPE NAME | TYPE/NAME) [flags]",
@@ -35,7 +34,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `rollout history` still has to do.
+/// The state of a running `rollout history`.
 #[derive(Clone, Debug)]
 pub struct History {
     walk: Walk,
@@ -55,7 +54,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl History {
-    /// Shows the revisions of the next target.
+    /// Prints the revisions of the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(object) = self.walk.object(ctx)? else {
             self.walk.end()?;
@@ -108,10 +107,10 @@ impl History {
         let shown = match self.revision {
             _ if sets.is_empty() => "No rollout history found.".into(),
             0 => table(&sets),
-            // Of other kinds the cause is noted on the revision alone.
+            // Only for Deployments is the change cause copied into the printed template.
             _ => template_of(self.of_revision(&sets)?, resource == Resource::DEPLOYMENTS),
         };
-        // After a table or a template that makes an empty line.
+        // A table or template already ends in a newline, so this adds a blank line.
         ctx.print(output::named(resource, key).with(format!(" {about}\n")).with(shown).with("\n"));
         Ok(())
     }
@@ -122,7 +121,7 @@ impl History {
     }
 }
 
-/// Each revision with why it was made.
+/// Formats the table of revisions and their change causes.
 fn table(sets: &[Object]) -> Text {
     let mut writer = orrery_cli_runtime::printers::tabwriter::TabWriter::description();
     writer.line(vec!["REVISION".into(), "CHANGE-CAUSE".into()]);
@@ -133,7 +132,7 @@ fn table(sets: &[Object]) -> Text {
     writer.take()
 }
 
-/// The template of a revision, with why it was made if that is wanted.
+/// Describes a revision's pod template, adding its change-cause annotation if `with_cause`.
 pub fn template_of(set: &Object, with_cause: bool) -> Text {
     let mut value = revisions::whole_template(set);
     if let Some(cause) = set.meta().annotation(CAUSE).filter(|_| with_cause) {

@@ -1,7 +1,9 @@
-//! `kubectl rollout`: how a workload goes from one template to the next, and back.
+//! `kubectl rollout`: manages the rollouts and revisions of workloads.
 //!
-//! Models kubectl/pkg/cmd/rollout and kubectl/pkg/polymorphichelpers. One file a subcommand; what
-//! they have in common is here. Invariant: kinds without revisions are refused by name.
+//! Models kubectl/pkg/cmd/rollout and kubectl/pkg/polymorphichelpers. The subcommands are in
+//! submodules; this file holds their shared helpers.
+//!
+//! Invariant: a kind without revisions is rejected with an error that names it.
 
 pub mod change;
 pub mod history;
@@ -16,7 +18,7 @@ use super::script::{Ctx, Env, Flow, Next};
 use super::walk::Walk;
 use orrery_api::{Resource, quote};
 
-/// What a subcommand is about.
+/// Resolves a subcommand's arguments to its targets.
 fn walk(invocation: &Invocation, env: &Env) -> Result<Walk, Error> {
     if invocation.args.is_empty() && !options::are_described(&invocation.flags) {
         return Err(Error::plain("required resource not specified"));
@@ -25,7 +27,7 @@ fn walk(invocation: &Invocation, env: &Env) -> Result<Walk, Error> {
     resources::find(invocation, env, finding).map(Walk::of)
 }
 
-/// The end of a subcommand, which says so if there was nothing to do at all.
+/// Finishes a subcommand, printing "No resources found" if no object matched.
 fn nothing_left(walk: &mut Walk, ctx: &mut Ctx<'_>) -> Flow<Next> {
     walk.end()?;
     if walk.count == 0 {
@@ -35,8 +37,8 @@ fn nothing_left(walk: &mut Walk, ctx: &mut Ctx<'_>) -> Flow<Next> {
     Ok(Next::Exit(0))
 }
 
-/// Whether the visitor of kinds knows this one, though it keeps no revisions.
-/// Models polymorphichelpers' kindvisitor.go.
+/// Returns whether upstream's kind visitor handles this kind although it has no revisions. Models
+/// polymorphichelpers' kindvisitor.go.
 fn is_visited(resource: Resource) -> bool {
     matches!(
         resource.info().kind,
@@ -44,7 +46,7 @@ fn is_visited(resource: Resource) -> bool {
     )
 }
 
-/// `"Job.batch"`, as errors name a kind.
+/// Returns the quoted group-kind used in errors, such as `"Job.batch"`.
 fn of_group(resource: Resource) -> String {
     quote(&resource.info().with_group(resource.info().kind))
 }

@@ -1,4 +1,4 @@
-//! `kubectl rollout status`: tells how far a rollout is until it is done.
+//! `kubectl rollout status`: prints the progress of a rollout until it completes.
 //!
 //! Models kubectl/pkg/cmd/rollout/rollout_status.go and polymorphichelpers/rollout_status.go.
 
@@ -15,17 +15,16 @@ use orrery_api::rpc::{Selection, WatchEvent};
 use orrery_api::{Key, Resource, Value, quote};
 use orrery_sim::{Duration, Time};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "rollout status",
     usage: "(TYPE NAME | TYPE/NAME) [flags]",
-    about: "Show how far a rollout is until it is done",
+    about: "Show the status of a rollout until it completes",
     flags: &[
         options::FILES,
         options::SELECTOR,
         &[
-            Flag::int("revision", "0", "The revision that is waited for."),
-            Flag::text("timeout", "How long to wait; 0 for ever.")
+            Flag::int("revision", "0", "The revision to wait for."),
+            Flag::text("timeout", "How long to wait; 0 waits forever.")
                 .kind(Kind::Duration)
                 .default("0s"),
             Flag::switch("watch", "Wait until it is done.").short('w').default("true"),
@@ -35,12 +34,11 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `rollout status` still has to do.
+/// The state of a running `rollout status`.
 #[derive(Clone, Debug)]
 pub struct RolloutStatus {
     walk: Walk,
     watched: Option<(Resource, Key)>,
-    /// Whether the watch is open.
     is_open: bool,
     until: Option<Time>,
     timeout: Duration,
@@ -67,7 +65,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl RolloutStatus {
-    /// Looks at the next target, or goes on watching it.
+    /// Starts on the next target, or continues watching the current one.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let done = match (&self.watched, self.is_open) {
             (Some(_), true) => self.listen(ctx),
@@ -138,7 +136,7 @@ impl RolloutStatus {
         Ok(())
     }
 
-    /// Tells how far the rollout is, and whether that was all.
+    /// Prints the rollout's status. Returns whether to stop watching this object.
     fn tell(&mut self, ctx: &mut Ctx<'_>, object: &Value) -> Flow<bool> {
         let (line, done) = match object.at("kind").text() {
             "DaemonSet" => of_daemon_set(object)?,
@@ -158,7 +156,8 @@ fn gone() -> Error {
     Error::plain("object has been deleted")
 }
 
-/// How far a deployment is, and whether it is done. Models DeploymentStatusViewer.
+/// Returns a Deployment's status message and whether its rollout is complete. Models
+/// DeploymentStatusViewer.
 fn status(object: &Value, revision: i64) -> Result<(String, bool), Error> {
     let (meta, spec, status) = (object.at("metadata"), object.at("spec"), object.at("status"));
     let number = |value: &Value| value.as_int().unwrap_or(0);
@@ -202,7 +201,7 @@ fn number(value: &Value, field: &str) -> i64 {
     value.at(field).as_int().unwrap_or(0)
 }
 
-/// Refuses a workload that is not rolled out pod by pod.
+/// Fails unless the workload's update strategy is `RollingUpdate`.
 fn must_roll(object: &Value) -> Result<(), Error> {
     match object.at_path(&["spec", "updateStrategy", "type"]).text() {
         "RollingUpdate" => Ok(()),
@@ -210,7 +209,8 @@ fn must_roll(object: &Value) -> Result<(), Error> {
     }
 }
 
-/// How far a daemon set is, and whether it is done. Models DaemonSetStatusViewer.
+/// Returns a DaemonSet's status message and whether its rollout is complete. Models
+/// DaemonSetStatusViewer.
 fn of_daemon_set(object: &Value) -> Result<(String, bool), Error> {
     must_roll(object)?;
     let (meta, status) = (object.at("metadata"), object.at("status"));
@@ -233,7 +233,8 @@ fn of_daemon_set(object: &Value) -> Result<(String, bool), Error> {
     })
 }
 
-/// How far a stateful set is, and whether it is done. Models StatefulSetStatusViewer.
+/// Returns a StatefulSet's status message and whether its rollout is complete. Models
+/// StatefulSetStatusViewer.
 fn of_stateful_set(object: &Value) -> Result<(String, bool), Error> {
     must_roll(object)?;
     let (meta, spec, status) = (object.at("metadata"), object.at("spec"), object.at("status"));

@@ -1,4 +1,4 @@
-//! `kubectl rollout undo`: goes back to the template of an earlier revision.
+//! `kubectl rollout undo`: rolls a workload back to an earlier revision.
 //!
 //! Models kubectl/pkg/cmd/rollout/rollout_undo.go and polymorphichelpers/rollback.go.
 
@@ -17,7 +17,6 @@ use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Key, Object, Resource, Value, quote};
 use orrery_sim::SharedSort;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "rollout undo",
     usage: "(TYPE NAME | TYPE/NAME) [flags]",
@@ -27,13 +26,13 @@ pub const COMMAND: Command = Command {
         options::SELECTOR,
         options::DRY_RUN,
         output::FLAGS,
-        &[Flag::int("to-revision", "0", "Which revision; 0 for the one before this.")],
+        &[Flag::int("to-revision", "0", "The revision to restore; 0 for the previous one.")],
     ],
     required: &[],
     start,
 };
 
-/// What `rollout undo` still has to do.
+/// The state of a running `rollout undo`.
 #[derive(Clone, Debug)]
 pub struct Undo {
     walk: Walk,
@@ -50,7 +49,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Undo {
-    /// Rolls the next target back.
+    /// Rolls back the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(object) = self.walk.object(ctx)? else {
             self.walk.end()?;
@@ -118,7 +117,7 @@ impl Undo {
             part: Part::Main,
             patch: match resource {
                 Resource::DEPLOYMENTS => Patch::Json(patch(&object, set)),
-                // A revision is kept as the patch that brings it back.
+                // A ControllerRevision's `data` is the patch that restores it.
                 _ => Patch::Strategic(set.to_value().at("data").clone()),
             },
         };
@@ -131,7 +130,7 @@ impl Undo {
         Ok(())
     }
 
-    /// The revision to go back to. Models deploymentRevision.
+    /// Returns the revision to roll back to. Models deploymentRevision.
     fn wanted<'a>(&self, object: &Object, sets: &'a [Object]) -> Result<&'a Object, Error> {
         let mut by_number: Vec<&Object> = sets.iter().collect();
         by_number.shared_sort_by_key(|set| std::cmp::Reverse(revisions::number(set)));
@@ -152,10 +151,10 @@ impl Undo {
     }
 }
 
-/// The patch that gives a deployment the template and the annotations of a revision.
+/// Builds the JSON patch that restores a ReplicaSet's template and annotations on its Deployment.
 /// Models getDeploymentPatch.
 fn patch(object: &Object, set: &Object) -> Value {
-    // What belongs to the deployment itself stays.
+    // Annotations that keep the Deployment's value instead of taking the ReplicaSet's.
     const KEPT: [&str; 6] = [
         "kubectl.kubernetes.io/last-applied-configuration",
         "deployment.kubernetes.io/revision",

@@ -1,8 +1,8 @@
-//! `kubectl run` with `--attach` or `-i`: follows what the pod prints, ends as the pod does, and
-//! deletes it if that is wished.
+//! `kubectl run` with `--attach` or `-i`: streams the pod's output, exits with its exit code and,
+//! with `--rm`, deletes it.
 //!
-//! Models kubectl/pkg/cmd/run/run.go, from where the pod has been created. Invariant: with `--rm`
-//! everything is deleted once all of it has been created, whatever goes wrong after that.
+//! Models kubectl/pkg/cmd/run/run.go, from the creation of the pod onward. Invariant: with `--rm`,
+//! once all objects are created they are deleted, whatever fails afterward.
 
 use crate::create::generator;
 use crate::error::Error;
@@ -17,17 +17,16 @@ use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Str, Value, quote};
 use orrery_sim::Duration;
 
-/// What an attached `run` still has to do.
+/// The state of an attached `kubectl run`.
 #[derive(Clone, Debug)]
 pub struct Attached {
-    /// The pod, and after it a service if there is to be one.
+    /// The objects to create: the pod, then the Service if `--expose` is set.
     objects: Vec<(Resource, Value)>,
     pod: Key,
-    /// When its containers are started again.
     restart_policy: Str,
     patience: Duration,
     how: attach::How,
-    /// Whether it is left alone once it has been followed.
+    /// If true, kubectl exits after detaching without waiting for the pod to terminate.
     leaves: bool,
     removes: bool,
     stage: Stage,
@@ -37,18 +36,18 @@ pub struct Attached {
 enum Stage {
     Create,
     Attach,
-    /// Whether anything has been printed.
+    /// Streaming output. The flag is true once anything has been printed.
     Follow(attach::Attached, bool),
     End,
-    /// What is said last, and the exit code.
+    /// Cleaning up. Holds the final stderr message and the exit code.
     Remove(Result<(String, i32), Error>),
 }
 
-/// How the command ends when nothing went wrong.
+/// The last stage of a successful run.
 const WELL: Stage = Stage::Remove(Ok((String::new(), 0)));
 
 impl Attached {
-    /// Creates `objects`, the first of which is the pod, and follows it.
+    /// Returns a task that creates `objects` and attaches to the first, which is the pod.
     pub fn new(flags: &Flags, env: &Env, objects: Vec<(Resource, Value)>) -> Self {
         let pod = &objects[0].1;
         let name = pod.at_path(&["metadata", "name"]).text();
@@ -64,7 +63,7 @@ impl Attached {
         }
     }
 
-    /// Goes on by one stage.
+    /// Runs the current stage.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let outcome = match self.stage.clone() {
             Stage::Create => return self.create(ctx),
@@ -94,7 +93,8 @@ impl Attached {
         Ok(Next::Again)
     }
 
-    /// Waits until the pod runs, or has run. Models handleAttachPod.
+    /// Waits until the pod is ready or has terminated, then attaches or falls back to its logs.
+    /// Models handleAttachPod.
     fn attach(&self, ctx: &mut Ctx<'_>) -> Flow<Stage> {
         let runs = |pod: &Pod| pod.status.phase == "Running" && pod.is_ready();
         let object = self.wait(ctx, &|pod| pod.is_terminal() || runs(pod))?;
@@ -113,9 +113,11 @@ impl Attached {
         Ok(Stage::End)
     }
 
-    /// Shows what the pod prints. One that ends as soon as it is followed may have printed
-    /// everything before. Whether a real kubectl then comes too late and shows the log, or shows
-    /// nothing, is a matter of milliseconds; here it is always the log.
+    /// Streams the pod's output.
+    ///
+    /// A pod that exits right after the attach may have printed everything before it. Real kubectl
+    /// then shows either the logs or nothing, depending on a race of milliseconds; the simulation
+    /// always shows the logs.
     fn follow(&self, ctx: &mut Ctx<'_>, to: attach::Attached, has_printed: bool) -> Flow<Stage> {
         match exec::listen(ctx)? {
             Told::Text => return Ok(Stage::Follow(to, true)),
@@ -126,12 +128,13 @@ impl Attached {
         Ok(Stage::End)
     }
 
-    /// Waits for the pod's end if it has one, and finds out how it was.
+    /// Waits for the pod to terminate, unless it always restarts or stdin is left open, and
+    /// determines the exit code.
     fn end(&self, ctx: &mut Ctx<'_>) -> Flow<Stage> {
         if self.leaves || self.restart_policy == "Always" {
             return Ok(WELL);
         }
-        // One that is started again after a failure has ended only when it was successful.
+        // With `OnFailure`, a failed pod restarts, so only success is final.
         let is_met = |pod: &Pod| match pod.status.phase.as_str() {
             "Succeeded" => true,
             "Failed" => self.restart_policy == "Never",
@@ -162,7 +165,7 @@ impl Attached {
         found.ok_or_else(|| Error::plain("timed out waiting for the condition").into())
     }
 
-    /// Deletes what was created, if that is wished, and ends. Models removeCreatedObjects.
+    /// Deletes the created objects if `--rm` is set, then exits. Models removeCreatedObjects.
     fn remove(&self, ctx: &mut Ctx<'_>, end: Result<(String, i32), Error>) -> Flow<Next> {
         for (resource, _) in self.objects.iter().filter(|_| self.removes) {
             let (resource, key) = (*resource, self.pod.clone());

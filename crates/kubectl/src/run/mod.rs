@@ -1,6 +1,6 @@
-//! `kubectl run NAME --image=IMAGE`: makes a pod, and a service before it if asked.
+//! `kubectl run NAME --image=IMAGE`: creates a pod and, with `--expose`, a Service for it.
 //!
-//! Models kubectl/pkg/cmd/run/run.go. `attached` goes on with a pod that is followed.
+//! Models kubectl/pkg/cmd/run/run.go. The `attached` module handles `--attach` and `-i`.
 
 mod attached;
 
@@ -16,7 +16,6 @@ pub use attached::Attached;
 use orrery_api::{Fields, Resource, Value, patch, quote};
 use orrery_manifest as manifest;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "run",
     usage: "NAME --image=image [--env=\"key=value\"] [--port=port] [--dry-run=server|client] \
@@ -31,13 +30,13 @@ pub const COMMAND: Command = Command {
         &[
             Flag::text("annotations", "Annotations of the pod.").kind(Kind::Repeated),
             Flag::switch("attach", "Wait for the pod and follow what it prints."),
-            Flag::text("cascade", "What becomes of what belongs to the pod.")
+            Flag::text("cascade", "How the pod's dependents are deleted.")
                 .kind(Kind::Optional("background"))
                 .default("background"),
-            Flag::text("detach-keys", "What is typed to leave.").default("ctrl-p,ctrl-q"),
+            Flag::text("detach-keys", "The key sequence for detaching.").default("ctrl-p,ctrl-q"),
             Flag::switch("force", "Delete at once."),
-            Flag::int("grace-period", "-1", "How many seconds the pod has to end."),
-            Flag::switch("leave-stdin-open", "Keep its input open after leaving."),
+            Flag::int("grace-period", "-1", "Seconds the pod is given to terminate."),
+            Flag::switch("leave-stdin-open", "Keep stdin open after detaching."),
             Flag::text("pod-running-timeout", "How long to wait until the pod runs.")
                 .kind(Kind::Duration)
                 .default("1m0s"),
@@ -46,8 +45,8 @@ pub const COMMAND: Command = Command {
                 .default("0s"),
             Flag::switch("wait", "Wait for the deletion."),
             Flag::switch("command", "What follows `--` is a command, not its arguments."),
-            Flag::text("env", "Variables of its container.").kind(Kind::Repeated),
-            Flag::switch("expose", "Make a service for it."),
+            Flag::text("env", "Environment variables of the container.").kind(Kind::Repeated),
+            Flag::switch("expose", "Create a service for the pod."),
             Flag::text("image", "The image of its container."),
             Flag::text("image-pull-policy", "When to pull the image."),
             Flag::text("labels", "Labels of the pod, with commas between them.").short('l'),
@@ -55,12 +54,12 @@ pub const COMMAND: Command = Command {
             Flag::text("overrides", "JSON that is merged into the pod."),
             Flag::text("port", "The port its container listens on."),
             Flag::switch("privileged", "Run the container as privileged."),
-            Flag::switch("quiet", "Say less.").short('q'),
-            Flag::text("restart", "When containers are started again.").default("Always"),
-            Flag::switch("rm", "Delete the pod in the end; only with --attach or -i."),
+            Flag::switch("quiet", "Suppress informational messages.").short('q'),
+            Flag::text("restart", "The restart policy of the pod.").default("Always"),
+            Flag::switch("rm", "Delete the pod on exit; only with --attach or -i."),
             Flag::switch("save-config", "Remember the configuration for kubectl apply."),
-            Flag::switch("stdin", "Keep its input open, and attach.").short('i'),
-            Flag::switch("tty", "Give it a terminal.").short('t'),
+            Flag::switch("stdin", "Keep stdin open, and attach.").short('i'),
+            Flag::switch("tty", "Allocate a TTY for the container.").short('t'),
         ],
     ],
     required: &["image"],
@@ -188,7 +187,7 @@ fn pod(
     overridden(&invocation.flags, Resource::PODS, pod)
 }
 
-/// The object as `--overrides` changes it. Models NewOverrider of kubectl/pkg/cmd/util.
+/// Applies `--overrides` to `object`. Models NewOverrider of kubectl/pkg/cmd/util.
 pub fn overridden(flags: &Flags, resource: Resource, object: Value) -> Result<Value, Error> {
     if !flags.is_given("overrides") {
         return Ok(object);
@@ -206,8 +205,8 @@ pub fn overridden(flags: &Flags, resource: Resource, object: Value) -> Result<Va
     changed.map_err(|error| Error::plain(error.to_string()))
 }
 
-/// Whether this can be the name of an image: a path in small letters behind a host, then a tag or
-/// a digest. Models github.com/distribution/reference Parse.
+/// Returns whether `name` is a valid image reference: an optional host, a lowercase path, and an
+/// optional tag and digest. Models github.com/distribution/reference Parse.
 pub fn is_image(name: &str) -> bool {
     let (name, digest) = match name.split_once('@') {
         Some((name, digest)) => (name, Some(digest)),
@@ -235,7 +234,7 @@ pub fn is_image(name: &str) -> bool {
         ends(part.bytes().next()) && ends(part.bytes().last()) && part.bytes().all(allowed)
     };
     let path = match path.split_once('/') {
-        // The first part is a host if it looks like one.
+        // The first component is a registry host if it has a dot or a port, or is `localhost`.
         Some((host, rest)) if host.contains(['.', ':']) || host == "localhost" => rest,
         _ => path,
     };
@@ -265,8 +264,8 @@ fn service(pod: &Value, name: &str, port: i64, is_labelled: bool) -> Value {
         ("protocol", "TCP".into()),
         ("targetPort", Value::Int(port)),
     ]);
-    // The pod is found by the labels it has, or by the name of its run; those that a person chose
-    // are the service's as well.
+    // The Service selects the pod's labels (by default `run=NAME`). Labels from `--labels` are also
+    // set on the Service itself.
     let selector = pod.at_path(&["metadata", "labels"]).clone();
     let mut meta = generator::named(name);
     if is_labelled {

@@ -1,4 +1,6 @@
-//! `kubectl set env`: the environment variables of a template. Models kubectl/pkg/cmd/set/env.
+//! `kubectl set env`: changes or lists the environment variables of a pod template.
+//!
+//! Models kubectl/pkg/cmd/set/env.
 
 use super::{ALL, COMMON, Set, begin, matching};
 use crate::command::{Command, Invocation};
@@ -12,7 +14,6 @@ use crate::task::Task;
 use orrery_api::rpc::Selection;
 use orrery_api::{Key, Object, Resource, Str, Value, base64, quote};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "set env",
     usage: "RESOURCE/NAME KEY_1=VAL_1 ... KEY_N=VAL_N",
@@ -40,20 +41,20 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// Variables to be set and removed.
+/// The options of `set env`: the variables to set, remove or list.
 #[derive(Clone, Debug)]
 pub struct Variables {
     containers: Str,
     pairs: Pairs,
     overwrite: bool,
     list: bool,
-    /// The object whose keys become variables.
+    /// The ConfigMap or Secret of `--from`, whose keys become variables.
     from: Option<(Resource, Key)>,
-    /// Which of its keys; all if none is named.
+    /// The keys to import (`--keys`); empty means all.
     keys: Vec<Str>,
     prefix: Str,
     resolve: bool,
-    /// The config maps and secrets there are, once they have been asked for.
+    /// The ConfigMaps and Secrets fetched by `prepare`.
     known: Vec<Object>,
 }
 
@@ -98,7 +99,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     begin(invocation, env, words, Set::Env(edit))
 }
 
-/// Refuses a name that no variable may have. Models IsEnvVarName.
+/// Validates an environment variable name. Models IsEnvVarName.
 pub fn variable_name(name: &str) -> Result<(), Error> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     let starts_well = !name.is_empty() && !name.starts_with(|c: char| c.is_ascii_digit());
@@ -115,7 +116,7 @@ pub fn variable_name(name: &str) -> Result<(), Error> {
 }
 
 impl Variables {
-    /// Asks for the objects that variables refer to.
+    /// Fetches the ConfigMaps and Secrets that `--from` or `--list --resolve` needs.
     pub fn prepare(&mut self, ctx: &mut Ctx<'_>, namespace: &str) -> Flow<()> {
         if let Some((resource, key)) = &self.from {
             self.known = vec![ctx.get(*resource, key)??];
@@ -132,7 +133,7 @@ impl Variables {
         Ok(())
     }
 
-    /// Changes the variables of `spec`, the template of `object`. Returns what is to be said.
+    /// Edits the variables in `spec`, the pod spec of `object`. Returns the lines to print.
     pub fn edit(
         &self,
         resource: Resource,
@@ -191,7 +192,7 @@ impl Variables {
         Ok(lines)
     }
 
-    /// What is said of keys whose variables are called otherwise.
+    /// Returns a warning for each imported key whose variable name differs from the key.
     fn transfers(&self) -> Vec<String> {
         let to = |variable: Value| {
             let from = variable.at("valueFrom");
@@ -205,7 +206,7 @@ impl Variables {
         self.referring().into_iter().filter_map(to).collect()
     }
 
-    /// The variables that refer to the keys of the object of `--from`.
+    /// Returns a `valueFrom` variable for each imported key of the `--from` object.
     fn referring(&self) -> Vec<Value> {
         let Some(((resource, _), object)) = self.from.as_ref().zip(self.known.first()) else {
             return Vec::new();
@@ -225,7 +226,7 @@ impl Variables {
         keys.filter(is_meant).map(one).collect()
     }
 
-    /// A variable as `--list` shows it, with the value it refers to where that is wanted.
+    /// Formats a variable for `--list`, resolving its reference if `--resolve` is set.
     fn resolved(&self, variable: &Value) -> String {
         let from = variable.at("valueFrom");
         for (field, resource) in
@@ -248,7 +249,7 @@ impl Variables {
     }
 }
 
-/// A variable as `--list` shows it.
+/// Formats a variable for `--list` without resolving references.
 fn listed(variable: &Value) -> String {
     let (name, from) = (variable.at("name").text(), variable.at("valueFrom"));
     let of = |source: &Value, kind: &str| {

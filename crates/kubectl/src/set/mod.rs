@@ -1,7 +1,8 @@
-//! `kubectl set image`, `resources`, `serviceaccount`, `selector`: parts of templates.
+//! `kubectl set image`, `resources`, `serviceaccount` and `selector`: patch one part of a pod
+//! template or Service.
 //!
-//! Models kubectl/pkg/cmd/set. Invariant: the template of any workload is found at one place, and
-//! a template that would stay as it is is not sent.
+//! Models kubectl/pkg/cmd/set. Invariant: only `pod_spec_path` locates a workload's pod spec, and
+//! an unchanged template is not sent (except by `set serviceaccount`).
 
 pub mod env;
 pub mod subject;
@@ -21,7 +22,6 @@ use orrery_api::rpc::Patch;
 use orrery_api::{Fields, Quantity, Resource, Str, Value, patch, quote};
 use orrery_programs::glob;
 
-/// `set image`.
 pub const IMAGE: Command = Command {
     path: "set image",
     usage: "(-f FILENAME | TYPE NAME) CONTAINER_NAME_1=CONTAINER_IMAGE_1 ... \
@@ -40,11 +40,10 @@ pub const IMAGE: Command = Command {
     start: image,
 };
 
-/// `set resources`.
 pub const RESOURCES: Command = Command {
     path: "set resources",
     usage: "(-f FILENAME | TYPE NAME)  ([--limits=LIMITS & --requests=REQUESTS]",
-    about: "Change what the containers of a template ask for",
+    about: "Change the resource requests and limits of a template",
     flags: &[
         COMMON[0],
         COMMON[1],
@@ -56,15 +55,14 @@ pub const RESOURCES: Command = Command {
             ALL,
             options::LOCAL,
             CONTAINERS,
-            Flag::text("limits", "How much they may use: cpu=1,memory=1Gi."),
-            Flag::text("requests", "How much they ask for: cpu=1,memory=1Gi."),
+            Flag::text("limits", "Resource limits, such as cpu=1,memory=1Gi."),
+            Flag::text("requests", "Resource requests, such as cpu=1,memory=1Gi."),
         ],
     ],
     required: &[],
     start: amounts,
 };
 
-/// `set serviceaccount`.
 pub const SERVICE_ACCOUNT: Command = Command {
     path: "set serviceaccount",
     usage: "(-f FILENAME | TYPE NAME) SERVICE_ACCOUNT",
@@ -74,7 +72,6 @@ pub const SERVICE_ACCOUNT: Command = Command {
     start: account,
 };
 
-/// `set selector`.
 pub const SELECTOR: Command = Command {
     path: "set selector",
     usage: "(-f FILENAME | TYPE NAME) EXPRESSIONS [--resource-version=version]",
@@ -88,7 +85,7 @@ pub const SELECTOR: Command = Command {
         &[
             ALL,
             options::LOCAL,
-            Flag::text("resource-version", "Only if the object is of this version."),
+            Flag::text("resource-version", "Update only at this resource version."),
         ],
     ],
     required: &[],
@@ -114,20 +111,21 @@ const ALL: Flag = Flag::switch("all", "All objects of the type.");
 const CONTAINERS: Flag =
     Flag::text("containers", "Which containers, by name or pattern.").short('c').default("*");
 
-/// What is set.
+/// The edit that a `kubectl set` subcommand makes.
 #[derive(Clone, Debug)]
 pub enum Set {
-    /// Images, by the names of containers.
+    /// Pairs of container name and image.
     Image(Vec<(Str, Str)>),
-    /// Variables of the containers that match.
+    /// Environment variable changes for the matching containers.
     Env(env::Variables),
-    /// Limits and requests of the containers that match.
+    /// A container name pattern, and the limits and requests to merge.
     Resources(Str, Value),
-    /// The service account.
+    /// The service account name.
     Account(Str),
-    /// The selector of a service: the labels, and the expressions, which no service takes.
+    /// A Service selector: the match labels, and the formatted match expressions, which Services
+    /// reject.
     Selector(Value, Str),
-    /// The subjects of a binding.
+    /// The subjects to add to a binding.
     Subjects(Vec<Value>),
 }
 
@@ -177,7 +175,7 @@ fn amounts(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     begin(invocation, env, invocation.args.clone(), edit)
 }
 
-/// Reads `cpu=1,memory=1Gi`.
+/// Parses a resource list such as `cpu=1,memory=1Gi`.
 fn quantities(text: &str) -> Result<Value, Error> {
     let mut fields = Fields::new();
     for part in text.split(',') {
@@ -241,7 +239,7 @@ fn selector(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Set {
-    /// Asks for what the change needs to know.
+    /// Fetches the objects that the edit depends on.
     pub fn prepare(&mut self, ctx: &mut Ctx<'_>, namespace: &str) -> Flow<()> {
         match self {
             Self::Env(edit) => edit.prepare(ctx, namespace),
@@ -249,7 +247,7 @@ impl Set {
         }
     }
 
-    /// The change of one object.
+    /// Computes the patch for one object.
     pub fn edit(&self, resource: Resource, before: &Value) -> Result<Edited, Error> {
         match self {
             Self::Selector(map, expressions) => {
@@ -300,7 +298,7 @@ impl Set {
         };
         let change = patch::two_way(resource, before, &after)
             .map_err(|error| Error::plain(error.to_string()))?;
-        // An account is sent even where it stays.
+        // `set serviceaccount` sends its patch even if nothing changed.
         let is_same = change.as_map().is_none_or(Fields::is_empty);
         if is_same && !matches!(self, Self::Account(_)) {
             return Ok(Edited { lines, errors, ..Edited::default() });
@@ -309,7 +307,7 @@ impl Set {
         Ok(Edited { patch, verb: verb.to_owned(), lines, errors, ..Edited::default() })
     }
 
-    /// What is said before the server's reason for refusing the change.
+    /// Returns the prefix for the server's error when the patch fails.
     pub fn failure(&self) -> &'static str {
         match self {
             Self::Image(_) => "failed to patch image update to pod template: ",
@@ -322,7 +320,7 @@ impl Set {
     }
 }
 
-/// What errors call an object.
+/// Returns `plural/name`, as errors refer to an object.
 fn named(resource: Resource, object: &Value) -> String {
     format!("{}/{}", resource.info().plural, object.at_path(&["metadata", "name"]).text())
 }
@@ -345,7 +343,7 @@ fn set_selector(
     Ok(Edited { patch, verb: "selector updated".to_owned(), ..Edited::default() })
 }
 
-/// Where the spec of the pods stands.
+/// Returns the path of the pod spec, or `None` if the kind has none.
 fn spec_path(resource: Resource) -> Option<&'static [&'static str]> {
     match resource.info().kind {
         "Pod" => Some(&["spec"]),
@@ -360,7 +358,7 @@ fn spec_path(resource: Resource) -> Option<&'static [&'static str]> {
     }
 }
 
-/// Sets the images of the containers there are. Returns what is said of those there are not.
+/// Sets the images of the named containers. Returns an error for each name that matches none.
 fn set_images(spec: &mut Value, images: &[(Str, Str)]) -> Vec<Error> {
     let mut errors = Vec::new();
     for (name, image) in images {
@@ -384,7 +382,7 @@ fn set_images(spec: &mut Value, images: &[(Str, Str)]) -> Vec<Error> {
     errors
 }
 
-/// The containers whose names match a pattern, those that come first in a pod last.
+/// Returns the containers whose names match a glob, init containers last.
 fn matching<'a>(spec: &'a mut Value, pattern: &'a str) -> impl Iterator<Item = &'a mut Value> {
     let (mut plain, mut first) = (None, None);
     for (field, value) in spec.make_map().iter_mut() {

@@ -1,4 +1,6 @@
-//! `kubectl set subject`: whom a binding is for. Models kubectl/pkg/cmd/set/set_subject.go.
+//! `kubectl set subject`: adds subjects to a RoleBinding or ClusterRoleBinding.
+//!
+//! Models kubectl/pkg/cmd/set/set_subject.go.
 
 use super::{ALL, COMMON, Set, begin, named};
 use crate::change::Edited;
@@ -13,7 +15,6 @@ use crate::task::Task;
 use orrery_api::rpc::Patch;
 use orrery_api::{Resource, Value, patch};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "set subject",
     usage: "(-f FILENAME | TYPE NAME) [--user=username] [--group=groupname] \
@@ -28,9 +29,9 @@ pub const COMMAND: Command = Command {
         &[
             ALL,
             options::LOCAL,
-            Flag::text("user", "The users it is for.").kind(Kind::List),
-            Flag::text("group", "The groups it is for.").kind(Kind::List),
-            Flag::text("serviceaccount", "The service accounts it is for, as namespace:name.")
+            Flag::text("user", "Users to bind to the role.").kind(Kind::List),
+            Flag::text("group", "Groups to bind to the role.").kind(Kind::List),
+            Flag::text("serviceaccount", "Service accounts to bind, as namespace:name.")
                 .kind(Kind::List),
         ],
     ],
@@ -51,7 +52,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     begin(invocation, env, invocation.args.clone(), Set::Subjects(subjects))
 }
 
-/// The change of one binding: those of `added` that it does not have yet come behind its own.
+/// Computes the patch that appends the subjects in `added` that the binding lacks.
 pub fn edit(resource: Resource, before: &Value, added: &[Value]) -> Result<Edited, Error> {
     if !matches!(resource.info().kind, "RoleBinding" | "ClusterRoleBinding") {
         return Err(Error::plain(format!(
