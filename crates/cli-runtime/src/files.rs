@@ -1,8 +1,9 @@
-//! The files of a machine, found from the folder that somebody works in.
+//! A machine's in-memory file system, with relative paths resolved against a working directory.
 //!
-//! Models a file system as far as people use one beside kubectl: nobody is kept from anything but
-//! from taking away what the machine needs. Invariant: what holds a file is a folder, and there are
-//! no more than [`FILES_MAX`] files and folders with [`BYTES_MAX`] bytes.
+//! Models as much of a file system as is used alongside kubectl. Permissions are not enforced,
+//! except that only root may remove system directories or give a file to another user. Invariant:
+//! the parent of every entry is a directory, and there are at most [`FILES_MAX`] files and
+//! directories holding at most [`BYTES_MAX`] bytes.
 
 use std::sync::Arc;
 
@@ -11,47 +12,48 @@ use orrery_programs::Files as _;
 use orrery_programs::files::{Entry, Fault, Kind, Shown, folder_of, followed, walk, whole};
 use orrery_sim::{Map, Time};
 
-/// The folder that a person begins in.
+/// The user's home and initial working directory.
 pub const HOME: &str = "/home/user";
-/// Who a person is.
+/// The UID of the terminal user.
 pub const USER: u32 = 1000;
-/// Who may do anything.
+/// The UID of root.
 pub const ROOT: u32 = 0;
 
-/// What only [`ROOT`] takes away.
+/// Directories that only [`ROOT`] may remove.
 const KEPT: [&str; 4] = ["/etc", "/home", HOME, "/tmp"];
 
-/// How many files and folders there may be.
+/// Maximum number of files and directories.
 const FILES_MAX: usize = 2000;
-/// How many bytes there may be in all files.
+/// Maximum total size of stored file contents, in bytes.
 const BYTES_MAX: u64 = 64 << 20;
-/// How long a path may be.
+/// Maximum path length, in bytes.
 const PATH_MAX: usize = 4096;
 
 static NOTHING: Str = Str::new_static("");
 
-/// How many bytes of room something takes. A file of which only the length is known takes none.
+/// Returns the number of content bytes stored for an entry. A file that records only its length
+/// stores none.
 fn held(entry: &Entry) -> u64 {
     if let Kind::Text(text) = &entry.kind { text.len() as u64 } else { 0 }
 }
 
-/// The files of a machine.
+/// A machine's file system.
 #[derive(Clone, Debug)]
 pub struct Files {
-    /// What there is, by whole paths.
+    /// Stored entries, by absolute path.
     entries: Map<Str, Entry>,
-    /// What is there beside it.
+    /// Generated entries that appear alongside the stored ones.
     pub shown: Option<Arc<dyn Shown>>,
-    /// The folder that somebody works in.
+    /// The working directory.
     pub here: Str,
-    /// The time.
+    /// The current time, used as the modification time of writes.
     pub now: Time,
-    /// Who works there.
+    /// The UID of the current user, who owns new files.
     owner: u32,
     bytes: u64,
-    /// How many bytes the disk holds.
+    /// Disk capacity, in bytes.
     pub room: u64,
-    /// The sizes of all files together.
+    /// Total size of all files, in bytes.
     used: u64,
     version: u64,
 }
@@ -74,7 +76,7 @@ impl Default for Files {
 }
 
 impl Files {
-    /// Files that are there from the start, for somebody who works in the folder `here`.
+    /// Creates a file system with the given entries, working directory and current user.
     pub fn of(all: impl Iterator<Item = (Str, Entry)>, here: &'static str, owner: u32) -> Self {
         let (here, now) = (Str::new_static(here), Time::default());
         let (entries, room) = (Map::new(), u64::MAX);
@@ -84,22 +86,22 @@ impl Files {
         Self { version: 0, ..files }
     }
 
-    /// How many bytes of the disk are taken.
+    /// Returns the disk space in use, in bytes.
     pub fn used(&self) -> u64 {
         self.used.min(self.room)
     }
 
-    /// Whether the disk has no room left.
+    /// Returns whether the disk is full.
     pub fn is_full(&self) -> bool {
         self.used >= self.room
     }
 
-    /// All there is, by whole paths.
+    /// Returns all stored entries with their absolute paths.
     pub fn all(&self) -> impl Iterator<Item = (Str, Entry)> + '_ {
         self.entries.iter().map(|(path, entry)| (path.clone(), entry.clone()))
     }
 
-    /// Somebody else has changed the files: these are all there are now.
+    /// Replaces all stored entries after an external change.
     pub fn replace(&mut self, all: Vec<(Str, Entry)>) {
         self.entries = all.into_iter().collect();
         self.bytes = self.entries.values().map(held).sum();
@@ -107,18 +109,18 @@ impl Files {
         self.version += 1;
     }
 
-    /// What is at a path itself, be it a link.
+    /// Returns the entry at `path` without following symlinks.
     fn itself(&self, path: &str) -> Option<Entry> {
         let shown = || self.shown.as_ref()?.entry(path);
         self.entries.get(path).cloned().or_else(shown)
     }
 
-    /// The whole path that `name` means.
+    /// Resolves `name` to an absolute path.
     pub fn path(&self, name: &str) -> String {
         whole(&self.here, name)
     }
 
-    /// The path that another leads to.
+    /// Resolves the symlinks in `path`.
     fn follow(&self, path: &str) -> Result<String, Fault> {
         followed(path, |path| match self.itself(path)?.kind {
             Kind::Link(target) => Some(target),
@@ -126,12 +128,12 @@ impl Files {
         })
     }
 
-    /// What somebody has written at a path; a link leads on.
+    /// Returns the stored entry at `path`, following symlinks.
     fn at(&self, path: &str) -> Option<&Entry> {
         self.entries.get(self.follow(path).ok()?.as_str())
     }
 
-    /// The text of a file.
+    /// Returns the contents of a text file.
     pub fn get(&self, name: &str) -> Option<&Str> {
         if name == "/dev/null" {
             return Some(&NOTHING);
@@ -142,17 +144,17 @@ impl Files {
         }
     }
 
-    /// Whether there is such a folder.
+    /// Returns whether `name` is a directory.
     pub fn is_folder(&self, name: &str) -> bool {
         !name.is_empty() && self.at(&self.path(name)).is_some_and(Entry::is_folder)
     }
 
-    /// Whether there is a file or a folder of this name.
+    /// Returns whether `name` is a text file or a directory.
     pub fn has(&self, name: &str) -> bool {
         self.get(name).is_some() || self.is_folder(name)
     }
 
-    /// The texts of all files.
+    /// Returns the contents of all text files.
     pub fn texts(&self) -> impl Iterator<Item = &Str> {
         self.entries.values().filter_map(|entry| match &entry.kind {
             Kind::Text(text) => Some(text),
@@ -160,7 +162,7 @@ impl Files {
         })
     }
 
-    /// The texts in a folder and in those within it, by their paths from there.
+    /// Returns the text files under a directory, recursively, with paths relative to it.
     pub fn below(&self, name: &str) -> Vec<(String, Str)> {
         let all = walk(self, &self.path(name)).into_iter();
         let text = |(path, entry): (String, Entry)| match entry.kind {
@@ -170,11 +172,11 @@ impl Files {
         all.filter_map(text).collect()
     }
 
-    /// Writes a file, and makes the folders that lead to it.
+    /// Writes a file, creating missing parent directories.
     ///
     /// # Errors
     ///
-    /// Why that cannot be done.
+    /// Fails if a parent directory cannot be created or the file cannot be written.
     pub fn put(&mut self, name: &str, text: Str) -> Result<(), Fault> {
         let path = self.path(name);
         for (at, _) in path.match_indices('/').skip(1) {
@@ -186,11 +188,11 @@ impl Files {
         self.write(&path, Kind::Text(text))
     }
 
-    /// Puts something at a whole path, and makes the folders that lead to it.
+    /// Inserts an entry at an absolute path, creating missing parent directories.
     ///
     /// # Errors
     ///
-    /// Why that cannot be done.
+    /// Fails if a parent directory cannot be created or the entry cannot be stored.
     pub fn place(&mut self, path: &str, entry: Entry) -> Result<(), Fault> {
         for (at, _) in path.match_indices('/').skip(1) {
             match self.make_folder(&path[..at]) {
@@ -198,14 +200,14 @@ impl Files {
                 Err(fault) => return Err(fault),
             }
         }
-        // A folder that is there stays as it is.
+        // An existing directory is left unchanged.
         match entry.is_folder() && self.entries.contains_key(path) {
             true => Ok(()),
             false => self.insert(path, entry),
         }
     }
 
-    /// Takes away what is at a whole path, with all that is in it.
+    /// Recursively removes an absolute path, ignoring errors.
     pub fn clear(&mut self, path: &str) {
         let start = format!("{path}/");
         let below = self.entries.range::<_, Str>(Str::from(start.as_str())..);
@@ -216,7 +218,8 @@ impl Files {
         _ = self.remove(path);
     }
 
-    /// What a name can become of which `typed` is the beginning; folders end with a slash.
+    /// Returns completion candidates: all entries in the directory part of `typed`. Directories end
+    /// with a slash.
     pub fn begun(&self, typed: &str) -> Vec<String> {
         let start = &typed[..typed.rfind('/').map_or(0, |at| at + 1)];
         let inside = self.list(&self.path(start)).unwrap_or_default().into_iter();
@@ -224,7 +227,7 @@ impl Files {
         inside.map(|(name, entry)| format!("{start}{name}{}", slash(&entry))).collect()
     }
 
-    /// Puts something at a path whose folder is there.
+    /// Inserts an entry whose parent directory exists.
     fn insert(&mut self, path: &str, entry: Entry) -> Result<(), Fault> {
         let folder = self.entry(folder_of(path))?;
         let before = self.entries.get(path);
@@ -244,7 +247,7 @@ impl Files {
         let fits = entry.size() <= free;
         match entry.kind {
             _ if fits => {}
-            // What fits is written.
+            // The write is truncated to the free space.
             Kind::Bytes(_) => entry.kind = Kind::Bytes(free),
             _ => return Err(Fault::Full),
         }
@@ -303,10 +306,10 @@ impl orrery_programs::Files for Files {
     }
 
     fn remove(&mut self, path: &str) -> Result<(), Fault> {
-        // A link goes away itself, not what it leads to.
+        // A symlink is removed itself; its target stays.
         let path = &whole(&self.follow(folder_of(path))?, path.rsplit('/').next().unwrap_or(""));
         let Some(entry) = self.entries.get(path.as_str()) else {
-            // What nobody has written nobody takes away.
+            // Generated entries cannot be removed.
             return Err(self.itself(path).map_or(Fault::Missing, |_| Fault::Busy));
         };
         let is_folder = entry.is_folder();
@@ -351,7 +354,7 @@ mod tests {
 
     fn files(names: &[&str]) -> Files {
         let mut files = Files::default();
-        names.iter().for_each(|name| files.put(name, (*name).into()).expect("there is room"));
+        names.iter().for_each(|name| files.put(name, (*name).into()).expect("the file fits"));
         files
     }
 

@@ -1,115 +1,116 @@
-//! Flags: one static table a command says which there are, and drives reading and help.
+//! Command-line flags: each command declares static flag tables, which drive both parsing and help.
 //!
-//! Models github.com/spf13/pflag, with its errors: `--name value`, `--name=value`, `-n value`,
-//! `-nvalue`, `-n=value`, `-abc`, and `--` after which nothing is a flag.
+//! Models github.com/spf13/pflag, including its errors: `--name value`, `--name=value`, `-n value`,
+//! `-nvalue`, `-n=value`, `-abc`, and `--`, which ends flag parsing.
 
 use orrery_api::{parse_bool, parse_duration, quote};
 use orrery_sim::{Duration, VecMap};
 
-/// A flag a command takes.
+/// A flag definition.
 #[derive(Clone, Copy, Debug)]
 pub struct Flag {
-    /// Its name, after `--`.
+    /// The long name, without `--`.
     pub name: &'static str,
-    /// Its letter, after `-`.
+    /// The shorthand letter.
     pub short: Option<char>,
-    /// What it takes.
+    /// The value type.
     pub kind: Kind,
-    /// Its value when it is not given.
+    /// The default value.
     pub default: &'static str,
-    /// What it does, in a sentence.
+    /// One-sentence help text.
     pub about: &'static str,
-    /// What is said when it is given though it should not be any more; help does not show it.
+    /// The deprecation message, printed when the flag is used. Deprecated flags are hidden from
+    /// help.
     pub deprecated: Option<&'static str>,
 }
 
-/// What a flag takes.
+/// The type of a flag's value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
-    /// Nothing, or `=true` or `=false`.
+    /// A boolean: no value, `=true` or `=false`.
     Bool,
-    /// Text.
+    /// A string.
     Text,
-    /// Text after a `=`; this without one.
+    /// A string that must follow `=`. The payload is the value of the bare flag (pflag's
+    /// `NoOptDefVal`).
     Optional(&'static str),
-    /// A whole number.
+    /// An integer.
     Int,
-    /// A duration such as `1m30s`; nothing is zero.
+    /// A duration such as `1m30s`; empty means zero.
     Duration,
-    /// Texts separated by commas; more of them when it is given again.
+    /// Comma-separated strings; repeating the flag appends.
     List,
-    /// Text; more of them when it is given again.
+    /// One string per use; repeating the flag appends.
     Repeated,
 }
 
-/// Tables of flags, which together are those of a command.
+/// The flag tables of one command.
 pub type Tables = &'static [&'static [Flag]];
 
-/// Flags as they were given.
+/// Parsed flag values.
 #[derive(Clone, Debug)]
 pub struct Flags {
     tables: Tables,
-    /// Those that every command of the program takes.
+    /// The flags shared by all commands of the program.
     globals: &'static [Flag],
     given: VecMap<&'static str, Vec<String>>,
-    /// The same as they came, each as ` --name=value`.
+    /// The flags in command-line order, each as ` --name=value`.
     typed: String,
-    /// What is said of flags that should not be given any more.
+    /// Warnings for the deprecated flags that were used.
     deprecations: Vec<String>,
 }
 
-/// A command line taken apart.
+/// A parsed command line.
 #[derive(Clone, Debug)]
 pub struct Parsed {
-    /// The flags.
     pub flags: Flags,
-    /// What is no flag.
+    /// Positional arguments.
     pub args: Vec<String>,
-    /// How many arguments came before `--`, if it was there.
+    /// The number of positional arguments before `--`; `None` without `--`.
     pub args_before_dash: Option<usize>,
 }
 
 impl Flag {
-    /// A flag that is off unless it is given.
+    /// Defines a boolean flag that defaults to false.
     pub const fn switch(name: &'static str, about: &'static str) -> Self {
         Self { name, short: None, kind: Kind::Bool, default: "false", about, deprecated: None }
     }
 
-    /// A flag that takes text, empty unless it is given.
+    /// Defines a string flag that defaults to empty.
     pub const fn text(name: &'static str, about: &'static str) -> Self {
         Self { name, short: None, kind: Kind::Text, default: "", about, deprecated: None }
     }
 
-    /// A flag that takes a whole number.
+    /// Defines an integer flag.
     pub const fn int(name: &'static str, default: &'static str, about: &'static str) -> Self {
         Self { name, short: None, kind: Kind::Int, default, about, deprecated: None }
     }
 
-    /// The flag with a letter.
+    /// Sets the shorthand letter.
     #[must_use]
     pub const fn short(self, letter: char) -> Self {
         Self { short: Some(letter), ..self }
     }
 
-    /// The flag with another kind of value.
+    /// Sets the value type.
     #[must_use]
     pub const fn kind(self, kind: Kind) -> Self {
         Self { kind, ..self }
     }
 
-    /// The flag with a value for when it is not given.
+    /// Sets the default value.
     #[must_use]
     pub const fn default(self, default: &'static str) -> Self {
         Self { default, ..self }
     }
 
-    /// The flag as one that should not be given any more, and why.
+    /// Marks the flag as deprecated.
     #[must_use]
     pub const fn deprecated(self, why: &'static str) -> Self {
         Self { deprecated: Some(why), ..self }
     }
 
-    /// What it stands for when nothing follows it; `None` if it must have a value.
+    /// Returns the value of the bare flag, or `None` if it requires a value.
     pub fn without_value(&self) -> Option<&'static str> {
         match self.kind {
             Kind::Bool => Some("true"),
@@ -118,7 +119,7 @@ impl Flag {
         }
     }
 
-    /// As errors name it.
+    /// Returns the flag's name as it appears in error messages.
     fn named(&self) -> String {
         match self.short {
             Some(letter) => format!("-{letter}, --{}", self.name),
@@ -126,7 +127,7 @@ impl Flag {
         }
     }
 
-    /// Whether `value` is one for this flag; otherwise what is wrong with it.
+    /// Checks that `value` parses as this flag's type.
     fn check(&self, value: &str) -> Result<(), String> {
         match self.kind {
             Kind::Bool => parse_bool(value).map(drop),
@@ -140,7 +141,7 @@ impl Flag {
     }
 }
 
-/// Reads a command line of a program whose commands all take `globals`.
+/// Parses a command line against a command's `tables` and the program's `globals`.
 pub fn parse_for(
     args: &[String],
     tables: Tables,
@@ -245,32 +246,32 @@ impl Flags {
         Ok(())
     }
 
-    /// The flags as they were given, each as ` --name=value`.
+    /// Returns the flags in command-line order, each as ` --name=value`.
     pub fn typed(&self) -> &str {
         &self.typed
     }
 
-    /// What is said of flags that should not be given any more.
+    /// Returns the warnings for the deprecated flags that were used.
     pub fn deprecations(&self) -> &[String] {
         &self.deprecations
     }
 
-    /// Whether a flag of this name was given.
+    /// Returns whether the flag was set on the command line.
     pub fn is_given(&self, name: &str) -> bool {
         self.given.contains_key(name)
     }
 
-    /// Whether the command has a flag of this name itself, and does not mean the global one.
+    /// Returns whether the command itself defines this flag, shadowing any global one.
     pub fn is_own(&self, name: &str) -> bool {
         self.tables.iter().flat_map(|table| table.iter()).any(|flag| flag.name == name)
     }
 
-    /// Gives a flag another value.
+    /// Overrides a flag's value.
     pub fn put(&mut self, name: &'static str, value: String) {
         self.given.insert(name, vec![value]);
     }
 
-    /// The flag as text.
+    /// Returns the flag's last value, or its default.
     pub fn text(&self, name: &str) -> &str {
         let given = self.given.get(name).and_then(|values| values.last());
         match given {
@@ -279,30 +280,30 @@ impl Flags {
         }
     }
 
-    /// Whether the flag is on; off where the command has no such flag.
+    /// Returns a boolean flag's value; false if the command has no such flag.
     pub fn is_on(&self, name: &str) -> bool {
         parse_bool(self.text(name)).unwrap_or(false)
     }
 
-    /// The flag as a number.
+    /// Returns an integer flag's value.
     pub fn int(&self, name: &str) -> i64 {
         parse_int(self.text(name)).unwrap_or(0)
     }
 
-    /// The flag as a duration; zero when it is not given.
+    /// Returns a duration flag's value; zero if it has neither a value nor a default.
     pub fn duration(&self, name: &str) -> Duration {
         parse_duration(self.text(name)).unwrap_or_default()
     }
 
-    /// Everything the flag was given.
+    /// Returns all values passed to the flag.
     pub fn list(&self, name: &str) -> &[String] {
         self.given.get(name).map_or(&[], Vec::as_slice)
     }
 }
 
-/// Where the words stand that are neither flags nor their values, as far as can be told before
-/// the command is known; `takes_next` says whether a flag takes the argument after it, and is told
-/// how many words came before. Models cobra's stripFlags.
+/// Returns the indices of the positional arguments, as far as they can be determined before the
+/// command is known. `takes_next` receives a flag and the number of positional arguments before it,
+/// and returns whether the flag consumes the next argument. Models cobra's stripFlags.
 pub fn words(args: &[String], takes_next: impl Fn(&str, usize) -> bool) -> Vec<usize> {
     let mut words = Vec::new();
     let mut at = 0;

@@ -1,4 +1,5 @@
-//! cli-runtime: the flag parser, printers, files and screen that kubectl and etcdctl share.
+//! cli-runtime: flag parsing, printers, the file system and the terminal screen shared by kubectl
+//! and etcdctl.
 //!
 //! Models staging/src/k8s.io/cli-runtime, cobra and pflag.
 

@@ -1,4 +1,4 @@
-//! The input and output of a client process such as kubectl: events, messages, timers and steps.
+//! The inputs and outputs of a client process such as kubectl: events, messages, timers and steps.
 
 use std::sync::Arc;
 
@@ -11,17 +11,17 @@ use orrery_sim::{Address, Outbox};
 use crate::record::Record;
 use crate::screen::Piece;
 
-/// Where effects go.
+/// The outbox for a client process's messages, timers and records.
 pub type Out = Outbox<Message, Timer, Record>;
 
-/// What the terminal sends.
+/// A message sent by the terminal.
 #[derive(Clone, Debug)]
 pub enum Message {
-    /// kubectl, to the API server.
+    /// A message from kubectl to the API server.
     Server(ToServer),
-    /// etcdctl, to a member of etcd.
+    /// A request from etcdctl to an etcd member, with its ID.
     Store(u32, Arc<store::Request<Stored>>),
-    /// etcdctl wants to hear no more of a request or a watch.
+    /// A cancellation of the etcdctl request or watch with this ID.
     CancelStore(u32),
 }
 
@@ -31,57 +31,57 @@ impl From<ToServer> for Message {
     }
 }
 
-/// A timer of the program with this number, or of the machine; those of programs that
-/// have ended mean nothing.
+/// A numbered timer of a program or of the machine. Timers of programs that have exited are
+/// ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Timer(pub u64);
 
-/// What can happen to a program.
+/// An input to a running program.
 #[derive(Clone, Debug)]
 pub enum Event {
-    /// The API server says something.
+    /// A message from the API server.
     Message(ToClient),
-    /// The connection to it is gone.
+    /// The connection to the API server was lost.
     Disconnected,
-    /// A member of etcd answers.
+    /// An etcd member's response to the request with this ID.
     Answer(u32, Box<Response<Stored>>),
-    /// A member of etcd tells of changes.
+    /// Events or a cancellation for the etcd watch with this ID.
     Changes(u32, Result<Events<Stored>, Cancelled>),
-    /// The connection to a member of etcd is gone.
+    /// The connection to an etcd member was lost.
     StoreGone(Address),
-    /// A person has edited the text they were shown.
+    /// The user closed the editor with this text.
     Edited(Str),
-    /// This is wrong with the editor.
+    /// The editor failed with this message.
     EditorFailed(Str),
-    /// The timer of this number has gone off.
+    /// The timer with this number fired.
     Timer(u64),
 }
 
-/// A file a program leaves behind: its name, and the copy of etcd's database in it.
+/// An etcd snapshot file written by a program: its name and contents.
 pub type Saved = (Str, Arc<Backup<Stored>>);
 
-/// What a program does.
+/// The result of running a program for one step.
 #[derive(Clone, Debug, Default)]
 pub struct Step {
-    /// What it prints.
+    /// Output to stdout and stderr.
     pub printed: Vec<Piece>,
-    /// The exit code, if it has ended.
+    /// The exit code; `None` while the program is still running.
     pub exit: Option<i32>,
-    /// What goes on in its place, in a container.
+    /// A command that takes over from this program, as in `kubectl exec`.
     pub exec: Option<Arc<Exec>>,
-    /// A file that a person is to edit, with its text.
+    /// A file to open in the user's editor: its name and contents.
     pub edits: Option<(Str, Str)>,
-    /// The files it leaves behind.
+    /// The etcd snapshot files written.
     pub saved: Vec<Saved>,
 }
 
-/// A program to be run in a container.
+/// A command to run in a container or on the user's machine.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Exec {
-    /// The host of the container; none for the person's own machine.
+    /// The container's host; `None` for the user's machine.
     pub host: Option<Str>,
     /// The program and its arguments.
     pub words: Vec<String>,
-    /// Whether what was piped into kubectl is passed on.
+    /// Whether kubectl's stdin is forwarded.
     pub stdin: bool,
 }

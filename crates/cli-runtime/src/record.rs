@@ -1,21 +1,21 @@
-//! What of the terminal is worth telling, beside its messages and what is typed.
+//! Terminal activity records, other than messages and typed input.
 //!
-//! Models nothing of Kubernetes. Invariant: a record is small and says one thing.
+//! Invariant: a record is small and reports a single fact.
 
 use std::fmt;
 
 use orrery_api::{Key, Resource, Str};
 use orrery_sim::Fingerprint;
 
-/// Something the terminal did.
+/// A terminal activity record.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Record {
-    /// A program began.
+    /// A program started.
     Started {
-        /// What was typed of it.
+        /// The program's command line.
         words: Str,
     },
-    /// The line that was typed has been run.
+    /// The typed line finished running.
     Ended {
         /// The exit code of its last command.
         code: i32,
@@ -23,7 +23,7 @@ pub enum Record {
 }
 
 impl Record {
-    /// Adds what it says to a hash.
+    /// Feeds the record into `hash`.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         match self {
             Self::Started { words } => hash.str(words),
@@ -31,12 +31,12 @@ impl Record {
         }
     }
 
-    /// Whether it counts as a step of a controller: never, a person is none.
+    /// Returns whether this counts as a controller step. Always false: a user is not a controller.
     pub fn is_action(&self) -> bool {
         false
     }
 
-    /// What it is about: no single object.
+    /// Returns the object the record refers to. Always `None`.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         None
     }

@@ -1,7 +1,7 @@
-//! What a person sees: lines, each of one command, and the commands they belong to.
+//! Terminal scrollback: lines, and the commands they belong to.
 //!
-//! Models the screen of a terminal emulator, without cursor and colours. Invariant: no more than
-//! the last [`LINES_MAX`] lines and [`COMMANDS_MAX`] commands are kept, whatever is printed.
+//! Models the screen of a terminal emulator, without cursor or colors. Invariant: only the last
+//! [`LINES_MAX`] lines and [`COMMANDS_MAX`] commands are kept, whatever is printed.
 
 use std::sync::Arc;
 
@@ -9,38 +9,36 @@ use super::text::Text;
 use orrery_api::Str;
 use orrery_sim::{Log, Time};
 
-/// How many lines are kept: enough for `kubectl explain` of any kind with all its fields.
+/// Maximum number of lines kept: enough for `kubectl explain` of any kind with all its fields.
 pub const LINES_MAX: usize = 5000;
-/// How many commands are kept.
+/// Maximum number of commands kept.
 const COMMANDS_MAX: usize = 1000;
 
-/// Where a line comes from.
+/// The source of a line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stream {
-    /// A person typed it.
+    /// Input typed by the user.
     Typed,
-    /// A program printed it.
+    /// Standard output.
     Out,
-    /// A program printed it as an error.
+    /// Standard error.
     Err,
 }
 
-/// A piece of what a program prints; lines end in it where they do.
+/// A chunk of program output; may hold several lines or a partial line.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Piece {
-    /// Where it goes.
     pub stream: Stream,
-    /// What it says.
     pub text: Text,
 }
 
 impl Piece {
-    /// A piece for stdout.
+    /// Creates a stdout chunk.
     pub fn out(text: impl Into<Text>) -> Self {
         Self { stream: Stream::Out, text: text.into() }
     }
 
-    /// A piece for stderr.
+    /// Creates a stderr chunk.
     pub fn err(text: impl Into<Text>) -> Self {
         Self { stream: Stream::Err, text: text.into() }
     }
@@ -49,42 +47,41 @@ impl Piece {
 /// A line of the screen.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Line {
-    /// The command it belongs to.
+    /// The number of the command it belongs to.
     pub command: u64,
-    /// Where its first letters come from.
+    /// The stream of the line's first characters.
     pub stream: Stream,
-    /// What it says.
     pub text: Text,
 }
 
-/// A command that was typed.
+/// A command entered by the user.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Command {
-    /// What was typed, all of its lines.
+    /// The command line as typed; may span several lines.
     pub typed: Str,
-    /// When it began.
+    /// The start time.
     pub started: Time,
-    /// When it ended and with which exit code; `None` while it runs.
+    /// The end time and exit code; `None` while the command runs.
     pub ended: Option<(Time, i32)>,
 }
 
-/// The screen.
+/// The terminal's scrollback and command history.
 #[derive(Clone, Debug, Default)]
 pub struct Screen {
     lines: Log<Arc<Line>>,
     commands: Log<Command>,
-    /// A line whose end has not been printed yet.
+    /// The last line, if its newline has not been printed yet.
     open: Option<Line>,
 }
 
 impl Screen {
-    /// The lines that are kept, each with a number that never changes; the last one may go on.
+    /// Returns the retained lines with their stable line numbers. The last line may be incomplete.
     pub fn lines(&self) -> impl Iterator<Item = (u64, &Line)> {
         let numbered = (self.lines.start()..).zip(self.lines.iter().map(Arc::as_ref));
         numbered.chain(self.open.iter().map(|line| (self.lines.end(), line)))
     }
 
-    /// The lines from number `from` on.
+    /// Returns the lines numbered `from` and later.
     pub fn lines_since(&self, from: u64) -> impl Iterator<Item = (u64, &Line)> {
         let from = from.max(self.lines.start());
         let numbered = (from..).zip(self.lines.range(from..self.lines.end()).map(Arc::as_ref));
@@ -92,22 +89,22 @@ impl Screen {
         numbered.chain(open.filter(move |(number, _)| *number >= from))
     }
 
-    /// The number of the line that will be printed next.
+    /// Returns the number of the next line to be printed.
     pub fn lines_end(&self) -> u64 {
         self.lines.end()
     }
 
-    /// A command, while it is kept.
+    /// Returns a command by number, if it is still retained.
     pub fn command(&self, command: u64) -> Option<&Command> {
         self.commands.get(command)
     }
 
-    /// How many commands have been typed.
+    /// Returns the total number of commands entered.
     pub fn commands_end(&self) -> u64 {
         self.commands.end()
     }
 
-    /// What a command has printed so far, stdout and stderr as they came.
+    /// Returns a command's output so far, with stdout and stderr interleaved.
     pub fn output(&self, command: u64) -> String {
         let mut output = String::new();
         let of_command = |line: &&Line| line.command == command && line.stream != Stream::Typed;
@@ -118,13 +115,13 @@ impl Screen {
         output
     }
 
-    /// Forgets all lines.
+    /// Discards all lines.
     pub fn clear(&mut self) {
         self.open = None;
         self.lines.cut_front(self.lines.end());
     }
 
-    /// A command begins. Returns its number.
+    /// Starts a command, echoes it after the prompt and returns its number.
     pub fn begin(&mut self, now: Time, prompt: &str, typed: &str) -> u64 {
         let command = self.commands.end();
         for (at, line) in typed.lines().enumerate() {
@@ -137,12 +134,12 @@ impl Screen {
         command
     }
 
-    /// A person has interrupted the command.
+    /// Echoes `^C` for an interrupted command.
     pub fn interrupted(&mut self) {
         self.print(&Piece { stream: Stream::Typed, text: "^C\n".into() });
     }
 
-    /// The last command ends.
+    /// Records the end time and exit code of the last command.
     pub fn end(&mut self, now: Time, code: i32) {
         if let Some(line) = self.open.take() {
             self.push(line);
@@ -153,13 +150,13 @@ impl Screen {
         self.commands.push(command);
     }
 
-    /// The last command prints.
+    /// Appends output of the last command.
     pub fn print(&mut self, piece: &Piece) {
         let command = self.commands.end().saturating_sub(1);
         let text = piece.text.as_str();
         let is_ended = text.is_empty() || text.ends_with('\n');
         let count = text.bytes().filter(|byte| *byte == b'\n').count() + usize::from(!is_ended);
-        // Of a long text only the last lines stay, so the others are not even made.
+        // Only the last lines of a long text are retained, so the earlier ones are never built.
         let skipped = count.saturating_sub(LINES_MAX + 1);
         if skipped > 0 {
             self.open = None;

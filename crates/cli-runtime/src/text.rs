@@ -1,7 +1,7 @@
-//! Text in which some words name objects, so that the page can lead from the word to the object.
+//! Text whose object names are links, so the page can navigate from a name to the object.
 //!
-//! Models nothing of Kubernetes: a real terminal prints letters only. Invariant: links lie within
-//! the text, in order, and do not overlap; what each covers ends with the name of its object.
+//! A real terminal prints plain text only. Invariant: links lie within the text, are ordered and do
+//! not overlap; each linked range ends with the name of its object.
 
 use std::fmt;
 use std::iter::Peekable;
@@ -10,94 +10,93 @@ use std::vec;
 
 use orrery_api::{Key, Object, Resource, Str};
 
-/// Text with links.
+/// Text with links to objects.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Text {
     text: String,
     links: Vec<Link>,
 }
 
-/// A part of a text that names an object.
+/// A range of text that names an object.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Link {
-    /// Where it begins, in bytes.
+    /// The start offset, in bytes.
     pub start: u32,
-    /// Where it ends, in bytes.
+    /// The exclusive end offset, in bytes.
     pub end: u32,
-    /// The resource of the object.
+    /// The object's resource.
     pub resource: Resource,
-    /// The namespace of the object; empty where there is none.
+    /// The object's namespace; empty if it is cluster-scoped.
     pub namespace: Str,
 }
 
 impl Text {
-    /// No text.
+    /// Creates an empty text.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// `text`, which ends with the name of an object, as a link to it.
+    /// Creates a link from `text`, which must end with the object's name.
     pub fn link(text: impl Into<String>, resource: Resource, namespace: impl Into<Str>) -> Self {
         let text = text.into();
         let link = Link { start: 0, end: text.len() as u32, resource, namespace: namespace.into() };
         Self { links: vec![link], text }
     }
 
-    /// The letters.
+    /// Returns the plain text.
     pub fn as_str(&self) -> &str {
         &self.text
     }
 
-    /// The links, in order.
+    /// Returns the links in order.
     pub fn links(&self) -> &[Link] {
         &self.links
     }
 
-    /// The object that a link of this text names.
+    /// Returns the key of the object that one of this text's links refers to.
     pub fn linked(&self, link: &Link) -> Key {
         let covered = &self.text[link.start as usize..link.end as usize];
-        // No name has a slash in it, but a kind may stand before it.
+        // Names contain no slash, but may have a `kind/` prefix.
         let name = covered.rsplit('/').next().unwrap_or(covered);
         Key::new(&link.namespace, name)
     }
 
-    /// Whether there is no text.
     pub fn is_empty(&self) -> bool {
         self.text.is_empty()
     }
 
-    /// Adds `more` at the end.
+    /// Appends `more`, including its links.
     pub fn push(&mut self, more: &Self) {
         let shift = self.text.len() as u32;
         self.text.push_str(&more.text);
         self.links.extend(more.links.iter().map(|link| link.shifted(shift)));
     }
 
-    /// Adds letters at the end.
+    /// Appends plain text.
     pub fn push_str(&mut self, text: &str) {
         self.text.push_str(text);
     }
 
-    /// Makes everything from byte `start` on a link to `object`, with whose name it ends.
+    /// Links the text from byte `start` to the end, which must end with the name of `object`.
     pub fn link_since(&mut self, start: usize, object: &Object) {
         let (start, end) = (start as u32, self.text.len() as u32);
         let (resource, namespace) = (object.resource(), object.meta().namespace.clone());
         self.links.push(Link { start, end, resource, namespace });
     }
 
-    /// Adds `count` spaces at the end.
+    /// Appends `count` spaces.
     pub fn pad(&mut self, count: usize) {
         self.text.extend(std::iter::repeat_n(' ', count));
     }
 
-    /// The text followed by `more`.
+    /// Returns this text with `more` appended.
     #[must_use]
     pub fn with(mut self, more: impl Into<Self>) -> Self {
         self.push(&more.into());
         self
     }
 
-    /// Where the lines of the text lie, without their ends.
+    /// Returns the byte range of each line, excluding the newline.
     pub fn lines(&self) -> impl Iterator<Item = Range<usize>> {
         self.text.split_inclusive('\n').scan(0, |start, piece| {
             let line = *start..*start + piece.trim_end_matches('\n').len();
@@ -106,7 +105,7 @@ impl Text {
         })
     }
 
-    /// Several texts as one, a line each.
+    /// Joins `lines`, ending each with a newline.
     pub fn of_lines<'a>(lines: impl IntoIterator<Item = &'a Self>) -> Self {
         let mut all = Self::new();
         for line in lines {
@@ -116,7 +115,7 @@ impl Text {
         all
     }
 
-    /// A part of the text, with the links that lie within it.
+    /// Returns a substring with the links that lie entirely within it.
     pub fn slice(&self, range: Range<usize>) -> Self {
         let (start, end) = (range.start as u32, range.end as u32);
         let first = self.links.partition_point(|link| link.start < start);
@@ -130,7 +129,7 @@ impl Text {
     }
 }
 
-/// A text that moves into another, piece by piece from its beginning on.
+/// A cursor that moves a [`Text`] into another one in consecutive pieces.
 #[derive(Debug)]
 pub struct Pieces {
     text: String,
@@ -139,7 +138,7 @@ pub struct Pieces {
 }
 
 impl Pieces {
-    /// Adds everything up to byte `end` that is still here to `out`.
+    /// Appends the remaining text up to byte `end`, with its links, to `out`.
     pub fn move_to(&mut self, end: usize, out: &mut Text) {
         let (start, at) = (std::mem::replace(&mut self.start, end), out.text.len());
         out.text.push_str(&self.text[start..end]);

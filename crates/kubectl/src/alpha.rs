@@ -1,11 +1,10 @@
-//! `kubectl alpha`, which holds no command in this version. Models kubectl/pkg/cmd/alpha.go.
+//! `kubectl alpha`, which has no subcommands in this version. Models kubectl/pkg/cmd/alpha.go.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::script::{Env, Next};
 use super::task::{Local, Task};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "alpha",
     usage: "[flags]",

@@ -1,7 +1,7 @@
-//! `kubectl api-resources`: what the server serves.
+//! `kubectl api-resources`: lists the resources the API server serves.
 //!
-//! Models kubectl/pkg/cmd/apiresources/apiresources.go. What every server serves the client knows
-//! beforehand; for the rest it asks.
+//! Models kubectl/pkg/cmd/apiresources/apiresources.go. Built-in resources are compiled into the
+//! client; custom resources come from discovery.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -15,30 +15,29 @@ use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 use orrery_sim::SharedSort;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "api-resources",
     usage: "[flags]",
-    about: "Show the resources the server knows",
+    about: "Show the API resources the server supports",
     flags: &[&[
         Flag::text("api-group", "Only those of this group."),
-        Flag::switch("cached", "Use what is known already."),
+        Flag::switch("cached", "Use cached discovery results."),
         Flag::text("categories", "Only those in these categories.").kind(Kind::List),
-        Flag::switch("namespaced", "Only those whose objects live in namespaces, or do not.")
+        Flag::switch("namespaced", "Only namespaced resources; if false, cluster-scoped ones.")
             .default("true"),
-        Flag::switch("no-headers", "Leave the headings out."),
+        Flag::switch("no-headers", "Do not print headers."),
         Flag::text("output", "Output format: wide, name, json, yaml or kyaml.").short('o'),
         Flag::switch("show-managed-fields", "Keep managedFields when printing yaml or json."),
         Flag::text("sort-by", "The order: name or kind."),
-        Flag::text("verbs", "Only those that can all of this be done with.").kind(Kind::List),
+        Flag::text("verbs", "Only those that support all of these verbs.").kind(Kind::List),
     ]],
     required: &[],
     start,
 };
 
-/// What it can print.
+/// The supported output formats.
 const FORMATS: &str = "json,kyaml,name,wide,yaml";
-/// The order of the fields of APIResource and APIResourceList in Go.
+/// The field order of Go's APIResource and APIResourceList.
 const ORDER: &[&str] = &[
     "name",
     "singularName",
@@ -67,11 +66,11 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let all_in =
         |wanted: &[String], known: &[String]| wanted.iter().all(|word| known.contains(word));
     if env.served.is_none() {
-        return Err(env.unknown(Error::plain("the server has not been asked")));
+        return Err(env.unknown(Error::plain("API discovery has not run")));
     }
     let is_meant = |line: &Line| {
         let group = flags.text("api-group");
-        // Of several versions the newest is meant.
+        // Only the newest version of a resource is listed.
         line.group_version != "autoscaling/v1"
             && (!flags.is_given("api-group") || group == line.group)
             && (!flags.is_given("namespaced") || flags.is_on("namespaced") == line.namespaced)
@@ -116,7 +115,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Local::print(writer.take(), Next::Exit(0)))
 }
 
-/// The resources as one object. Models the flat list of RunAPIResources.
+/// Builds an APIResourceList. Models the flat list of RunAPIResources.
 fn list(resources: &[Line]) -> Value {
     let texts = |texts: &[String]| -> Value { texts.iter().map(|t| t.as_str().into()).collect() };
     let item = |line: &Line| {
@@ -146,7 +145,7 @@ fn list(resources: &[Line]) -> Value {
     ])
 }
 
-/// Everything that is served, a custom resource in the first of its versions.
+/// Returns all served resources; a custom resource appears only in its first version.
 fn listed(env: &Env) -> Vec<Line> {
     let known = discovery::all();
     let mut lines: Vec<Line> =
@@ -160,7 +159,7 @@ fn listed(env: &Env) -> Vec<Line> {
     lines
 }
 
-/// What is said of one resource.
+/// One row of the output.
 struct Line {
     qualified: String,
     group: String,

@@ -1,4 +1,4 @@
-//! `kubectl api-versions`: the groups and versions the server serves.
+//! `kubectl api-versions`: lists the API group versions the server serves.
 //!
 //! Models kubectl/pkg/cmd/apiresources/apiversions.go.
 
@@ -9,11 +9,10 @@ use super::task::{Local, Task};
 use orrery_api::discovery;
 use orrery_sim::SharedSort;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "api-versions",
     usage: "",
-    about: "Show the API versions the server knows",
+    about: "Show the API versions the server supports",
     flags: &[],
     required: &[],
     start,
@@ -24,7 +23,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         return Err(invocation.unexpected_args());
     }
     if env.served.is_none() {
-        return Err(env.unknown(Error::plain("the server has not been asked")));
+        return Err(env.unknown(Error::plain("API discovery has not run")));
     }
     let custom = env.custom().map(|served| served.resource.api_version());
     let mut versions: Vec<String> =

@@ -1,4 +1,4 @@
-//! `kubectl attach`: follows what the first program of a container prints, and types into it.
+//! `kubectl attach`: streams the output of a container's main process and forwards stdin to it.
 //!
 //! Models kubectl/pkg/cmd/attach/attach.go.
 
@@ -11,18 +11,17 @@ use super::task::Task;
 use super::{exec, logs};
 use orrery_api::{Connect, ExecOptions, Key, LogOptions, Object, Resource, Str};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "attach",
     usage: "(POD | TYPE/NAME) -c CONTAINER",
-    about: "Follow what a running container prints",
+    about: "Attach to a running container",
     flags: &[&[
-        Flag::text("container", "The container; the first one unless it is named.").short('c'),
-        Flag::text("detach-keys", "What is typed to leave.").default("ctrl-p,ctrl-q"),
+        Flag::text("container", "The container name; defaults to the first one.").short('c'),
+        Flag::text("detach-keys", "The key sequence that detaches.").default("ctrl-p,ctrl-q"),
         Flag::text("pod-running-timeout", "How long to wait until the pod runs.")
             .kind(Kind::Duration)
             .default("1m0s"),
-        Flag::switch("quiet", "Only print what the container prints.").short('q'),
+        Flag::switch("quiet", "Only print the container's output.").short('q'),
         Flag::switch("stdin", "Pass stdin to the container.").short('i'),
         Flag::switch("tty", "Stdin is a terminal.").short('t'),
     ]],
@@ -30,30 +29,30 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `attach` has to do.
+/// The state of a running `kubectl attach`.
 #[derive(Clone, Debug)]
 pub struct Attach {
     resource: Resource,
     key: Key,
     container: String,
     how: How,
-    /// The container that is attached to.
+    /// The session, once attached.
     to: Option<Attached>,
 }
 
-/// How a container is attached to.
+/// Stream options for attaching to a container.
 #[derive(Clone, Copy, Debug)]
 pub struct How {
     stdin: bool,
     tty: bool,
-    /// Whether only what the program prints is shown.
+    /// Whether to suppress kubectl's own messages.
     pub quiet: bool,
 }
 
-/// A container that is attached to.
+/// An open attach session.
 #[derive(Clone, Debug)]
 pub struct Attached {
-    /// What is said when that has ended.
+    /// The reattach hint printed when the session ends; empty if there is none.
     farewell: Str,
 }
 
@@ -79,7 +78,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Attach {
-    /// Finds the container and shows what it prints from now on.
+    /// Attaches to the container on the first step, then streams its output.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if let Some(to) = &self.to {
             return to.hear(ctx);
@@ -100,12 +99,12 @@ impl Attach {
 }
 
 impl How {
-    /// As the flags of `attach`, `run` and `debug` say.
+    /// Reads the options from the flags of `attach`, `run` or `debug`.
     pub fn of(flags: &Flags) -> Self {
         Self { stdin: flags.is_on("stdin"), tty: flags.is_on("tty"), quiet: flags.is_on("quiet") }
     }
 
-    /// Attaches to a container that runs.
+    /// Attaches to a running container.
     pub fn attach(
         self,
         ctx: &mut Ctx<'_>,
@@ -148,7 +147,7 @@ impl How {
     }
 }
 
-/// Models reattachMessage.
+/// Builds the hint on how to resume a session. Models reattachMessage.
 fn farewell(pod: &Key, container: &str, is_added: bool) -> Str {
     let (name, namespace) = (pod.name(), pod.namespace());
     let again = format!("'kubectl attach {name} -c {container} -n {namespace} -i -t'");
@@ -163,14 +162,14 @@ fn farewell(pod: &Key, container: &str, is_added: bool) -> Str {
 }
 
 impl Attached {
-    /// Says that it has ended, to who has typed into it.
+    /// Prints the reattach hint, if the session was interactive.
     pub fn end(&self, ctx: &mut Ctx<'_>) {
         if !self.farewell.is_empty() {
             ctx.say(self.farewell.as_str());
         }
     }
 
-    /// Shows what the program prints, and ends as it does.
+    /// Prints the next output, or exits with the process's exit code.
     pub fn hear(&self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Told::End(code) = exec::listen(ctx)? else { return Ok(Next::Again) };
         self.end(ctx);
@@ -178,7 +177,7 @@ impl Attached {
     }
 }
 
-/// Shows what a container that has ended printed.
+/// Prints the logs of a terminated container.
 pub fn recall(ctx: &mut Ctx<'_>, pod: &Key, container: Str) -> Flow<()> {
     let options = LogOptions { container, ..LogOptions::default() };
     let answer = ctx.connect(pod, Connect::Log(options))??;

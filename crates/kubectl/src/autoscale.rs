@@ -1,4 +1,4 @@
-//! `kubectl autoscale`: makes an autoscaler for a workload.
+//! `kubectl autoscale`: creates a HorizontalPodAutoscaler for a workload.
 //!
 //! Models kubectl/pkg/cmd/autoscale/autoscale.go.
 
@@ -16,12 +16,11 @@ use super::walk::Walk;
 use orrery_api::rpc::{Call, Payload};
 use orrery_api::{Key, Quantity, Resource, Str, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "autoscale",
     usage: "(-f FILENAME | TYPE NAME | TYPE/NAME) [--min=MINPODS] --max=MAXPODS [--cpu=CPU] \
             [--memory=MEMORY]",
-    about: "Make an autoscaler for a workload",
+    about: "Create an autoscaler for a workload",
     flags: &[
         options::FILES,
         options::DRY_RUN,
@@ -29,14 +28,14 @@ pub const COMMAND: Command = Command {
         options::RECORD,
         output::FLAGS,
         &[
-            Flag::text("cpu", "How much of the CPU pods should use: 80% or 500m."),
-            Flag::int("cpu-percent", "-1", "The same as a number.").deprecated(
+            Flag::text("cpu", "Target CPU usage per pod: 80% or 500m."),
+            Flag::int("cpu-percent", "-1", "Target CPU utilization in percent.").deprecated(
                 "Use --cpu with percentage or resource quantity format (e.g., '70%' for \
                  utilization or '500m' for milliCPU).",
             ),
-            Flag::int("max", "-1", "How many pods there may be."),
-            Flag::text("memory", "How much of the memory pods should use: 80% or 200Mi."),
-            Flag::int("min", "-1", "How many pods there must be."),
+            Flag::int("max", "-1", "The maximum number of pods."),
+            Flag::text("memory", "Target memory usage per pod: 80% or 200Mi."),
+            Flag::int("min", "-1", "The minimum number of pods."),
             Flag::text("name", "The name of the autoscaler."),
             Flag::switch("save-config", "Remember the configuration for kubectl apply."),
         ],
@@ -45,18 +44,18 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// How it begins when the autoscaler can be made in neither version.
+/// The error prefix for an HPA that can be created in neither autoscaling/v2 nor v1.
 const INCOMPATIBLE: &str = "failed to create autoscaling/v2 HPA and the configuration is \
     incompatible with autoscaling/v1: ";
 
-/// What the command still has to do.
+/// The state of a running `kubectl autoscale`.
 #[derive(Clone, Debug)]
 pub struct Autoscale {
     walk: Walk,
     name: String,
     bounds: (i64, i64),
     metrics: Vec<Value>,
-    /// What is noted as the cause of it.
+    /// The change-cause annotation from `--record`.
     cause: Option<Str>,
     format: Format,
     dry_run: DryRun,
@@ -117,7 +116,7 @@ fn metric(name: &str, text: &str) -> Result<Value, Error> {
 }
 
 impl Autoscale {
-    /// Makes the next autoscaler.
+    /// Creates the autoscaler for the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(object) = self.walk.object(ctx)? else { return Ok(Next::Exit(0)) };
         let (resource, key) = object?;
@@ -171,7 +170,7 @@ impl Autoscale {
             let call = Call::Create { resource: scalers, namespace, body };
             let answer = ctx.ask(call, self.dry_run.how())?;
             value = match answer.and_then(|answer| script::value(&answer)) {
-                // The older version is tried next, which knows a share of the CPU and no more.
+                // Upstream falls back to autoscaling/v1, which supports only a CPU percentage.
                 Err(_) if self.metrics.is_empty() => {
                     return Err(Error::plain(format!("{INCOMPATIBLE}empty input")).into());
                 }

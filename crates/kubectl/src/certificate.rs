@@ -12,7 +12,6 @@ use super::walk::Walk;
 use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::{Key, Resource, Timestamp, Value, quote};
 
-/// `certificate approve`.
 pub const APPROVE: Command = Command {
     path: "certificate approve",
     usage: "(-f FILENAME | NAME)",
@@ -20,13 +19,12 @@ pub const APPROVE: Command = Command {
     flags: &[
         options::FILES,
         output::FLAGS,
-        &[Flag::switch("force", "Say so even if it has been said before.")],
+        &[Flag::switch("force", "Update the CSR even if it has this condition.")],
     ],
     required: &[],
     start: |invocation, env| start(invocation, env, "Approved"),
 };
 
-/// `certificate deny`.
 pub const DENY: Command = Command {
     path: "certificate deny",
     about: "Deny a certificate signing request",
@@ -34,11 +32,11 @@ pub const DENY: Command = Command {
     ..APPROVE
 };
 
-/// What the command still has to do.
+/// The state of a running `kubectl certificate approve` or `deny`.
 #[derive(Clone, Debug)]
 pub struct Certificate {
     walk: Walk,
-    /// The condition that requests get.
+    /// The condition type to add to each CSR: `Approved` or `Denied`.
     condition: &'static str,
     forces: bool,
     format: Format,
@@ -60,7 +58,7 @@ fn start(invocation: &Invocation, env: &Env, condition: &'static str) -> Result<
 }
 
 impl Certificate {
-    /// Tells the next request.
+    /// Approves or denies the next CSR.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(object) = self.walk.object(ctx)? else {
             self.walk.end()?;

@@ -1,8 +1,8 @@
-//! Commands that read objects, change a part of each, and send the change as a patch.
+//! The read-modify-patch loop of `kubectl label`, `annotate`, `patch`, `set`, `cordon` and `taint`.
 //!
-//! Models the shape that kubectl/pkg/cmd/{label,annotate,patch,set,drain} share. What is changed
-//! is an [`Edit`]: one file a verb, listed once, here. Invariant: an edit is a function of the
-//! object it is given; what does not change is not sent.
+//! Models the structure shared by kubectl/pkg/cmd/{label,annotate,patch,set,drain}. Each verb
+//! implements its [`Edit`] in its own module and is listed once, here. Invariant: an edit is a pure
+//! function of the object it receives; unchanged fields are not sent.
 
 use std::collections::VecDeque;
 
@@ -18,50 +18,50 @@ use super::{annotate, cordon, label, patch as patch_verb, set, taint};
 use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Key, Object, Resource, Str, Value, decode, patch};
 
-/// What is changed of an object.
+/// The modification to make to each object.
 #[derive(Clone, Debug)]
 pub enum Edit {
-    /// Its labels.
+    /// Sets or removes labels.
     Label(label::Label),
-    /// Its annotations.
+    /// Sets or removes annotations.
     Annotate(annotate::Annotate),
-    /// Whatever a patch says.
+    /// Applies a user-supplied patch.
     Patch(patch_verb::PatchWith),
-    /// Whether a node takes pods.
+    /// Marks a node schedulable or unschedulable.
     Cordon(cordon::Cordon),
-    /// A part of the template of a workload.
+    /// Runs a `kubectl set` subcommand.
     Set(set::Set),
-    /// The taints of a node.
+    /// Adds or removes node taints.
     Taint(taint::Taints),
 }
 
-/// An object after an edit.
+/// The result of applying an edit to one object.
 #[derive(Clone, Debug, Default)]
 pub struct Edited {
-    /// What is to be sent, if anything changes.
+    /// The patch to send; `None` if nothing changes.
     pub patch: Option<Patch>,
-    /// What is said to have been done; nothing for silence.
+    /// The word printed after the object's name, such as `labeled`; empty suppresses that line.
     pub verb: String,
-    /// Lines that are printed before that.
+    /// Lines printed before the result line.
     pub lines: Vec<String>,
-    /// Lines that are printed of objects of the server only.
+    /// Like `lines`, but omitted with `--local` or `--dry-run=client`.
     pub notes: Vec<String>,
-    /// What could not be changed of the object, while the rest is.
+    /// Errors for parts of the edit that failed; the rest is still applied.
     pub errors: Vec<Error>,
-    /// What the lines are a list of, if they are one.
+    /// With `--list`, the name of the map that `lines` shows, such as `labels`.
     pub listed: Option<&'static str>,
 }
 
-/// What a command that changes objects still has to do.
+/// The state of a running command that patches objects.
 #[derive(Clone, Debug)]
 pub struct Change {
     walk: Walk,
-    /// The objects that are left, where all have to be found first.
+    /// The remaining objects, for `kubectl set`, which fetches all of them first.
     found: Option<VecDeque<(Resource, Object)>>,
     count: usize,
-    /// Whether the server is left alone: the objects are those of the files.
+    /// Whether to edit the manifests without contacting the server (`--local`).
     is_local: bool,
-    /// What is noted as the cause of the change.
+    /// The change-cause annotation from `--record`.
     cause: Option<Str>,
     format: Format,
     dry_run: DryRun,
@@ -70,7 +70,7 @@ pub struct Change {
 }
 
 impl Change {
-    /// Changes `targets` by `edit`.
+    /// Creates a command that applies `edit` to `targets`.
     pub fn new(targets: Targets, edit: Edit, format: Format, dry_run: DryRun) -> Self {
         Self {
             walk: Walk::of(targets),
@@ -85,30 +85,30 @@ impl Change {
         }
     }
 
-    /// Changes a part of the objects that is changed by itself.
+    /// Sets the subresource to patch.
     #[must_use]
     pub fn of_part(self, part: Part) -> Self {
         Self { part, ..self }
     }
 
-    /// Changes the objects of files without the server, if so wanted.
+    /// Sets whether to edit the manifests without contacting the server.
     #[must_use]
     pub fn locally(self, is_local: bool) -> Self {
         Self { is_local, ..self }
     }
 
-    /// Notes the cause of the change in an annotation, if there is one to note.
+    /// Sets the change-cause annotation to record, if any.
     #[must_use]
     pub fn caused_by(self, cause: Option<Str>) -> Self {
         Self { cause, ..self }
     }
 
-    /// The task.
+    /// Converts the command into a task.
     pub fn task(self) -> Task {
         Task::from(self)
     }
 
-    /// Finds or changes the next object.
+    /// Fetches or patches the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let outcome = match self.is_local {
             true => self.change_file(ctx)?,
@@ -123,7 +123,7 @@ impl Change {
             Edit::Patch(_) if self.count == 0 => {
                 Err(Error::plain("no objects passed to patch").into())
             }
-            // Only those who name objects that exist are told.
+            // This error is reported only after the targets were found.
             Edit::Set(set::Set::Image(images)) if images.is_empty() => {
                 Err(Error::plain("at least one image update is required").into())
             }
@@ -131,7 +131,7 @@ impl Change {
         }
     }
 
-    /// Changes what the next file says; `None` if there is none.
+    /// Edits the next manifest; returns `None` when none is left.
     fn change_file(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
         let manifest = match self.walk.target() {
             Some(Ok(Target::File(manifest))) => manifest,
@@ -140,7 +140,8 @@ impl Change {
             None => return Ok(None),
         };
         let before = match &self.edit {
-            // These work with Go's types, which write what they hold by value.
+            // Upstream's `set` decodes into Go structs, which also serialize their non-pointer
+            // fields.
             Edit::Set(_) => match decode::decode(manifest.resource, &manifest.value) {
                 Ok(decoded) => decoded.value,
                 Err(text) => return Ok(Some(Err(Error::plain(text)))),
@@ -150,7 +151,7 @@ impl Change {
         self.change(ctx, manifest.resource, &manifest.key, before).map(Some)
     }
 
-    /// Changes the next object of the cluster; `None` if there is none.
+    /// Edits the next live object; returns `None` when none is left.
     fn change_live(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
         if matches!(self.edit, Edit::Set(_)) {
             return self.change_found(ctx);
@@ -169,7 +170,7 @@ impl Change {
         }
     }
 
-    /// The same where all objects have to be there before the first is changed.
+    /// Like `change_live`, but fetches all objects before editing the first.
     fn change_found(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
         let Some(found) = &mut self.found else {
             self.found = Some(self.walk.found(ctx)?);
@@ -184,7 +185,7 @@ impl Change {
         }
     }
 
-    /// Whether the server hears nothing of the change.
+    /// Returns whether the patch is applied only in the client and never sent.
     fn is_pretended(&self) -> bool {
         self.is_local || self.dry_run == DryRun::Client
     }
@@ -223,7 +224,7 @@ impl Change {
         }
         let patch = edited.patch.take().map(|patch| self.recorded(patch));
         let after = match patch {
-            // Only what changes is shown.
+            // `kubectl set` reports only the objects that change.
             None if matches!(self.edit, Edit::Set(_)) => {
                 edited.lines.iter().for_each(|line| ctx.say(line.as_str()));
                 return Ok(Ok(()));
@@ -248,7 +249,7 @@ impl Change {
         self.report(ctx, (resource, key), (&before, after), edited)
     }
 
-    /// Why the server refused a change, as the command tells it.
+    /// Adds the command's own prefix to an error from the server.
     fn failed(&self, resource: Resource, error: Error) -> Error {
         match &self.edit {
             Edit::Set(edit) if !edit.failure().is_empty() => error.because(edit.failure()),
@@ -263,7 +264,7 @@ impl Change {
         }
     }
 
-    /// A change together with its cause.
+    /// Adds the change-cause annotation to a merge or strategic merge patch.
     fn recorded(&self, mut change: Patch) -> Patch {
         if let Patch::Merge(value) | Patch::Strategic(value) = &mut change {
             note_cause(value, self.cause.as_ref());
@@ -271,7 +272,7 @@ impl Change {
         change
     }
 
-    /// Shows what a list was asked for, with a heading where there may be several.
+    /// Prints the `--list` output, with a header if there may be several objects.
     fn list(&self, ctx: &mut Ctx<'_>, object: &Value, edited: &Edited) {
         let indent = if self.walk.targets.single { "" } else { " " };
         if let Some(what) = edited.listed.filter(|_| !self.walk.targets.single) {
@@ -299,7 +300,7 @@ impl Change {
             edited.verb += " (no change)";
         }
         if !edited.verb.is_empty() {
-            // Patches and taints are told alike whether they were tried or made.
+            // `patch` and `taint` print no dry-run suffix.
             let is_silent = is_patch || matches!(self.edit, Edit::Taint(_));
             let suffix = if is_silent { "" } else { self.dry_run.suffix() };
             let verb = &edited.verb;
@@ -313,7 +314,7 @@ impl Change {
     }
 }
 
-/// The object as the server would have it, as far as a client can tell.
+/// Applies a patch in the client to approximate the server's result.
 fn applied(resource: Resource, before: &Value, change: &Patch) -> Result<Value, Error> {
     let applied = match change {
         Patch::Merge(change) => Ok(patch::apply_merge(before, change)),
@@ -321,6 +322,6 @@ fn applied(resource: Resource, before: &Value, change: &Patch) -> Result<Value, 
         Patch::Json(change) => patch::apply_json(before, change),
         Patch::Status(_) | Patch::Metadata { .. } | Patch::Apply(..) => Ok(before.clone()),
     };
-    // The library of the client says it in small letters.
+    // The client-side library's message starts in lowercase.
     applied.map_err(|error| Error::plain(error.to_string().replace("Unable to", "unable to")))
 }

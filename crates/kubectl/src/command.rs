@@ -1,7 +1,7 @@
-//! Which commands there are to find, and what is said when there is none of that name.
+//! Command dispatch: resolves a command line to a command, or to help or an unknown-command error.
 //!
-//! Models github.com/spf13/cobra as kubectl uses it: commands are found by the words that are no
-//! flags, then the rest of the line is read by that command's own table.
+//! Models github.com/spf13/cobra as kubectl uses it: the positional arguments select the command,
+//! then the rest of the line is parsed with that command's flag tables.
 
 use super::error::Error;
 use super::flags::{self, Flags, Tables};
@@ -10,53 +10,51 @@ use super::script::Env;
 use super::task::{COMMANDS, Task};
 use orrery_api::{Str, quote};
 
-/// A command of kubectl.
+/// The definition of a kubectl command.
 #[derive(Debug)]
 pub struct Command {
-    /// Its words, such as `config view`.
+    /// The command path, such as `config view`.
     pub path: &'static str,
-    /// What stands behind them.
+    /// The usage text after the path.
     pub usage: &'static str,
-    /// What it does, in a sentence.
+    /// A one-line description.
     pub about: &'static str,
-    /// Its own flags.
+    /// The command's own flags, without the global ones.
     pub flags: Tables,
-    /// Those of them that must be given.
+    /// The names of the required flags.
     pub required: &'static [&'static str],
-    /// Begins it: what it has to do, or why it does not.
+    /// Validates an invocation and builds the task to run.
     pub start: fn(&Invocation, &Env) -> Result<Task, Error>,
 }
 
-/// A command with what it was given.
+/// A command with its parsed flags and arguments.
 #[derive(Clone, Debug)]
 pub struct Invocation {
-    /// The command.
     pub command: &'static Command,
-    /// Its flags.
     pub flags: Flags,
-    /// Its arguments.
+    /// Positional arguments after the command path.
     pub args: Vec<String>,
-    /// How many arguments came before `--`, if it was there.
+    /// The number of positional arguments before `--`; `None` without `--`.
     pub args_before_dash: Option<usize>,
 }
 
-/// What a command line comes to.
+/// The result of resolving a command line.
 #[derive(Clone, Debug)]
 pub enum Found {
-    /// A command.
+    /// A command to run.
     Command(Box<Invocation>),
-    /// Help, and the exit code after it.
+    /// Help text to print, and the exit code.
     Help(String, i32),
 }
 
 impl Invocation {
-    /// The words it was called by: `kubectl config view`.
+    /// Returns the full command path, such as `kubectl config view`.
     pub fn path(&self) -> String {
         format!("kubectl {}", self.command.path)
     }
 
-    /// What `--record` notes as the cause of a change, if it is given. Models
-    /// RecordFlags, which writes the command line with its flags behind the words.
+    /// Returns the change-cause annotation if `--record` is set. Models RecordFlags, which writes
+    /// the flags after the positional arguments.
     pub fn cause(&self) -> Option<Str> {
         if !self.flags.is_on("record") {
             return None;
@@ -66,23 +64,23 @@ impl Invocation {
         Some(format!("kubectl {}{}", words.join(" "), self.flags.typed()).into())
     }
 
-    /// The command was used wrongly.
+    /// Creates a usage error for this command.
     pub fn usage(&self, text: impl std::fmt::Display) -> Error {
         Error::usage(&self.path(), text)
     }
 
-    /// There are arguments where only files are taken.
+    /// Creates the error for positional arguments passed to a command that takes only files.
     pub fn unexpected(&self) -> Error {
         self.usage(format!("Unexpected args: [{}]", self.args.join(" ")))
     }
 
-    /// There are arguments that should not be there. Models helpErrorf of kubectl config.
+    /// Creates the error for unexpected positional arguments. Models helpErrorf of kubectl config.
     pub fn unexpected_args(&self) -> Error {
         self.usage(format!("unexpected arguments: [{}]", self.args.join(" ")))
     }
 }
 
-/// Finds the command of a command line, the word `kubectl` left out.
+/// Resolves a command line; `args` excludes the leading `kubectl`.
 pub fn find(args: &[String]) -> Result<Found, Error> {
     let words = flags::words(args, |arg, count| match count {
         0 => flags::takes_next(&[], arg),
@@ -98,7 +96,7 @@ pub fn find(args: &[String]) -> Result<Found, Error> {
     if typed[0] == "help" {
         return Ok(Found::Help(help_topic(&typed[1..]), 0));
     }
-    // The longest path has three words.
+    // The longest command path has three components.
     let longest = |count: usize| {
         let path = canonical(typed.get(..count)?);
         COMMANDS.iter().copied().find(|command| command.path == path)
@@ -129,7 +127,7 @@ pub fn find(args: &[String]) -> Result<Found, Error> {
     Ok(Found::Command(Box::new(Invocation { command, flags, args, args_before_dash })))
 }
 
-/// Under which name a command manages the fields it changes. Models the commands' fieldManager.
+/// Returns the field manager name for a command's writes. Models the commands' fieldManager.
 pub fn manager(invocation: &Invocation) -> Str {
     let flags = &invocation.flags;
     match flags.text("field-manager") {
@@ -141,12 +139,12 @@ pub fn manager(invocation: &Invocation) -> Str {
     }
 }
 
-/// What `kubectl help` says about the command with these words.
+/// Returns the output of `kubectl help` for a command path.
 fn help_topic(words: &[&str]) -> String {
     if words.is_empty() {
         return help::overview();
     }
-    // Words behind those of a command are passed over, as arguments would be.
+    // Components after a valid command path are ignored, as arguments would be.
     let known = (1..=words.len()).rev().find_map(|count| help::about(&words[..count]));
     known.unwrap_or_else(|| {
         let words = words.join(" ");
@@ -154,7 +152,7 @@ fn help_topic(words: &[&str]) -> String {
     })
 }
 
-/// Other names of some commands. The last word of each stands for the last word of the other.
+/// Command aliases, as pairs of alias path and canonical path. Only the last component differs.
 pub const ALIASES: &[(&str, &str)] = &[
     ("create cj", "create cronjob"),
     ("create cm", "create configmap"),
@@ -174,7 +172,7 @@ pub const ALIASES: &[(&str, &str)] = &[
     ("top pods", "top pod"),
 ];
 
-/// The words of a command by its own name.
+/// Joins the components of a command path, resolving aliases.
 pub fn canonical(words: &[&str]) -> String {
     let path = words.join(" ");
     let (two, rest) = words.split_at(words.len().min(2));
@@ -190,12 +188,12 @@ fn flag_error(error: &str, path: &str) -> Error {
     Error::plain(format!("{error}\nSee '{path} --help' for usage."))
 }
 
-/// Whether a flag takes the argument after it in any command.
+/// Returns whether any command has a flag `arg` that consumes the next argument.
 fn takes_next_somewhere(arg: &str) -> bool {
     COMMANDS.iter().any(|command| flags::takes_next(command.flags, arg))
 }
 
-/// The group that the words of a command begin with, if they begin with one.
+/// Returns the command group that `path` starts with, if any.
 fn group_of(path: &str) -> Option<&'static str> {
     let begins = |name: &&str| {
         path.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
@@ -203,7 +201,7 @@ fn group_of(path: &str) -> Option<&'static str> {
     help::GROUPS.iter().map(|(name, _)| *name).find(begins)
 }
 
-/// There is no such command, or only the beginning of one.
+/// Handles a command line that names no command, or only a command group.
 fn unknown(args: &[String], first: usize, typed: &[&str]) -> Result<Found, Error> {
     let word = args[first].as_str();
     let path = canonical(typed);
@@ -214,7 +212,7 @@ fn unknown(args: &[String], first: usize, typed: &[&str]) -> Result<Found, Error
             return Ok(Found::Help(about(), 0));
         }
         return match rest {
-            // It only knows to show its help.
+            // A group without a subcommand only prints its help.
             "" => Ok(Found::Help(about(), 1)),
             _ if group == "certificate" => Ok(Found::Help(about(), 0)),
             _ => {

@@ -1,4 +1,4 @@
-//! `kubectl cordon` and `kubectl uncordon`: nodes that take no new pods, and that do again.
+//! `kubectl cordon` and `kubectl uncordon`: mark nodes unschedulable or schedulable.
 //!
 //! Models kubectl/pkg/cmd/drain/drain.go RunCordonOrUncordon.
 
@@ -14,27 +14,25 @@ use super::task::Task;
 use orrery_api::Value;
 use orrery_api::rpc::Patch;
 
-/// `cordon`.
 pub const CORDON: Command = Command {
     path: "cordon",
     usage: "NODE",
-    about: "Mark nodes so that they take no new pods",
+    about: "Mark nodes as unschedulable",
     flags: FLAGS,
     required: &[],
     start: |invocation, env| start(invocation, env, true),
 };
 
-/// `uncordon`.
 pub const UNCORDON: Command = Command {
     path: "uncordon",
-    about: "Mark nodes so that they take pods again",
+    about: "Mark nodes as schedulable",
     start: |invocation, env| start(invocation, env, false),
     ..CORDON
 };
 
 const FLAGS: Tables = &[options::DRY_RUN, options::SELECTOR];
 
-/// Whether a node is closed or opened.
+/// The edit that sets or clears `spec.unschedulable`.
 #[derive(Clone, Copy, Debug)]
 pub struct Cordon {
     closes: bool,
@@ -46,7 +44,7 @@ fn start(invocation: &Invocation, env: &Env, closes: bool) -> Result<Task, Error
     Ok(Change::new(targets, edit, Format::Human, dry_run).task())
 }
 
-/// The nodes that the command is about.
+/// Resolves the nodes named by the arguments or `--selector`.
 pub fn nodes(invocation: &Invocation, env: &Env) -> Result<Targets, Error> {
     let selects = invocation.flags.is_given("selector");
     if invocation.args.is_empty() && !selects {
@@ -63,16 +61,16 @@ pub fn nodes(invocation: &Invocation, env: &Env) -> Result<Targets, Error> {
     resources::find(&invocation, env, Finding::default())
 }
 
-/// The name of a node, without the type that may stand before it.
+/// Strips an optional `node/` prefix from a node name.
 fn bare(arg: &str) -> &str {
     ["node/", "nodes/", "no/"].iter().find_map(|kind| arg.strip_prefix(kind)).unwrap_or(arg)
 }
 
 impl Cordon {
-    /// A node is closed.
+    /// The edit that cordons a node.
     pub const CLOSES: Self = Self { closes: true };
 
-    /// The change of one node.
+    /// Computes the patch for one node.
     pub fn edit(self, node: &Value) -> Result<Edited, Error> {
         let is_closed = node.at_path(&["spec", "unschedulable"]).as_bool().unwrap_or(false);
         let done = if self.closes { "cordoned" } else { "uncordoned" };

@@ -1,8 +1,8 @@
-//! `kubectl cp`: packs files here and takes them out there, or the other way round.
+//! `kubectl cp`: copies files to or from a container as a tar archive.
 //!
-//! Models kubectl/pkg/cmd/cp/cp.go. Both ways are a line of programs that a person could have
-//! typed: `tar` on either machine, and `kubectl exec` between them. So a container without `tar`
-//! refuses in its runtime's own words.
+//! Models kubectl/pkg/cmd/cp/cp.go. Both directions run an ordinary shell script, with `tar` on
+//! each side and `kubectl exec` in between, so a container without `tar` fails with its runtime's
+//! own error.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -11,32 +11,31 @@ use super::flags::Flag;
 use super::script::{Ctx, Env, Flow, Next};
 use super::task::Task;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "cp",
     usage: "<file-spec-src> <file-spec-dest>",
     about: "Copy files to and from containers",
     flags: &[&[
-        Flag::text("container", "The container; the first one unless it is named.").short('c'),
-        Flag::switch("no-preserve", "Leave owners and permissions behind."),
-        Flag::int("retries", "0", "How often to try again."),
+        Flag::text("container", "The container name; defaults to the first one.").short('c'),
+        Flag::switch("no-preserve", "Do not preserve ownership and permissions."),
+        Flag::int("retries", "0", "The number of retries."),
     ]],
     required: &[],
     start,
 };
 
-/// What `cp` has to do: to run this script in its place.
+/// The shell script that runs in place of `kubectl cp`.
 #[derive(Clone, Debug)]
 pub struct Copy(String);
 
-/// `[[NAMESPACE/]POD:]PATH`.
+/// A file spec: `[[NAMESPACE/]POD:]PATH`.
 struct Spec<'a> {
-    /// The words that name the pod; none for a file of this machine.
+    /// The shell-quoted kubectl arguments that select the pod; `None` for a local file.
     pod: Option<String>,
     path: &'a str,
 }
 
-/// A word as a shell reads it whole.
+/// Quotes a string as a single shell word.
 fn quoted(word: &str) -> String {
     format!("'{}'", word.replace('\'', r"'\''"))
 }
@@ -89,7 +88,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             let why = format!("{} doesn't exist in local filesystem", from.path);
             return Err(Error::plain(why));
         }
-        // What is copied goes by the name that it is to have there.
+        // The source is archived under its destination name.
         (None, Some(pod)) => format!(
             "to={target}; from={source}
 if kubectl exec {pod} {container} -- test -d \"$to\" 2>/dev/null; then to=\"$to/$(basename \"$from\")\"; fi
@@ -110,7 +109,7 @@ rm -rf \"$box\" \"$box.tar\"; exit $code"
 }
 
 impl Copy {
-    /// Lets the script run.
+    /// Hands control to the script.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let words = ["bash", "-c", &self.0].map(str::to_owned).to_vec();
         ctx.exec(Exec { host: None, words, stdin: false });

@@ -1,8 +1,8 @@
 //! `kubectl delete`: deletes objects and waits until they are gone.
 //!
-//! Models kubectl/pkg/cmd/delete/delete.go and kubectl/pkg/cmd/wait IsDeleted. All objects are
-//! deleted before the first is waited for. Invariant: an object of the same name that is made
-//! anew meanwhile is not waited for.
+//! Models kubectl/pkg/cmd/delete/delete.go and kubectl/pkg/cmd/wait IsDeleted. All deletions are
+//! sent before waiting starts. Invariant: an object recreated under the same name is not waited
+//! for.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -19,7 +19,6 @@ use orrery_api::rpc::{Answer, Call, DeleteOptions, Propagation};
 use orrery_api::{Key, Object, Resource, Uid, quote};
 use orrery_sim::Duration;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "delete",
     usage: "([-f FILENAME] | [-k DIRECTORY] | TYPE [(NAME | -l label | --all)])",
@@ -32,17 +31,17 @@ pub const COMMAND: Command = Command {
         options::DRY_RUN,
         &[
             Flag::switch("all", "All objects of the type."),
-            Flag::text("cascade", "What becomes of dependents: background, orphan, foreground.")
+            Flag::text("cascade", "How to delete dependents: background, orphan, foreground.")
                 .kind(Kind::Optional("background"))
                 .default("background"),
-            Flag::switch("force", "Do not wait for processes to end; with --grace-period=0."),
-            Flag::int("grace-period", "-1", "How many seconds processes have to end."),
-            Flag::switch("ignore-not-found", "Say nothing about objects that are not there."),
-            Flag::switch("interactive", "Ask first; not part of the simulation.").short('i'),
-            Flag::switch("now", "Give processes one second to end."),
+            Flag::switch("force", "Delete immediately, skipping graceful termination."),
+            Flag::int("grace-period", "-1", "Seconds allowed for graceful termination."),
+            Flag::switch("ignore-not-found", "Do not fail if an object does not exist."),
+            Flag::switch("interactive", "Prompt first; not part of the simulation.").short('i'),
+            Flag::switch("now", "Same as --grace-period=1."),
             Flag::text("output", "Output format: name, or nothing.").short('o'),
             Flag::text("raw", "A path to delete."),
-            Flag::text("timeout", "How long to wait; 0 for ever.")
+            Flag::text("timeout", "How long to wait; 0 means forever.")
                 .kind(Kind::Duration)
                 .default("0s"),
             Flag::switch("wait", "Wait until the objects are gone.").default("true"),
@@ -52,17 +51,17 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// How long is waited when no time is given: a week, as good as for ever.
+/// The timeout used for `--timeout=0`: one week, effectively forever.
 const WAIT_MAX: Duration = Duration::from_secs(7 * 24 * 3600);
 
-/// What `delete` still has to do.
+/// The state of a running `kubectl delete`.
 #[derive(Clone, Debug)]
 pub struct Delete {
     walk: Walk,
-    /// Objects that have been found but not deleted yet, the next one last.
+    /// Objects still to delete, each with its source file; the next one is last.
     found: Vec<(Resource, Key, String)>,
     count: usize,
-    /// Objects that have been deleted and are waited for, the next one last.
+    /// Deleted objects still to wait for, in order of deletion.
     waiting: Vec<(Resource, Key, Uid)>,
     options: DeleteOptions,
     dry_run: DryRun,
@@ -71,7 +70,7 @@ pub struct Delete {
     waits: bool,
     timeout: Duration,
     verb: &'static str,
-    /// Whether it is still to be said that a namespace was named for nothing.
+    /// Whether deleting a cluster-scoped object should still warn that `--namespace` has no effect.
     warns: bool,
     complaints: Vec<String>,
 }
@@ -107,7 +106,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         return Err(Error::plain(text));
     }
     if grace == 0 && !force {
-        // Without --force the objects are seen to go: one second, and no promise broken.
+        // Immediate deletion requires `--force`; without it the grace period becomes one second.
         (grace, waits) = (1, waits);
     } else if grace == 0 {
         complaints.push(
@@ -143,7 +142,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(delete))
 }
 
-/// Where an object was, as the line about its deletion says it.
+/// Returns the ` from NAME namespace` suffix of a deletion message; empty if cluster-scoped.
 pub fn place(key: &Key) -> String {
     match key.namespace() {
         "" => String::new(),
@@ -151,7 +150,7 @@ pub fn place(key: &Key) -> String {
     }
 }
 
-/// What `--cascade` says.
+/// Parses `--cascade`, adding a warning for the deprecated boolean values.
 pub fn cascade(text: &str, complaints: &mut Vec<String>) -> Result<Propagation, Error> {
     let mut old = |now: &str| {
         complaints.push(format!(
@@ -178,7 +177,7 @@ pub fn cascade(text: &str, complaints: &mut Vec<String>) -> Result<Propagation, 
 }
 
 impl Delete {
-    /// Finds, deletes, or waits for, the next object.
+    /// Resolves, deletes or waits for the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         for complaint in std::mem::take(&mut self.complaints) {
             ctx.complain(complaint);
@@ -211,7 +210,7 @@ impl Delete {
         Ok(Next::Exit(0))
     }
 
-    /// Whether objects were named and none of them was there, of which nothing is to be said.
+    /// Returns whether no target is a selection. Then "No resources found" is not printed.
     fn only_missing(&self) -> bool {
         let is_selected =
             |target: &Result<Target, Error>| matches!(target, Ok(Target::Selected(_)));
@@ -258,7 +257,7 @@ impl Delete {
             ctx.complain(format!("Warning: {text}"));
         }
         if self.dry_run == DryRun::Client {
-            // Nobody asks whether it is there.
+            // A client-side dry run does not check that the object exists.
             self.report(ctx, resource, key);
             return Ok(Ok(()));
         }
@@ -304,7 +303,8 @@ impl Delete {
                 let (what, name) = (resource.info().plural, key.name());
                 Err(Error::plain(format!("timed out waiting for the condition on {what}/{name}")))
             }
-            // Whoever may not look has to believe.
+            // A user without permission to read the object cannot confirm the deletion, so it is
+            // assumed.
             Err(error) if error.is_forbidden() => Ok(()),
             Err(error) => Err(error),
         })

@@ -1,6 +1,6 @@
-//! `kubectl diff`: what applying files would change.
+//! `kubectl diff`: shows the changes that applying manifests would make.
 //!
-//! Models kubectl/pkg/cmd/diff/diff.go and diff(1), which it calls. Invariant: nothing is stored.
+//! Models kubectl/pkg/cmd/diff/diff.go and diff(1), which it runs. Invariant: nothing is persisted.
 
 use super::apply;
 use super::command::{Command, Invocation};
@@ -19,7 +19,6 @@ use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Resource, Timestamp, Value};
 use orrery_manifest as manifest;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "diff",
     usage: "-f FILENAME",
@@ -29,11 +28,11 @@ pub const COMMAND: Command = Command {
         options::SELECTOR,
         &[options::field_manager("kubectl-client-side-apply")],
         &[
-            Flag::switch("server-side", "Let the server merge, which knows who manages what."),
-            Flag::switch("force-conflicts", "With --server-side, take fields over."),
+            Flag::switch("server-side", "Use server-side apply."),
+            Flag::switch("force-conflicts", "With --server-side, override conflicts."),
             Flag::switch("show-managed-fields", "Keep managedFields."),
             Flag::switch("show-secrets", "Show the values of secrets."),
-            Flag::int("concurrency", "1", "How many objects at once."),
+            Flag::int("concurrency", "1", "The number of objects to diff in parallel."),
             Flag::switch("prune", "Show also what pruning would delete."),
             Flag::text("prune-allowlist", "With --prune, a kind as group/version/kind.")
                 .kind(Kind::Repeated),
@@ -43,7 +42,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What the command still has to do.
+/// The state of a running `kubectl diff`.
 #[derive(Clone, Debug)]
 pub struct Diff {
     walk: Walk,
@@ -74,7 +73,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Diff {
-    /// Compares everything.
+    /// Diffs all manifests, and exits with 1 if there are differences.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let mut text = String::new();
         while let Some(target) = self.walk.target() {
@@ -103,7 +102,7 @@ impl Diff {
         Ok(Next::Exit(code))
     }
 
-    /// The object as it would be.
+    /// Returns the object as it would be after apply, using a server-side dry run.
     fn merged(&self, ctx: &mut Ctx<'_>, manifest: &Manifest, live: Option<&Value>) -> Flow<Value> {
         let (resource, key) = (manifest.resource, manifest.key.clone());
         let call = match (self.server_side, live) {
@@ -140,7 +139,7 @@ fn unmanaged(value: &Value) -> Value {
     if value.is_null() { Value::Null } else { output::unmanaged(value) }
 }
 
-/// `apps.v1.Deployment.default.web`: what the files are called that are compared.
+/// Returns the name of the compared files, such as `apps.v1.Deployment.default.web`.
 fn file_name(manifest: &Manifest) -> String {
     let info = manifest.resource.info();
     let dot = if info.group.is_empty() { "" } else { "." };
@@ -149,7 +148,7 @@ fn file_name(manifest: &Manifest) -> String {
     format!("{group}{dot}{version}.{kind}.{namespace}.{name}")
 }
 
-/// What diff(1) says of two texts; nothing when they are equal.
+/// Returns the diff(1) output for two texts; empty if they are equal.
 fn compared(name: &str, old: &str, new: &str, ctx: &Ctx<'_>) -> String {
     if old == new {
         return String::new();
@@ -169,7 +168,7 @@ fn compared(name: &str, old: &str, new: &str, ctx: &Ctx<'_>) -> String {
     )
 }
 
-/// Hides what is secret, and shows only whether it changes. Models Masker.
+/// Masks Secret data, showing only whether each value changes. Models Masker.
 fn mask(old: &mut Value, new: &mut Value) {
     let before = old.at("data").clone();
     let after = new.at("data").clone();

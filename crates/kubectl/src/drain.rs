@@ -1,7 +1,8 @@
-//! `kubectl drain`: closes a node and sends its pods away.
+//! `kubectl drain`: cordons nodes and evicts their pods.
 //!
-//! Models kubectl/pkg/cmd/drain/drain.go and kubectl/pkg/drain/{drain,filters}.go. Pods whose
-//! budgets do not allow it are tried again and again. Invariant: if one pod may not go, none goes.
+//! Models kubectl/pkg/cmd/drain/drain.go and kubectl/pkg/drain/{drain,filters}.go. Evictions
+//! blocked by a PodDisruptionBudget are retried until the timeout. Invariant: if the filters reject
+//! any pod of a node, no pod of that node is evicted.
 
 use super::command::{Command, Invocation};
 use super::cordon::{self, Cordon};
@@ -19,28 +20,27 @@ use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, quote};
 use orrery_sim::{Duration, Time};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "drain",
     usage: "NODE",
-    about: "Close nodes and send their pods away",
+    about: "Cordon nodes and evict their pods",
     flags: &[
         options::DRY_RUN,
         options::SELECTOR,
         options::CHUNK_SIZE,
         &[
-            Flag::switch("delete-emptydir-data", "Even pods that would lose their data."),
+            Flag::switch("delete-emptydir-data", "Also evict pods that use emptyDir volumes."),
             Flag::switch("disable-eviction", "Delete pods instead of evicting them."),
             Flag::int(
                 "skip-wait-for-delete-timeout",
                 "0",
-                "Do not wait for pods that have been going for so many seconds.",
+                "Do not wait for pods that have been terminating for this many seconds.",
             ),
-            Flag::switch("force", "Even pods that nothing makes again."),
-            Flag::int("grace-period", "-1", "How many seconds processes have to end."),
+            Flag::switch("force", "Also evict pods that have no controller."),
+            Flag::int("grace-period", "-1", "Seconds allowed for graceful termination."),
             Flag::switch("ignore-daemonsets", "Leave the pods of DaemonSets alone."),
             Flag::text("pod-selector", "Only pods with these labels."),
-            Flag::text("timeout", "How long to wait; 0 for ever.")
+            Flag::text("timeout", "How long to wait; 0 means forever.")
                 .kind(Kind::Duration)
                 .default("0s"),
         ],
@@ -49,18 +49,18 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// After how long a pod is tried again whose budget did not allow it to go.
+/// The delay before retrying an eviction blocked by a PodDisruptionBudget.
 const RETRY: Duration = Duration::from_secs(5);
-/// How long is waited when no time is given.
+/// The timeout used for `--timeout=0`.
 const WAIT_MAX: Duration = Duration::from_secs(7 * 24 * 3600);
 
-/// What `drain` still has to do.
+/// The state of a running `kubectl drain`.
 #[derive(Clone, Debug)]
 pub struct Drain {
     walk: Walk,
-    /// The nodes, the next one last; found in the first step.
+    /// The nodes still to drain, the next one last; `None` before the first step.
     nodes: Option<Vec<Key>>,
-    /// The nodes that could not be drained, and why.
+    /// The nodes that could not be drained, with their errors.
     failed: Vec<(Key, Error)>,
     dry_run: DryRun,
     pods: Selector,
@@ -97,7 +97,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Drain {
-    /// Drains the next node.
+    /// Cordons all nodes on the first step, then drains one node per step.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(nodes) = &mut self.nodes else {
             let found = self.walk.objects(ctx)??;
@@ -105,7 +105,7 @@ impl Drain {
             for node in &nodes {
                 ctx.get(Resource::NODES, node)??;
             }
-            // All of them are closed before the first is drained.
+            // All nodes are cordoned before the first is drained.
             for node in &nodes {
                 self.cordon(ctx, node)?;
             }
@@ -130,7 +130,7 @@ impl Drain {
         Ok(Next::Again)
     }
 
-    /// Says which nodes are left, and why.
+    /// Reports the nodes that could not be drained, and their errors.
     fn finish(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if self.failed.is_empty() {
             return Ok(Next::Exit(0));
@@ -159,7 +159,7 @@ impl Drain {
         Ok(())
     }
 
-    /// The pods of a node, and what becomes of each. Models GetPodsForDeletion.
+    /// Lists a node's pods, each with its filter result. Models GetPodsForDeletion.
     fn judged(&self, ctx: &mut Ctx<'_>, node: &Key) -> Flow<Result<Vec<(Object, Verdict)>, Error>> {
         let selection = Selection {
             fields: FieldSelector::equal("spec.nodeName", node.name()),
@@ -170,7 +170,7 @@ impl Drain {
         Ok(ctx.list(selection)?.map(|(pods, _)| pods.iter().map(judged).collect()))
     }
 
-    /// Models deleteOrEvictPodsSimple.
+    /// Drains one node. Models deleteOrEvictPodsSimple.
     fn drain(&self, ctx: &mut Ctx<'_>, node: &Key) -> Flow<Result<(), Error>> {
         let verdicts = match self.judged(ctx, node)? {
             Ok(verdicts) => verdicts,
@@ -206,12 +206,12 @@ impl Drain {
         Ok(Err(error))
     }
 
-    /// Evicts or deletes pods and waits until they are gone; returns what went wrong. Models
-    /// evictPods, where every pod has a thread of its own, and deletePods.
+    /// Evicts or deletes pods, waits until they are gone, and returns the errors. Models evictPods,
+    /// which runs one goroutine per pod, and deletePods.
     fn send_away(&self, ctx: &mut Ctx<'_>, mut pods: Vec<Object>) -> Flow<Vec<Error>> {
         let end = ctx.now() + self.timeout;
         let (mut going, mut errors) = (Vec::new(), Vec::new());
-        // Of threads that begin together the last is the first to run.
+        // Of goroutines started together, Go runs the last one first.
         let mut last = pods.len().saturating_sub(usize::from(self.dry_run != DryRun::Client));
         loop {
             let (others, begun) = pods.split_at(std::mem::take(&mut last));
@@ -228,7 +228,7 @@ impl Drain {
                     Err(error) => errors.push(error),
                 }
             }
-            // Those that were refused are tried again, whatever the others do.
+            // Blocked evictions are retried on schedule, even if other pods are still terminating.
             let until = if refused.is_empty() { end } else { end.min(retry) };
             let mut still = Vec::new();
             for pod in going.into_iter().filter(|_| self.dry_run == DryRun::None) {
@@ -247,7 +247,8 @@ impl Drain {
         }
     }
 
-    /// Evicts or deletes one pod; says whether its budget allowed it.
+    /// Evicts or deletes one pod. Returns false if the server responds 429, as for an exhausted
+    /// PodDisruptionBudget.
     fn send(&self, ctx: &mut Ctx<'_>, pod: &Object, is_late: bool) -> Flow<Result<bool, Error>> {
         let (name, namespace) = (quote(pod.name()), quote(pod.namespace()));
         let what = format!("error when evicting pods/{name} -n {namespace}");
@@ -278,7 +279,7 @@ impl Drain {
         })
     }
 
-    /// Waits until a pod is gone; says whether it is.
+    /// Waits for a pod's deletion and returns whether it was gone by `until`.
     fn wait(&self, ctx: &mut Ctx<'_>, pod: &Object, until: Time) -> Flow<Result<bool, Error>> {
         let is_gone =
             |object: Option<&Object>| Ok(object.is_none_or(|object| object.uid() != pod.uid()));
@@ -300,7 +301,7 @@ impl Drain {
         })
     }
 
-    /// What becomes of a pod. Models makeFilters.
+    /// Decides whether a pod is deleted, skipped or blocks the drain. Models makeFilters.
     fn judge(&self, pod: &Object) -> Verdict {
         let owner = pod.meta().controller().map(|owner| owner.kind.as_str());
         let finished = pod.get::<Pod>().is_some_and(Pod::is_terminal);
@@ -335,23 +336,23 @@ impl Drain {
     }
 }
 
-/// The pods that are to go.
+/// Returns the pods to evict or delete.
 fn going(verdicts: Vec<(Object, Verdict)>) -> Vec<Object> {
     let goes = verdicts.into_iter().filter(|(_, verdict)| matches!(verdict, Verdict::Goes(_)));
     goes.map(|(pod, _)| pod).collect()
 }
 
-/// What becomes of a pod, and what is said of it.
+/// The result of the drain filters for a pod, with any warning or error message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Verdict {
     Goes(Option<&'static str>),
     Ignored,
-    /// Its node's kubelet keeps it, whatever the server says.
+    /// A mirror pod, which the kubelet keeps running even if the API object is deleted.
     Skipped,
     Stays(&'static str),
 }
 
-/// The pods of which the same is to be said: `why: ns/a, ns/b`.
+/// Groups pods by message, as `message: ns/a, ns/b`.
 fn listed(
     verdicts: &[(Object, Verdict)],
     why: impl Fn(&Verdict) -> Option<&'static str>,

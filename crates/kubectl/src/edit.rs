@@ -1,8 +1,8 @@
-//! `kubectl edit` and `kubectl apply edit-last-applied`: objects as text, changed by a person.
+//! `kubectl edit` and `kubectl apply edit-last-applied`: edit objects as text.
 //!
-//! Models kubectl/pkg/cmd/util/editor/editoptions.go. The text goes to the page's editor, or to the
-//! command that `KUBE_EDITOR` or `EDITOR` names. What the server refuses is shown in the text,
-//! which is opened again. Invariant: what a person did not change is not sent.
+//! Models kubectl/pkg/cmd/util/editor/editoptions.go. The text opens in the page's editor, or in
+//! the command named by `KUBE_EDITOR` or `EDITOR`. If the server rejects the edit, the text is
+//! reopened with the errors as comments. Invariant: fields the user did not change are not sent.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -18,11 +18,10 @@ use orrery_api::rpc::{Call, FieldValidation, Part, Patch};
 use orrery_api::{Cause, Key, Resource, Str, Value, patch};
 use orrery_manifest as manifest;
 
-/// `edit`.
 pub const COMMAND: Command = Command {
     path: "edit",
     usage: "(RESOURCE/NAME | -f FILENAME)",
-    about: "Edit objects of the server",
+    about: "Edit objects on the server",
     flags: &[
         options::FILES,
         options::VALIDATE,
@@ -30,9 +29,9 @@ pub const COMMAND: Command = Command {
         options::RECORD,
         output::FLAGS,
         &[
-            Flag::switch("output-patch", "Show what is sent."),
+            Flag::switch("output-patch", "Print the patch that is sent."),
             Flag::switch("save-config", "Remember the configuration for kubectl apply."),
-            Flag::text("subresource", "A part of the object: status or scale."),
+            Flag::text("subresource", "The subresource to edit: status or scale."),
             Flag::switch("windows-line-endings", "End lines as Windows does."),
         ],
     ],
@@ -40,11 +39,10 @@ pub const COMMAND: Command = Command {
     start: |invocation, env| start(invocation, env, Mode::Object),
 };
 
-/// `apply edit-last-applied`.
 pub const LAST: Command = Command {
     path: "apply edit-last-applied",
     usage: "(RESOURCE/NAME | -f FILENAME)",
-    about: "Edit what was applied last to an object",
+    about: "Edit the last-applied configuration of an object",
     flags: &[
         options::FILES,
         options::VALIDATE,
@@ -57,14 +55,14 @@ pub const LAST: Command = Command {
     start: |invocation, env| start(invocation, env, Mode::LastApplied),
 };
 
-/// What is edited.
+/// The edit target: the object itself or its last-applied annotation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Mode {
     Object,
     LastApplied,
 }
 
-/// What an edit still has to do.
+/// The state of a running `kubectl edit`.
 #[derive(Clone, Debug)]
 pub struct Edit {
     walk: Walk,
@@ -73,11 +71,11 @@ pub struct Edit {
     validation: FieldValidation,
     is_json: bool,
     shows_patch: bool,
-    /// The objects as they were read, once they have been.
+    /// The original objects; empty until they are fetched.
     objects: Vec<(Resource, Key, Value)>,
-    /// What was wrong with the text that was saved last.
+    /// The errors from the last failed save.
     complaints: Vec<String>,
-    /// The text that was saved last and could not be.
+    /// The text of the last failed save.
     saved: Option<Str>,
 }
 
@@ -116,7 +114,7 @@ fn start(invocation: &Invocation, env: &Env, mode: Mode) -> Result<Task, Error> 
 }
 
 impl Edit {
-    /// Reads the objects, lets them be edited, and sends what has changed.
+    /// Fetches the objects, opens the editor, and sends the changes.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if self.objects.is_empty() {
             self.objects = self.read(ctx)?;
@@ -168,7 +166,7 @@ impl Edit {
         Ok(objects)
     }
 
-    /// What is shown to be edited.
+    /// Builds the text to open in the editor.
     fn text(&self) -> String {
         let mut text = HEADER.to_owned();
         for complaint in &self.complaints {
@@ -198,7 +196,7 @@ impl Edit {
         Ok(Next::Exit(0))
     }
 
-    /// Sends what has changed of each object.
+    /// Parses the edited text and patches each changed object.
     fn save(&self, ctx: &mut Ctx<'_>, text: &str) -> Flow<Result<(), Error>> {
         let (documents, error) = manifest::read(text);
         if let Some(error) = error {
@@ -266,7 +264,7 @@ fn without_comments(text: &str) -> String {
     lines.map(|line| format!("{line}\n")).collect()
 }
 
-/// What is written above the text of what the server refused.
+/// Formats an error for the comment header of the reopened text.
 fn reasons(error: &Error) -> Vec<String> {
     match error {
         Error::Refused(status) if !status.causes.is_empty() => {

@@ -1,45 +1,45 @@
-//! What went wrong, in kubectl's words.
+//! kubectl's errors and how they are printed.
 //!
 //! Models kubectl/pkg/cmd/util/helpers.go checkErr, StandardErrorMessage and AddSourceToErr.
-//! Invariant: a refusal of the server keeps its reason, whatever is put before its message.
+//! Invariant: an API error keeps its reason when a source prefix is added to its message.
 
 use orrery_api::{Cause, Reason, Status, Str, quote};
 
-/// Why a command does not do, or did not wholly do, what it was asked.
+/// The reason a command failed, wholly or in part.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Error {
-    /// The server refused.
+    /// An error `Status` from the API server.
     Refused(Box<Status>),
-    /// No server could be reached.
+    /// A request that did not reach the API server.
     Unreachable(Box<Unreachable>),
-    /// kubectl refuses, or says what it could not do.
+    /// A client-side error, printed after `error: `.
     Plain(String),
-    /// The same, without a word before it.
+    /// A client-side error, printed without a prefix.
     Bare(String),
-    /// The client knows nothing of that name; the server might.
+    /// An error raised before discovery has run; discovery may resolve it.
     Undiscovered(Box<Error>),
-    /// A file says nothing that could be sent.
+    /// A manifest that could not be loaded as an object.
     Unread(Box<Error>),
-    /// Several of them.
+    /// An aggregate of errors.
     Many(Vec<Error>),
-    /// What went wrong after something had been printed.
+    /// An error with the partial output to print before it.
     Halfway(String, Box<Error>),
-    /// Everything has been said already.
+    /// An error that has already been reported.
     Silent,
 }
 
-/// A request that reached no server.
+/// A request that did not reach the API server.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Unreachable {
     /// The HTTP verb, such as `Get`.
     pub verb: &'static str,
-    /// What was asked for.
+    /// The request URL.
     pub url: String,
-    /// The host and port of the server.
+    /// The server's host and port.
     pub host: String,
-    /// Whether the server never answered; otherwise the connection was refused.
+    /// Whether the request timed out; otherwise the connection was refused.
     pub timed_out: bool,
-    /// Why the server was not believed, if it was there.
+    /// The TLS verification error, if the server's certificate was rejected.
     pub distrust: Option<Str>,
 }
 
@@ -47,23 +47,23 @@ const TIMED_OUT: &str =
     "net/http: request canceled (Client.Timeout exceeded while awaiting headers)";
 
 impl Error {
-    /// kubectl refuses, or says what it could not do.
+    /// Creates a client-side error.
     pub fn plain(text: impl Into<String>) -> Self {
         Self::Plain(text.into())
     }
 
-    /// The command was used wrongly. Models UsageErrorf.
+    /// Creates a usage error. Models UsageErrorf.
     pub fn usage(path: &str, text: impl std::fmt::Display) -> Self {
         Self::Plain(format!("{text}\nSee '{path} -h' for help and examples"))
     }
 
-    /// The server has no such resource.
+    /// Creates the error for an unknown resource type.
     pub fn no_resource(name: &str) -> Self {
         let name = name.split('.').next().unwrap_or(name);
         Self::Plain(format!("the server doesn't have a resource type {}", quote(name)))
     }
 
-    /// All of `errors`: none, the only one, or many. Models NewAggregate.
+    /// Combines `errors` into none, the only one, or an aggregate. Models NewAggregate.
     pub fn all(mut errors: Vec<Self>) -> Option<Self> {
         match errors.len() {
             0 => None,
@@ -72,22 +72,23 @@ impl Error {
         }
     }
 
-    /// What went wrong with the objects that files describe: what is wrong with the files comes
-    /// last. Models ContinueOnErrorVisitor.
+    /// Combines the errors from processing manifests, with load errors last. Models
+    /// ContinueOnErrorVisitor.
     pub fn of_files(errors: Vec<Self>) -> Option<Self> {
         let (unread, mut errors) = Self::apart(errors);
         errors.extend(unread);
         Self::all(errors)
     }
 
-    /// What is wrong with files, as one error, and the other errors.
+    /// Splits `errors` into the combined manifest load errors and the rest.
     pub fn apart(errors: Vec<Self>) -> (Option<Self>, Vec<Self>) {
         let is_unread = |error: &Self| matches!(error, Self::Unread(_));
         let (unread, others) = errors.into_iter().partition(is_unread);
         (Self::all(unread), others)
     }
 
-    /// The error as one of doing `what` to what stands in `source`. Models AddSourceToErr.
+    /// Prefixes the message with `error when VERB "SOURCE"`, unless `source` is empty. Models
+    /// AddSourceToErr.
     #[must_use]
     pub fn when(self, what: &str, source: &str) -> Self {
         if source.is_empty() {
@@ -103,39 +104,39 @@ impl Error {
         }
     }
 
-    /// The error as one of what `failure` says could not be done: the message only, as commands
-    /// that make an object of words print it.
+    /// Converts to a plain error of `prefix` and the message, as the `kubectl create` subcommands
+    /// print it.
     #[must_use]
     pub fn because(self, failure: &str) -> Self {
         Self::Plain(format!("{failure}{}", self.message()))
     }
 
-    /// Whether the one who asks may not.
+    /// Returns whether the server responded with Forbidden.
     pub fn is_forbidden(&self) -> bool {
         matches!(self, Self::Refused(status) if status.reason == Reason::Forbidden)
     }
 
-    /// Whether the server has no such object.
+    /// Returns whether the server responded with NotFound.
     pub fn is_not_found(&self) -> bool {
         matches!(self, Self::Refused(status) if status.is_not_found())
     }
 
-    /// Whether the object has been changed in the meantime.
+    /// Returns whether the server responded with Conflict.
     pub fn is_conflict(&self) -> bool {
         matches!(self, Self::Refused(status) if status.is_conflict())
     }
 
-    /// Whether it is not the time for it.
+    /// Returns whether the server responded with TooManyRequests.
     pub fn is_too_many(&self) -> bool {
         matches!(self, Self::Refused(status) if status.reason == Reason::TooManyRequests)
     }
 
-    /// Whether the server did not like what it was given.
+    /// Returns whether the server responded with Invalid.
     pub fn is_invalid(&self) -> bool {
         matches!(self, Self::Refused(status) if status.reason == Reason::Invalid)
     }
 
-    /// The error alone, as it is put into longer sentences.
+    /// Returns the message without a prefix, for embedding in other messages.
     pub fn message(&self) -> String {
         match self {
             Self::Refused(status) => status.message.to_string(),
@@ -152,8 +153,7 @@ impl Error {
         }
     }
 
-    /// What is printed on stderr, with its end of line; nothing if all has been said. Models
-    /// checkErr.
+    /// Returns the text for stderr, with its newline; empty if already reported. Models checkErr.
     pub fn report(&self) -> String {
         let text = match self {
             Self::Silent => return String::new(),
@@ -171,7 +171,7 @@ impl Error {
         if text.ends_with('\n') { text } else { text + "\n" }
     }
 
-    /// The error as one of many. Models messageForError.
+    /// Formats the error as one line of an aggregate. Models messageForError.
     fn line(&self) -> String {
         match self {
             Self::Refused(status) => match status.reason {
@@ -199,7 +199,7 @@ impl Error {
     }
 }
 
-/// As Go's net/http says it.
+/// Formats the error like Go's net/http.
 impl std::fmt::Display for Unreachable {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { verb, url, host, .. } = self;
@@ -222,7 +222,7 @@ impl From<Status> for Error {
 fn invalid(status: &Status) -> String {
     let named = !status.kind.is_empty() || !status.name.is_empty();
     let subject = if named {
-        // The kind stands here without its group.
+        // The kind is printed without its group.
         let kind = status.kind.split('.').next().unwrap_or_default();
         format!("The {kind} {} is invalid", quote(&status.name))
     } else {

@@ -1,4 +1,4 @@
-//! `kubectl events`: what happened, the latest last. Models kubectl/pkg/cmd/events/events.go.
+//! `kubectl events`: lists events, oldest first. Models kubectl/pkg/cmd/events/events.go.
 
 use super::command::{Command, Invocation};
 use super::describe::events as shown;
@@ -15,7 +15,6 @@ use orrery_api::{Object, Resource, Str, Value};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "events",
     usage: " \
@@ -28,16 +27,16 @@ pub const COMMAND: Command = Command {
         output::FLAGS,
         &[
             Flag::text("for", "Only events about this object."),
-            Flag::switch("no-headers", "Leave the headings out."),
+            Flag::switch("no-headers", "Do not print headers."),
             Flag::text("types", "Only events of these types.").kind(Kind::List),
-            Flag::switch("watch", "Go on showing; not part of the simulation.").short('w'),
+            Flag::switch("watch", "Watch for new events; not part of the simulation.").short('w'),
         ],
     ],
     required: &[],
     start,
 };
 
-/// What `events` has to do.
+/// The options of a running `kubectl events`.
 #[derive(Clone, Debug)]
 pub struct Events {
     about: Option<(Resource, Str)>,
@@ -77,7 +76,7 @@ fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
 }
 
 impl Events {
-    /// Asks for the events and shows them.
+    /// Lists and prints the events.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let namespace = ctx.env().globals.namespace.clone();
         let fields = match &self.about {

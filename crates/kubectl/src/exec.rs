@@ -1,9 +1,9 @@
-//! `kubectl exec`: runs a program in a container. Models kubectl/pkg/cmd/exec/exec.go and
+//! `kubectl exec`: runs a command in a container. Models kubectl/pkg/cmd/exec/exec.go and
 //! client-go/tools/remotecommand.
 //!
-//! What is run goes past apiserver and kubelet. etcdctl and etcdutl in the containers of etcd are
-//! programs of this machine ([`orrery_etcdctl`]): they are found through the apiserver,
-//! and what they print comes straight from their host.
+//! Commands normally go through the API server and the kubelet. etcdctl and etcdutl in an etcd
+//! container instead run as local programs ([`orrery_etcdctl`]): the pod is looked up through the
+//! API server, but their output comes directly from its host.
 
 pub use orrery_cli_runtime::Exec;
 
@@ -16,17 +16,16 @@ use super::task::Task;
 use orrery_api::{Connect, ExecOptions, Key, Resource, Str, channel};
 use orrery_manifest as manifest;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "exec",
     usage: "(POD | TYPE/NAME) [-c CONTAINER] [flags] -- COMMAND [args...]",
     about: "Execute a command in a container",
     flags: &[&[
-        Flag::text("container", "The container; the first one unless it is named.").short('c'),
+        Flag::text("container", "The container name; defaults to the first one.").short('c'),
         Flag::text("filename", "The file that names the pod.").short('f').kind(Kind::List),
         Flag::switch("stdin", "Pass stdin to the container.").short('i'),
         Flag::switch("tty", "Stdin is a terminal.").short('t'),
-        Flag::switch("quiet", "Only print what the program prints.").short('q'),
+        Flag::switch("quiet", "Only print the command's output.").short('q'),
         Flag::text("pod-running-timeout", "How long to wait until the pod runs.")
             .kind(Kind::Duration)
             .default("1m0s"),
@@ -35,7 +34,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `exec` still has to do.
+/// The state of a running `kubectl exec`.
 #[derive(Clone, Debug)]
 pub struct ExecTask {
     resource: Resource,
@@ -44,11 +43,11 @@ pub struct ExecTask {
     words: Vec<String>,
     stdin: bool,
     tty: bool,
-    /// Whether the program runs.
+    /// Whether the remote command has started.
     runs: bool,
 }
 
-/// The programs in the image of etcd.
+/// The programs in the etcd image.
 const PROGRAMS: [&str; 2] = ["etcdctl", "etcdutl"];
 
 fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
@@ -77,14 +76,14 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(ExecTask { resource, key, container, words, stdin, tty, runs: false }))
 }
 
-/// Whether these words begin a shell that waits to be typed into.
+/// Returns whether `args` starts an interactive shell.
 fn is_shell(words: &[String]) -> bool {
     const SHELLS: [&str; 2] = ["sh", "bash"];
     matches!(words, [word] if SHELLS.iter().any(|shell| word.ends_with(shell)))
 }
 
 impl ExecTask {
-    /// Finds the container, runs the program in it, and shows what it prints.
+    /// Starts the command in the container on the first step, then streams its output.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if self.runs {
             return hear(ctx);
@@ -103,7 +102,7 @@ impl ExecTask {
             ctx.complain(NO_TERMINAL);
         }
         let has_terminal = self.tty && input.is_none();
-        // Without a terminal only a shell reads what is typed; others end with nothing to read.
+        // Without a TTY only a shell reads from the terminal; other commands get EOF.
         let is_typed = self.stdin && input.is_none() && (self.tty || is_shell(&self.words));
         let options = ExecOptions {
             container: name.as_str().into(),
@@ -124,17 +123,17 @@ impl ExecTask {
 
 const NO_TERMINAL: &str = "Unable to use a TTY - input is not a terminal or the right kind of file";
 
-/// What came from a program that is listened to.
+/// The result of reading one message from a remote command's stream.
 pub enum Told {
-    /// Nothing that is shown.
+    /// No output.
     Nothing,
-    /// Something it printed.
+    /// Output, which has been printed.
     Text,
-    /// Its exit code.
+    /// The command's exit code.
     End(i32),
 }
 
-/// Shows what a program prints, and ends as it does.
+/// Prints the next output, or exits with the remote command's exit code.
 fn hear(ctx: &mut Ctx<'_>) -> Flow<Next> {
     Ok(match listen(ctx)? {
         Told::Nothing | Told::Text => Next::Again,
@@ -142,7 +141,7 @@ fn hear(ctx: &mut Ctx<'_>) -> Flow<Next> {
     })
 }
 
-/// Shows what a program prints next. Models client-go/tools/remotecommand v5.
+/// Reads and prints the next message of a remote command. Models client-go/tools/remotecommand v5.
 pub fn listen(ctx: &mut Ctx<'_>) -> Flow<Told> {
     match ctx.events(None)? {
         Heard::Text(_, text) => {
@@ -162,7 +161,7 @@ pub fn listen(ctx: &mut Ctx<'_>) -> Flow<Told> {
     }
 }
 
-/// How a program ended, by the last thing that is said of it. Models errorDecoderV4.
+/// Decodes the exit code from the `Status` on the error channel. Models errorDecoderV4.
 fn ended(ctx: &mut Ctx<'_>, text: &str) -> Flow<i32> {
     let status = manifest::parse_json(text).unwrap_or_default();
     if status.at("status").text() == "Success" {

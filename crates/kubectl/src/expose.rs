@@ -1,4 +1,4 @@
-//! `kubectl expose`: makes a service for what is there.
+//! `kubectl expose`: creates a Service for an existing workload, pod or Service.
 //!
 //! Models kubectl/pkg/cmd/expose/expose.go and kubectl/pkg/polymorphichelpers.
 
@@ -16,23 +16,22 @@ use super::walk::Walk;
 use orrery_api::rpc::{Call, Payload};
 use orrery_api::{Fields, Key, Resource, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "expose",
     usage: "(-f FILENAME | TYPE NAME) [--port=port] [--protocol=TCP|UDP|SCTP] \
             [--target-port=number-or-name] [--name=name] [--external-ip=external-ip-of-service] \
             [--type=type]",
-    about: "Make a service for a workload, a pod or another service",
+    about: "Create a service for a workload, a pod or another service",
     flags: &[
         options::FILES,
-        &[Flag::text("selector", "Which pods the service finds, by label.")],
+        &[Flag::text("selector", "The label selector for the service's pods.")],
         options::DRY_RUN,
         &[options::field_manager("kubectl-expose")],
         options::RECORD,
         output::FLAGS,
         &[
-            Flag::text("cluster-ip", "Its address within the cluster."),
-            Flag::text("external-ip", "Another address it has."),
+            Flag::text("cluster-ip", "The cluster IP of the service."),
+            Flag::text("external-ip", "An additional external IP."),
             Flag::text("labels", "Labels of the service.").short('l'),
             Flag::text("load-balancer-ip", "The address of its load balancer."),
             Flag::text("name", "Its name."),
@@ -50,7 +49,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What can be exposed. Models canBeExposed.
+/// The resources that can be exposed. Models canBeExposed.
 const EXPOSED: [Resource; 5] = [
     Resource::DEPLOYMENTS,
     Resource::PODS,
@@ -59,11 +58,10 @@ const EXPOSED: [Resource; 5] = [
     Resource::SERVICES,
 ];
 
-/// How long the name of a service may be that is taken from the object. Models
-/// DNS1035LabelMaxLength.
+/// Maximum length of a Service name derived from the object's name. Models DNS1035LabelMaxLength.
 const NAME_MAX: usize = 63;
 
-/// What `expose` has to do.
+/// The state of a running `kubectl expose`.
 #[derive(Clone, Debug)]
 pub struct Expose {
     walk: Walk,
@@ -84,7 +82,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Expose {
-    /// Makes a service for the next object.
+    /// Creates a Service for the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(object) = self.walk.object(ctx)? else { return Ok(Next::Exit(0)) };
         let (resource, key) = object?;
@@ -94,7 +92,7 @@ impl Expose {
         Ok(Next::Again)
     }
 
-    /// The service. Models createService with what RunExpose finds out for it.
+    /// Builds the Service. Models createService and the defaults that RunExpose derives for it.
     fn service(&self, resource: Resource, object: &Value) -> Result<Value, Error> {
         let flags = &self.invocation.flags;
         if !EXPOSED.contains(&resource) {
@@ -140,7 +138,7 @@ impl Expose {
         overridden(flags, Resource::SERVICES, service)
     }
 
-    /// What the flags say of how the service is reached.
+    /// Sets the Service's type, IP addresses and session affinity from the flags.
     fn addresses(&self, spec: &mut Value) -> Result<(), Error> {
         let flags = &self.invocation.flags;
         let affinity = flags.text("session-affinity");
@@ -153,7 +151,7 @@ impl Expose {
             ("load-balancer-ip", "loadBalancerIP"),
             ("session-affinity", "sessionAffinity"),
         ] {
-            // Only a load balancer has an address of this kind.
+            // `--load-balancer-ip` applies only to a LoadBalancer Service.
             let is_idle = flag == "load-balancer-ip" && flags.text("type") != "LoadBalancer";
             if !flags.text(flag).is_empty() && !is_idle {
                 *spec.entry(field) = flags.text(flag).into();
@@ -165,8 +163,8 @@ impl Expose {
         Ok(())
     }
 
-    /// The ports of the service: those that were given, or those of the object; with the protocols
-    /// that the object speaks there.
+    /// Builds the Service ports from `--port` or the object's ports, with the protocols the object
+    /// declares for them.
     fn ports(&self, resource: Resource, object: &Value) -> Result<Vec<Value>, Error> {
         let flags = &self.invocation.flags;
         let known = ports_of(resource, object);
@@ -253,7 +251,7 @@ impl Expose {
     }
 }
 
-/// Labels as they are written on the command line. Models parseLabels.
+/// Parses `key=value,…` labels. Models parseLabels.
 fn labels(text: &str) -> Result<Value, Error> {
     let mut labels = Fields::new();
     for pair in text.split(',') {
@@ -271,7 +269,7 @@ fn labels(text: &str) -> Result<Value, Error> {
     Ok(labels.into())
 }
 
-/// By which labels the pods of an object are found. Models mapBasedSelectorForObject.
+/// Returns the label selector for an object's pods. Models mapBasedSelectorForObject.
 fn selector(resource: Resource, object: &Value) -> Result<Value, String> {
     let spec = object.at("spec");
     let (selector, missing) = match resource {
@@ -311,7 +309,7 @@ fn selector(resource: Resource, object: &Value) -> Result<Value, String> {
     Ok(selector.clone())
 }
 
-/// The ports of an object, each with a protocol that it speaks there. Models portsForObject and
+/// Returns an object's ports as pairs of number and protocol. Models portsForObject and
 /// multiProtocolsForObject.
 fn ports_of(resource: Resource, object: &Value) -> Vec<(String, String)> {
     let spec = object.at("spec");

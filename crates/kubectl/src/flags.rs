@@ -1,25 +1,25 @@
-//! The flags of kubectl: the shared parser, with the global flags that every command accepts.
+//! kubectl's flag parsing: the shared parser plus the global flags that every command accepts.
 
 pub use orrery_cli_runtime::flags::*;
 
 use crate::globals;
 
-/// Reads a command line. An error is what kubectl says after `error: `.
+/// Parses a command line. An error is the text kubectl prints after `error: `.
 pub fn parse(args: &[String], tables: Tables) -> Result<Parsed, String> {
     parse_for(args, tables, globals::FLAGS)
 }
 
-/// All flags of some tables, and those that every command takes.
+/// Returns the flags in `tables`, followed by the global flags.
 pub fn all(tables: Tables) -> impl Iterator<Item = &'static Flag> {
     tables.iter().flat_map(|table| table.iter()).chain(globals::FLAGS)
 }
 
-/// The flag called `name`.
+/// Looks up a flag by its long name.
 pub fn find(tables: Tables, name: &str) -> Option<&'static Flag> {
     all(tables).find(|flag| flag.name == name)
 }
 
-/// Whether `arg` is a flag that takes the argument after it as its value.
+/// Returns whether `arg` is a flag that consumes the next argument as its value.
 pub fn takes_next(tables: Tables, arg: &str) -> bool {
     if arg.contains('=') {
         return false;

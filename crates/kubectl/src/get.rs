@@ -1,7 +1,7 @@
-//! `kubectl get`: shows objects, as tables or in any other form.
+//! `kubectl get`: prints objects as tables or in another output format.
 //!
-//! Models kubectl/pkg/cmd/get/get.go. Tables come from the server, row by row; their widths are
-//! made here. Invariant: what was found is shown even if something else was not.
+//! Models kubectl/pkg/cmd/get/get.go. The server supplies the table rows; the client computes the
+//! column widths. Invariant: objects that were found are printed even if others were not.
 
 use std::sync::Arc;
 
@@ -22,7 +22,6 @@ use orrery_api::{Object, Resource, Str, Value, age};
 use orrery_cli_runtime::printers::sort;
 use orrery_cli_runtime::printers::table::{Options, TablePrinter};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "get",
     usage: " \
@@ -37,19 +36,19 @@ pub const COMMAND: Command = Command {
         options::CHUNK_SIZE,
         output::FLAGS,
         &[
-            Flag::switch("ignore-not-found", "Say nothing about objects that are not there."),
+            Flag::switch("ignore-not-found", "Do not fail if an object does not exist."),
             Flag::text("label-columns", "Labels that get a column each.")
                 .short('L')
                 .kind(super::flags::Kind::List),
-            Flag::switch("no-headers", "Leave the headings out."),
-            Flag::switch("output-watch-events", "Say of each change what kind it is."),
-            Flag::text("raw", "A path to ask the server for."),
+            Flag::switch("no-headers", "Do not print headers."),
+            Flag::switch("output-watch-events", "Show the event type of each change."),
+            Flag::text("raw", "A raw path to request from the server."),
             Flag::switch("server-print", "Let the server make tables.").default("true"),
             Flag::switch("show-kind", "Put the kind before the name."),
-            Flag::switch("show-labels", "End with all labels."),
-            Flag::text("sort-by", "The order of the objects, as a path to one of their fields."),
-            Flag::text("subresource", "A part of the objects: status or scale."),
-            Flag::switch("watch", "Go on showing what changes.").short('w'),
+            Flag::switch("show-labels", "Show all labels in the last column."),
+            Flag::text("sort-by", "Sort by the field at this JSONPath."),
+            Flag::text("subresource", "The subresource to get: status or scale."),
+            Flag::switch("watch", "After listing, watch for changes.").short('w'),
             Flag::switch("watch-only", "Show only what changes from now on."),
         ],
     ],
@@ -57,7 +56,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `get` still has to do.
+/// The state of a running `kubectl get`.
 #[derive(Clone, Debug)]
 pub struct Get {
     walk: Walk,
@@ -68,12 +67,12 @@ pub struct Get {
     ignores_missing: bool,
     everywhere: bool,
     part: Part,
-    /// Whether tables are made here, of what every object has.
+    /// Whether the client builds name and age tables itself (`--server-print=false`).
     is_plain: bool,
     watching: Option<Watching>,
 }
 
-/// What was found for one target.
+/// The response for one target.
 #[derive(Clone, Debug)]
 enum Found {
     Table(Arc<Table>),
@@ -144,7 +143,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(get))
 }
 
-/// A table of names and ages. Models the default handler of cli-runtime/pkg/printers.
+/// Builds a table of names and ages. Models the default handler of cli-runtime/pkg/printers.
 fn plain(ctx: &Ctx<'_>, target: &Target, answer: Answer) -> Result<Table, Error> {
     let objects: Vec<Object> = match answer {
         Answer::List(_, objects, _) => objects.iter().cloned().collect(),
@@ -172,7 +171,7 @@ explain pods).
 See 'kubectl get -h' for help and examples";
 
 impl Get {
-    /// Asks for the next target, and shows everything in the end.
+    /// Fetches the next target, and prints all results after the last.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if let Some(watching) = &mut self.watching {
             return watching.step(ctx, &self.format, &self.options);
@@ -252,14 +251,14 @@ impl Get {
     fn show_tables(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
         let mut tables = Vec::new();
         for found in std::mem::take(&mut self.found) {
-            // A table that cannot be sorted is left out.
+            // A table that cannot be sorted is omitted.
             if let Found::Table(mut table) = found
                 && self.sort(&mut table).is_ok()
             {
                 tables.push(table);
             }
         }
-        // Names need their kinds where several resources were found.
+        // Names are prefixed with their kind when the results span several resources.
         let is_other = |table: &Arc<Table>| table.resource != tables[0].resource;
         self.options.with_kind |= tables.iter().any(is_other);
         let rows: usize = tables.iter().map(|table| table.rows.len()).sum();
@@ -271,7 +270,7 @@ impl Get {
         }
         let mut printer = TablePrinter::new();
         for table in &tables {
-            // The namespace stands only before objects that live in one.
+            // Only namespaced resources get a NAMESPACE column.
             let with_namespace = self.everywhere && table.resource.info().namespaced;
             printer.print(table, &Options { with_namespace, ..self.options.clone() });
         }

@@ -1,4 +1,4 @@
-//! `kubectl options`: the flags that every command takes. Models kubectl/pkg/cmd/options.
+//! `kubectl options`: lists the global flags. Models kubectl/pkg/cmd/options.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -6,7 +6,6 @@ use super::help;
 use super::script::{Env, Next};
 use super::task::{Local, Task};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "options",
     usage: "[flags]",

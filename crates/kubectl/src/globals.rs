@@ -1,6 +1,6 @@
-//! The flags every command takes, and what follows from them.
+//! kubectl's global flags, and the client configuration resolved from them and the kubeconfig.
 //!
-//! Models cli-runtime/pkg/genericclioptions/config_flags.go: who asks, which server, and in which
+//! Models cli-runtime/pkg/genericclioptions/config_flags.go: the user, the server and the
 //! namespace.
 
 use super::config::KubeConfig;
@@ -12,72 +12,72 @@ use orrery_api::rpc::{BEARER, Subject};
 use orrery_api::{Str, quote};
 use orrery_sim::{Address, Duration};
 
-/// The flags every command takes. Those about certificates, caches and logs are taken and change
-/// nothing here: the simulation has none of these.
+/// The flags every command accepts. Those for certificate files, caching and logging have no
+/// effect; certificates are read only from the kubeconfig.
 pub const FLAGS: &[Flag] = &[
-    Flag::text("namespace", "The namespace that is meant.").short('n'),
+    Flag::text("namespace", "The namespace to use.").short('n'),
     Flag::text("context", "The context of the kubeconfig to use."),
     Flag::text("cluster", "The cluster of the kubeconfig to use."),
     Flag::text("user", "The user of the kubeconfig to use."),
     Flag::text("server", "The URL of the API server.").short('s'),
-    Flag::text("token", "The bearer token to show."),
+    Flag::text("token", "The bearer token to authenticate with."),
     Flag::text("as", "The user to act as."),
     Flag::text("as-group", "A group to act as.").kind(Kind::Repeated),
     Flag::text("as-uid", "The UID to act as."),
-    Flag::text("request-timeout", "How long to wait for one answer; 0 for ever.").default("0"),
-    Flag::text("as-user-extra", "More about the user to act as.").kind(Kind::Repeated),
+    Flag::text("request-timeout", "Timeout of a single request; 0 means none.").default("0"),
+    Flag::text("as-user-extra", "Extra attributes of the user to act as.").kind(Kind::Repeated),
     Flag::text("kubeconfig", "The kubeconfig to use."),
     Flag::text("kuberc", "The file of your preferences."),
     Flag::text("log-flush-frequency", "How often logs are written.")
         .kind(Kind::Duration)
         .default("5s"),
-    Flag::text("profile", "What is measured.").default("none"),
-    Flag::text("profile-output", "Where measurements go.").default("profile.pprof"),
-    Flag::text("vmodule", "How much files log."),
+    Flag::text("profile", "The profile to capture.").default("none"),
+    Flag::text("profile-output", "The file to write the profile to.").default("profile.pprof"),
+    Flag::text("vmodule", "Log levels per source file."),
     Flag::text("cache-dir", "Where discovery is cached.").default("/home/user/.kube/cache"),
-    Flag::text("certificate-authority", "The certificate of the authority."),
-    Flag::text("client-certificate", "The certificate to show."),
-    Flag::text("client-key", "The key of the certificate."),
+    Flag::text("certificate-authority", "The CA certificate file."),
+    Flag::text("client-certificate", "The client certificate file."),
+    Flag::text("client-key", "The client key file."),
     Flag::text("password", "The password for basic authentication."),
     Flag::text("username", "The name for basic authentication."),
     Flag::text("tls-server-name", "The name the server's certificate must have."),
     Flag::switch("insecure-skip-tls-verify", "Do not check the server's certificate."),
-    Flag::switch("disable-compression", "Do not compress answers."),
-    Flag::switch("match-server-version", "Ask for a server of the same version."),
+    Flag::switch("disable-compression", "Do not compress responses."),
+    Flag::switch("match-server-version", "Require the server to match the client version."),
     Flag::switch("warnings-as-errors", "Fail when the server warns."),
     Flag::int("v", "0", "How much to log.").short('v'),
     Flag::switch("help", "Show help.").short('h'),
 ];
 
-/// What follows from the global flags.
+/// The client configuration resolved from the global flags and the kubeconfig.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Globals {
-    /// The namespace that is meant.
+    /// The namespace to operate in.
     pub namespace: Str,
-    /// Whether it was named on the command line, so that files must agree with it.
+    /// Whether `--namespace` was set, in which case manifests must match it.
     pub namespace_given: bool,
-    /// Who asks.
+    /// The user the client authenticates as.
     pub user: Str,
-    /// The groups that are claimed along with it.
+    /// The groups in that user's credentials.
     pub groups: Vec<Str>,
-    /// Whom that one acts as, if not as itself.
+    /// The subject to impersonate, from `--as` and `--as-group`.
     pub acts_as: Option<Subject>,
-    /// The URL of the server.
+    /// The server URL.
     pub server: Str,
-    /// Where that is, if anybody knows.
+    /// The server's network address; `None` if no known server has that URL.
     pub address: Option<Address>,
-    /// Why it does not believe that server, if that is so.
+    /// The TLS verification error, if the server's certificate is rejected.
     pub distrust: Option<Str>,
-    /// How long to wait for one answer.
+    /// The timeout of a single request; `None` waits forever.
     pub request_timeout: Option<Duration>,
 }
 
-/// Where kubectl looks for a server when it is told of none.
+/// The server URL used when none is configured.
 const NO_SERVER: Str = Str::new_static("http://localhost:8080");
 
 impl Globals {
-    /// What follows from `flags` for one who has `config` and can reach these `servers`, by their
-    /// URLs.
+    /// Resolves the configuration from `flags` and `config`. `servers` maps reachable URLs to
+    /// addresses.
     pub fn of(
         flags: &Flags,
         config: &KubeConfig,
@@ -96,7 +96,8 @@ impl Globals {
         }
         let context = context.cloned().unwrap_or_default();
         let given = |flag: &str, otherwise: &str| match flags.text(flag) {
-            // What `kubectl create rolebinding --user` names is not who asks.
+            // A command's own flag, like `kubectl create rolebinding --user`, does not configure
+            // the client.
             _ if flags.is_own(flag) => Str::from(otherwise),
             "" => Str::from(otherwise),
             text => text.into(),
@@ -146,11 +147,12 @@ impl Globals {
         })
     }
 
-    /// The client and the server show one another who they are.
+    /// Simulates mutual TLS: takes the identity from the client certificate and verifies the
+    /// server's.
     ///
     /// # Errors
     ///
-    /// Why the authority of the server cannot be read.
+    /// Fails if the cluster's CA certificate cannot be parsed.
     pub fn show_certificates(
         &mut self,
         flags: &Flags,
@@ -181,16 +183,16 @@ impl Globals {
     }
 }
 
-/// Who shows a token, with the groups that go with it.
+/// Returns the user and groups that a bearer token stands for.
 fn of_token(token: &str) -> (Str, Vec<Str>) {
     match token {
         "jane" => (Str::new_static("jane"), vec![Str::new_static("dev")]),
-        // Whose it is, if it is anyone's, the server knows.
+        // The API server authenticates any other token.
         token => (format!("{BEARER}{token}").into(), Vec::new()),
     }
 }
 
-/// A number without a unit is seconds.
+/// Parses `--request-timeout`. A number without a unit is in seconds.
 fn request_timeout(text: &str) -> Result<Option<Duration>, Error> {
     let seconds = text.parse().ok().map(Duration::from_secs);
     let duration = match seconds {

@@ -1,6 +1,6 @@
-//! `kubectl --help` and what stands behind it, made of the tables that also drive the parsing.
+//! `kubectl --help` and per-command help, generated from the tables that also drive parsing.
 //!
-//! Models the layout of kubectl/pkg/util/templates; the sentences are ours.
+//! Models the layout of kubectl/pkg/util/templates; the wording is Orrery's own.
 
 use super::command::{ALIASES, Command};
 use super::flags::{self, Flag, Kind};
@@ -8,7 +8,7 @@ use super::task::COMMANDS;
 use super::{examples, globals};
 use orrery_sim::SharedSort;
 
-/// Commands that only hold others, with what they are about.
+/// Commands that only group subcommands, with their descriptions.
 pub const GROUPS: &[(&str, &str)] = &[
     ("auth", "Inspect authorization"),
     ("certificate", "Modify certificate resources"),
@@ -17,12 +17,12 @@ pub const GROUPS: &[(&str, &str)] = &[
     ("create service", "Create a service of one of these kinds"),
     ("kuberc", "Manage your preferences"),
     ("plugin", "Work with plugins of kubectl"),
-    ("rollout", "Manage how workloads go from one version to the next"),
-    ("set", "Change single features of objects"),
-    ("top", "Show what nodes and pods use"),
+    ("rollout", "Manage the rollout of workloads"),
+    ("set", "Set specific fields of objects"),
+    ("top", "Show the resource usage of nodes and pods"),
 ];
 
-/// The commands by what they are for, in the order of `kubectl --help`.
+/// The top-level commands by section, in the order of `kubectl --help`.
 const SECTIONS: &[(&str, &[&str])] = &[
     ("Basic Commands (Beginner)", &["create", "expose", "run", "set"]),
     ("Basic Commands (Intermediate)", &["explain", "get", "edit", "delete"]),
@@ -53,7 +53,7 @@ const SECTIONS: &[(&str, &[&str])] = &[
 
 const GLOBAL_OPTIONS: &str = "Use \"kubectl options\" for a list of global command-line options (applies to all commands).\n";
 
-/// `kubectl` without arguments.
+/// Returns the top-level help, printed by `kubectl` without arguments.
 pub fn overview() -> String {
     let mut text = "kubectl controls the Kubernetes cluster manager.\n".to_owned();
     for (title, names) in SECTIONS {
@@ -67,15 +67,14 @@ pub fn overview() -> String {
     text + GLOBAL_OPTIONS
 }
 
-/// The sentence about a command or a group.
+/// Returns the one-line description of a command or group.
 fn about_of(path: &str) -> &'static str {
     let command = COMMANDS.iter().find(|command| command.path == path);
     let group = || GROUPS.iter().find(|(name, _)| *name == path).map_or("", |(_, about)| about);
     command.map_or_else(group, |command| command.about)
 }
 
-/// Help about the command with these words, or about those that begin with them; `None` if there
-/// is none.
+/// Returns the help for a command or group path, or `None` if there is no such path.
 pub fn about(words: &[&str]) -> Option<String> {
     let path = super::command::canonical(words);
     if let Some(command) = COMMANDS.iter().copied().find(|command| command.path == path) {
@@ -93,7 +92,7 @@ pub fn about(words: &[&str]) -> Option<String> {
     Some(text + &usage_of(&path, usage, true))
 }
 
-/// Help about one command.
+/// Returns the help for one command.
 pub fn of(command: &Command) -> String {
     let Command { path, usage, about, .. } = command;
     let mut text = format!("{about}.\n");
@@ -114,7 +113,7 @@ pub fn of(command: &Command) -> String {
     text + &usage_of(path, &usage, !inside.is_empty())
 }
 
-/// `kubectl options`.
+/// Returns the output of `kubectl options`.
 pub fn global_options() -> String {
     let hidden = |flag: &&Flag| !matches!(flag.name, "help" | "h");
     let options = options(globals::FLAGS.iter().filter(hidden));
@@ -131,7 +130,7 @@ fn usage_of(path: &str, usage: &str, has_inside: bool) -> String {
     format!("\nUsage:\n  kubectl {path}{usage} [options]\n\n{inside}{GLOBAL_OPTIONS}")
 }
 
-/// Other names of a command.
+/// Formats a command's "Aliases" section; empty if it has none.
 fn aliases(path: &str) -> String {
     let last = |path: &'static str| path.rsplit(' ').next().unwrap_or_default();
     let known = ALIASES.iter().filter(|(_, name)| *name == path);
@@ -142,7 +141,7 @@ fn aliases(path: &str) -> String {
     }
 }
 
-/// The commands within a command.
+/// Formats a command's "Available Commands" section; empty if it has no subcommands.
 fn inside(path: &str) -> String {
     let mut names: Vec<(&str, &str)> = Vec::new();
     let all = COMMANDS.iter().map(|command| (command.path, command.about));
@@ -177,8 +176,8 @@ fn option(flag: &Flag) -> String {
     format!("    {letter}--{}={default}:\n\t{}\n", flag.name, flag.about)
 }
 
-/// Commands whose names are like `word`: at most two letters changed, or beginning with it.
-/// Models cobra's SuggestionsFor.
+/// Returns the commands that start with `input` or are within edit distance 2 of it. Models cobra's
+/// SuggestionsFor.
 pub fn similar(word: &str) -> Vec<&'static str> {
     let mut names: Vec<&'static str> =
         SECTIONS.iter().flat_map(|(_, names)| names.iter().copied()).collect();
@@ -187,13 +186,13 @@ pub fn similar(word: &str) -> Vec<&'static str> {
     names
 }
 
-/// Every command by its first word, and `options` and `help` beside them.
+/// Returns the names of all top-level commands, including `options` and `help`.
 pub fn names() -> impl Iterator<Item = &'static str> {
     let all = SECTIONS.iter().flat_map(|(_, names)| names.iter().copied());
     all.chain(["help", "options"])
 }
 
-/// The names of the commands within the command with these words, `""` for kubectl itself.
+/// Returns the subcommand names of a command path; `""` means kubectl itself.
 pub fn names_within(path: &str) -> Vec<&'static str> {
     if path.is_empty() {
         return names().collect();
@@ -204,17 +203,17 @@ pub fn names_within(path: &str) -> Vec<&'static str> {
     rest.filter(|name| !name.contains(' ')).collect()
 }
 
-/// The tables of flags of the command with these words.
+/// Returns the flag tables of a command path.
 pub fn tables_of(path: &str) -> flags::Tables {
     COMMANDS.iter().find(|command| command.path == path).map_or(&[][..], |c| c.flags)
 }
 
-/// The flags of the command with these words.
+/// Returns the non-deprecated flags of a command path, including the global ones.
 pub fn flags_of(path: &str) -> impl Iterator<Item = &'static Flag> {
     flags::all(tables_of(path)).filter(|flag| flag.deprecated.is_none())
 }
 
-/// How many letters have to be put in, taken out or changed to make `b` of `a`.
+/// Returns the Levenshtein distance between `a` and `b`.
 fn distance(a: &str, b: &str) -> usize {
     let b: Vec<char> = b.chars().collect();
     let mut row: Vec<usize> = (0..=b.len()).collect();

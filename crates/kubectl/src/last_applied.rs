@@ -1,24 +1,24 @@
-//! The annotation in which `kubectl apply` remembers what it applied last.
+//! The last-applied-configuration annotation, in which `kubectl apply` stores the applied manifest.
 //!
-//! Models kubectl/pkg/util/apply.go. Invariant: the annotation does not hold itself.
+//! Models kubectl/pkg/util/apply.go. Invariant: the annotation does not contain itself.
 
 use orrery_api::{Fields, Str, Value};
 
-/// The key of the annotation.
+/// The annotation key.
 pub use orrery_api::managed::LAST_APPLIED;
 
-/// The annotation in which `--record` notes the command.
+/// The annotation in which `--record` stores the command line.
 pub const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
 
-/// Notes what an object, or a change of one, was caused by.
+/// Sets the change-cause annotation on an object or patch, if there is a `cause`.
 pub fn note_cause(object: &mut Value, cause: Option<&Str>) {
     if let Some(cause) = cause {
         *object.entry_path(&["metadata", "annotations", CHANGE_CAUSE]) = cause.clone().into();
     }
 }
 
-/// The object with annotations, if only an empty map of them, but without the one that holds it.
-/// Models GetModifiedConfiguration where it does not annotate.
+/// Returns the object without the last-applied annotation, but with an annotations map even if
+/// empty. Models GetModifiedConfiguration with `annotate` false.
 pub fn bare(object: &Value) -> Value {
     let mut object = object.clone();
     let annotations = object.entry_path(&["metadata", "annotations"]);
@@ -29,8 +29,8 @@ pub fn bare(object: &Value) -> Value {
     object
 }
 
-/// The object with an annotation that holds it as it is.
-/// Models GetModifiedConfiguration.
+/// Returns the object with its own JSON in the last-applied annotation. Models
+/// GetModifiedConfiguration.
 pub fn annotated(object: &Value) -> Value {
     let mut object = bare(object);
     let text = object.to_json() + "\n";

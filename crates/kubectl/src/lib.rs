@@ -1,10 +1,11 @@
-//! kubectl, the command line of Kubernetes, as a process of the simulation.
+//! kubectl, the Kubernetes command-line client, as a simulated process.
 //!
-//! A command line is taken apart by the table of its command ([`command`], [`flags`]), becomes a
-//! [`task`], and runs as a [`process`] that sends requests over the network and waits for their
-//! answers ([`script`]). One file a verb. Models kubectl/pkg/cmd and cli-runtime, v1.36.
+//! A command line is parsed with its command's flag tables ([`command`], [`flags`]), becomes a
+//! [`task`], and runs as a [`process`] that sends requests over the network and waits for the
+//! responses ([`script`]). Each verb has its own module. Models kubectl/pkg/cmd and cli-runtime,
+//! v1.36.
 //!
-//! Invariant: it knows of the cluster what the API server tells it, and nothing else.
+//! Invariant: kubectl learns about the cluster only through the API server.
 
 pub mod alpha;
 pub mod annotate;

@@ -1,5 +1,5 @@
-//! `kubectl logs`: what containers have printed, and go on printing. Models
-//! kubectl/pkg/cmd/logs/logs.go and kubectl/pkg/polymorphichelpers/logsforobject.go.
+//! `kubectl logs`: prints or follows container logs. Models kubectl/pkg/cmd/logs/logs.go and
+//! kubectl/pkg/polymorphichelpers/logsforobject.go.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -15,30 +15,29 @@ use orrery_api::{
 };
 use orrery_sim::{Duration, SharedSort};
 
-/// `logs`.
 pub const LOGS: Command = Command {
     path: "logs",
     usage: "[-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]",
-    about: "Show what a container has printed",
+    about: "Print the logs of a container",
     flags: &[
         options::SELECTOR,
         &[
-            Flag::switch("all-containers", "Of all containers."),
-            Flag::switch("all-pods", "Of all pods."),
-            Flag::text("container", "Of which container.").short('c'),
-            Flag::switch("follow", "Go on showing what is printed.").short('f'),
-            Flag::switch("ignore-errors", "Go on after an error."),
+            Flag::switch("all-containers", "Show the logs of all containers."),
+            Flag::switch("all-pods", "Show the logs of all pods."),
+            Flag::text("container", "The container name.").short('c'),
+            Flag::switch("follow", "Stream new log lines.").short('f'),
+            Flag::switch("ignore-errors", "Continue after an error."),
             Flag::switch("insecure-skip-tls-verify-backend", "Trust every kubelet."),
-            Flag::int("limit-bytes", "0", "At most so many bytes."),
-            Flag::int("max-log-requests", "5", "At most so many at once."),
+            Flag::int("limit-bytes", "0", "The maximum number of bytes to print."),
+            Flag::int("max-log-requests", "5", "The maximum number of logs to follow at once."),
             Flag::text("pod-running-timeout", "How long to wait for a pod.")
                 .kind(Kind::Duration)
                 .default("20s"),
-            Flag::switch("prefix", "Begin each line with where it comes from."),
-            Flag::switch("previous", "Of the container before this one.").short('p'),
-            Flag::text("since", "Not older than this.").kind(Kind::Duration).default("0s"),
-            Flag::text("since-time", "Not older than this moment."),
-            Flag::int("tail", "-1", "Only so many lines, from the end."),
+            Flag::switch("prefix", "Prefix each line with its pod and container."),
+            Flag::switch("previous", "Show the previous container's logs.").short('p'),
+            Flag::text("since", "The maximum age of lines.").kind(Kind::Duration).default("0s"),
+            Flag::text("since-time", "Only lines after this RFC 3339 time."),
+            Flag::int("tail", "-1", "The number of most recent lines to show."),
             Flag::switch("timestamps", "Begin each line with its time."),
         ],
     ],
@@ -46,10 +45,10 @@ pub const LOGS: Command = Command {
     start: logs,
 };
 
-/// What `logs` still has to do.
+/// The state of a running `kubectl logs`.
 #[derive(Clone, Debug)]
 pub struct Logs {
-    /// Whose logs are wanted: an object, or the pods with these labels.
+    /// The target: `Ok` for a named object, `Err` for a pod label selector.
     of: Result<(Resource, Key), Selector>,
     options: LogOptions,
     all_containers: bool,
@@ -57,14 +56,14 @@ pub struct Logs {
     prefix: bool,
     ignores_errors: bool,
     requests_max: i64,
-    /// What is left to be shown, once it is known.
+    /// The containers to read; `None` before the first step.
     sources: Option<Vec<Source>>,
-    /// How many of them have been opened, and how many have ended.
+    /// The number of log streams opened so far; `ended` counts those that have finished.
     opened: usize,
     ended: usize,
 }
 
-/// A container whose log is shown.
+/// A container whose log is printed.
 #[derive(Clone, Debug)]
 struct Source {
     pod: Key,
@@ -105,9 +104,9 @@ fn logs(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     }))
 }
 
-/// What the flags want of each log. Models ToLogOptions and Validate.
+/// Builds the log options from the flags. Models ToLogOptions and Validate.
 fn options_of(invocation: &Invocation, container: &str) -> Result<LogOptions, Error> {
-    /// How many lines of each are shown when several are meant.
+    /// The default `--tail` when a selector is used.
     const SELECTED: i64 = 10;
     let flags = &invocation.flags;
     let since = flags.duration("since");
@@ -147,7 +146,7 @@ fn options_of(invocation: &Invocation, container: &str) -> Result<LogOptions, Er
     if tail_lines.is_some_and(|tail| tail < -1) {
         return refuse("--tail must be greater than or equal to -1".to_owned());
     }
-    // Rounded to whole seconds.
+    // `--since` is rounded to the nearest second.
     let secs = (since + Duration::from_millis(500)).as_secs() as i64;
     Ok(LogOptions {
         container: container.into(),
@@ -161,7 +160,7 @@ fn options_of(invocation: &Invocation, container: &str) -> Result<LogOptions, Er
     })
 }
 
-/// The object that `TYPE/NAME` names; a pod where no type is given.
+/// Resolves `TYPE/NAME`; a name without a type is a pod.
 pub fn target(name: &str, env: &Env) -> Result<(Resource, Key), Error> {
     let (resource, name) = match name.split_once('/') {
         Some((kind, name)) => (resources::resource(kind)?, name),
@@ -171,7 +170,7 @@ pub fn target(name: &str, env: &Env) -> Result<(Resource, Key), Error> {
 }
 
 impl Logs {
-    /// Finds the containers, then shows one log after another, or follows all at once.
+    /// Finds the containers, then prints their logs in turn or follows them all at once.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(sources) = &self.sources else {
             let sources = self.find(ctx)?;
@@ -224,7 +223,7 @@ impl Logs {
         }
     }
 
-    /// The containers whose logs are wanted. Models logsForObjectWithClient.
+    /// Resolves the target to containers. Models logsForObjectWithClient.
     fn find(&self, ctx: &mut Ctx<'_>) -> Flow<Vec<Source>> {
         let pods = match &self.of {
             Ok((resource, key)) => {
@@ -272,8 +271,7 @@ impl Logs {
     }
 }
 
-/// The pod itself, or the first of those that an object selects. Models
-/// AttachablePodForObject.
+/// Returns the pod itself, or the first pod that the object selects. Models AttachablePodForObject.
 pub fn pod(ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<Object> {
     let object = ctx.get(resource, key)??;
     match resource {
@@ -282,7 +280,7 @@ pub fn pod(ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<Object> {
     }
 }
 
-/// What `logs` says of an object that is not there.
+/// Rewrites a NotFound error the way `kubectl logs` prints it.
 fn missing(error: Error, key: &Key) -> Error {
     if !error.is_not_found() {
         return error;
@@ -291,7 +289,7 @@ fn missing(error: Error, key: &Key) -> Error {
     Error::plain(format!("error from server (NotFound): {what} in namespace {namespace}"))
 }
 
-/// The pods that an object selects, the best to look at first. Models GetFirstPod and
+/// Lists the pods that an object selects, the best candidate for logs first. Models GetFirstPod and
 /// podutils.ByLogging.
 fn pods(ctx: &mut Ctx<'_>, object: &Object) -> Flow<Vec<Object>> {
     let (key, value) = (object.key(), object.to_value());
@@ -334,7 +332,8 @@ fn pods(ctx: &mut Ctx<'_>, object: &Object) -> Flow<Vec<Object>> {
     Ok(pods)
 }
 
-/// The name of the container of `pod` that is meant: the one that is asked for, or the first.
+/// Returns the requested container's name; by default the one in the default-container annotation,
+/// or else the first.
 fn chosen(
     ctx: &mut Ctx<'_>,
     pod: &Value,
@@ -380,7 +379,7 @@ fn chosen(
     Ok(asked.to_owned())
 }
 
-/// The container that a program is to be run in, or why none can be.
+/// Returns the container to exec into; fails if the pod has completed.
 pub fn container(ctx: &mut Ctx<'_>, pod: &Value, key: &Key, asked: &str) -> Result<String, Error> {
     let phase = pod.at_path(&["status", "phase"]).text();
     if matches!(phase, "Succeeded" | "Failed") {

@@ -1,4 +1,4 @@
-//! `-o custom-columns`: a table of what paths find.
+//! `-o custom-columns`: a table whose columns are JSONPath expressions.
 //!
 //! Models kubectl/pkg/cmd/get/customcolumn.go.
 
@@ -7,14 +7,14 @@ use super::tabwriter::TabWriter;
 use crate::text::Text;
 use orrery_api::{Value, patch};
 
-/// Columns that were asked for.
+/// A parsed column spec: a header and a JSONPath per column.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Columns {
     columns: Vec<(String, Template)>,
 }
 
 impl Columns {
-    /// Reads `NAME:.metadata.name,IMAGE:.spec.containers[*].image`. An error says what is wrong.
+    /// Parses a spec such as `NAME:.metadata.name,IMAGE:.spec.containers[*].image`.
     pub fn parse(spec: &str) -> Result<Self, String> {
         if spec.is_empty() {
             return Err("custom-columns format specified but no custom columns given".into());
@@ -30,17 +30,16 @@ impl Columns {
         Ok(Self { columns: spec.split(',').map(column).collect::<Result<_, String>>()? })
     }
 
-    /// The headings.
     pub fn headings(&self) -> Vec<Text> {
         self.columns.iter().map(|(heading, _)| heading.into()).collect()
     }
 
-    /// The row of one object.
+    /// Evaluates every column for one object.
     pub fn row(&self, object: &Value) -> Result<Vec<Text>, String> {
         self.columns.iter().map(|(_, path)| cell(path, object)).collect()
     }
 
-    /// The table of some objects.
+    /// Renders a table with one row per object.
     pub fn table(&self, objects: &[Value], headings: bool) -> Result<Text, String> {
         let mut writer = TabWriter::table();
         if headings {
@@ -63,8 +62,8 @@ fn cell(path: &Template, object: &Value) -> Result<Text, String> {
     Ok((&*super::escaped(&shown.join(","))).into())
 }
 
-/// A path in braces, whether or not it was written with them and with a dot.
-/// Models RelaxedJSONPathExpression.
+/// Normalizes a path to `{.a.b}`; the braces and the leading dot are optional in the input. Models
+/// RelaxedJSONPathExpression.
 pub fn relaxed(path: &str) -> Result<String, String> {
     if path.is_empty() {
         return Ok(String::new());

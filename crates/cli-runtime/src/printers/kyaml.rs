@@ -1,15 +1,15 @@
-//! `-o kyaml`: YAML in the form of JSON, with commas after everything and keys without quotes.
+//! `-o kyaml`: flow-style YAML that resembles JSON, with trailing commas and unquoted keys.
 //!
-//! Models sigs.k8s.io/yaml/kyaml. Invariant: what is printed reads as the same value.
+//! Models sigs.k8s.io/yaml/kyaml. Invariant: the output parses back to the same value.
 
 use orrery_api::{Value, quote};
 use orrery_sim::SharedSort;
 
-/// Keys that other readers of YAML take for something else than text.
+/// Keys that other YAML parsers would not read as strings.
 const AMBIGUOUS: [&str; 12] =
     ["y", "n", "yes", "no", "on", "off", "true", "false", "null", "~", ".inf", ".nan"];
 
-/// The value as a document; `first` are keys that come before all others, in that order.
+/// Prints `value` as a document. The keys in `first` come before all others, in that order.
 pub fn print(value: &Value, first: &[&str]) -> String {
     let mut text = "---\n".to_owned();
     write(&mut text, value, first, 0);
@@ -62,7 +62,7 @@ fn indent(out: &mut String, depth: usize) {
     out.extend(std::iter::repeat_n("  ", depth));
 }
 
-/// A text of several lines, one on each.
+/// Writes a multi-line string, one output line per line.
 fn write_lines(out: &mut String, text: &str, depth: usize) {
     out.push_str("\"\\");
     for line in text.split_inclusive('\n') {
@@ -80,12 +80,12 @@ fn write_lines(out: &mut String, text: &str, depth: usize) {
     out.push_str("  \"");
 }
 
-/// Whether a key needs no quotes.
+/// Returns whether a key can be left unquoted.
 fn is_plain(key: &str) -> bool {
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.' | '/');
     let is_number = key.parse::<f64>().is_ok();
     let is_ambiguous = AMBIGUOUS.contains(&key.to_lowercase().as_str())
-        // The single letters of YAML 1.1's booleans and of numbers.
+        // Single letters that could be read as booleans.
         || matches!(key, "t" | "T" | "f" | "F");
     !key.is_empty() && key.chars().all(allowed) && !is_number && !is_ambiguous
 }

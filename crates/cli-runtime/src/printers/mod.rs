@@ -1,7 +1,7 @@
-//! How what the server answers is laid out for people and for scripts.
+//! Printers: format API responses as human-readable or machine-readable output.
 //!
-//! Models cli-runtime/pkg/printers and kubectl/pkg/cmd/get. Everything here is a function of its
-//! arguments. Invariant: nothing that was stored can move the cursor or colour the screen.
+//! Models cli-runtime/pkg/printers and kubectl/pkg/cmd/get. All functions here are pure. Invariant:
+//! stored data cannot move the cursor or change the terminal's colors.
 
 pub mod custom_columns;
 pub mod go_template;
@@ -11,7 +11,7 @@ pub mod sort;
 pub mod table;
 pub mod tabwriter;
 
-/// `text` with what would steer a terminal made visible. Models WriteEscaped.
+/// Escapes the terminal control characters ESC and CR. Models WriteEscaped.
 pub fn escaped(text: &str) -> std::borrow::Cow<'_, str> {
     if text.contains(['\u{1b}', '\r']) {
         return text.replace('\u{1b}', "^[").replace('\r', "\\r").into();
@@ -19,7 +19,7 @@ pub fn escaped(text: &str) -> std::borrow::Cow<'_, str> {
     text.into()
 }
 
-/// A character in a complaint, as Go's `%#U` writes it.
+/// Formats a character for an error message, like Go's `%#U`.
 fn code_point(c: char) -> String {
     let number = u32::from(c);
     if c.is_control() { format!("U+{number:04X}") } else { format!("U+{number:04X} '{c}'") }

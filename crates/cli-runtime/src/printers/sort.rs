@@ -1,7 +1,7 @@
-//! `--sort-by`: an order by what a path finds.
+//! `--sort-by`: sorts objects by a JSONPath expression.
 //!
-//! Models kubectl/pkg/cmd/get/sorter.go: numbers by value, texts naturally (`a2` before `a10`),
-//! texts that are quantities by amount.
+//! Models kubectl/pkg/cmd/get/sorter.go: numbers sort by value, strings in natural order (`a2`
+//! before `a10`), and quantity strings by amount.
 
 use std::cmp::Ordering;
 
@@ -10,7 +10,7 @@ use super::jsonpath::Template;
 use orrery_api::{Quantity, Value, quote};
 use orrery_sim::SharedSort;
 
-/// The order of `objects` by what `path` finds in each: the index of the first, the second …
+/// Returns the indices of `objects`, sorted by the value at `path`.
 pub fn order(objects: &[Value], path: &str) -> Result<Vec<usize>, String> {
     let path = relaxed(path)?;
     let template = Template::parse(&path)?;
@@ -23,7 +23,7 @@ pub fn order(objects: &[Value], path: &str) -> Result<Vec<usize>, String> {
         return Err(format!("couldn't find any field with path {path} in the list of objects"));
     }
     let mut order: Vec<usize> = (0..objects.len()).collect();
-    // What has no such field comes first.
+    // Objects without the field sort first.
     order.shared_sort_by(|&a, &b| match (&keys[a], &keys[b]) {
         (Some(a), Some(b)) => compare(a, b),
         (a, b) => a.is_some().cmp(&b.is_some()),
@@ -38,12 +38,13 @@ fn compare(a: &Value, b: &Value) -> Ordering {
             (Some(a), Some(b)) => a.cmp(&b),
             _ => natural(a, b),
         },
-        // What is null comes before everything else, as events without a time do.
+        // Null sorts before everything else, as for events without a timestamp.
         _ => (!a.is_null()).cmp(&!b.is_null()),
     }
 }
 
-/// Models github.com/fvbommel/sortorder NaturalLess: runs of digits compare as numbers.
+/// Compares strings with runs of digits ordered numerically. Models github.com/fvbommel/sortorder
+/// NaturalLess.
 fn natural(a: &str, b: &str) -> Ordering {
     let (mut a, mut b) = (a.as_bytes(), b.as_bytes());
     while let (Some(&x), Some(&y)) = (a.first(), b.first()) {
@@ -65,7 +66,7 @@ fn natural(a: &str, b: &str) -> Ordering {
     a.len().cmp(&b.len())
 }
 
-/// The digits that a text begins with, without leading zeros, and what follows them.
+/// Splits off the leading digits, dropping leading zeros, and returns them with the remainder.
 fn number(text: &[u8]) -> (&[u8], &[u8]) {
     let end = text.iter().position(|b| !b.is_ascii_digit()).unwrap_or(text.len());
     let zeros = text[..end].iter().take_while(|&&b| b == b'0').count();

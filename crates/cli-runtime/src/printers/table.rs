@@ -1,4 +1,4 @@
-//! Tables for people: the server's cells, with the columns a person asked for beside them.
+//! The table printer: renders a server-side `Table`, plus namespace and label columns on request.
 //!
 //! Models cli-runtime/pkg/printers/tableprinter.go.
 
@@ -7,46 +7,45 @@ use crate::text::Text;
 use orrery_api::rpc::{Column, Row, Table};
 use orrery_api::{Object, Resource, Str};
 
-/// What is asked for beside the server's columns.
+/// Options of the table printer.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Options {
-    /// Whether to show the columns of `-o wide`.
+    /// Whether to include the `-o wide` columns.
     pub wide: bool,
-    /// Whether to leave the headings out.
+    /// Whether to omit the header row.
     pub no_headers: bool,
-    /// Whether to begin with the namespace.
+    /// Whether to prepend a NAMESPACE column.
     pub with_namespace: bool,
-    /// Whether to put the kind before the name.
+    /// Whether to prefix names with their kind.
     pub with_kind: bool,
-    /// Whether to end with all labels.
+    /// Whether to append a LABELS column.
     pub show_labels: bool,
-    /// Labels that get a column each.
+    /// Label keys that each get a column.
     pub label_columns: Vec<Str>,
 }
 
-/// Prints tables one below the other, with an empty line between those of different resources.
+/// A printer of consecutive tables, with a blank line between different resources.
 #[derive(Clone, Debug)]
 pub struct TablePrinter {
     writer: TabWriter,
-    /// The resource whose headings stand above.
+    /// The resource of the current group of rows.
     last: Option<Resource>,
-    /// Whether they have been printed.
+    /// Whether the current group's header row has been printed.
     headed: bool,
     out: Text,
 }
 
 impl TablePrinter {
-    /// A printer that has printed nothing.
     pub fn new() -> Self {
         Self { writer: TabWriter::table(), last: None, headed: false, out: Text::new() }
     }
 
-    /// A printer whose columns keep their widths, for tables that grow.
+    /// Creates a printer that remembers column widths, for tables printed incrementally.
     pub fn remembering() -> Self {
         Self { writer: TabWriter::table().remembering(), ..Self::new() }
     }
 
-    /// Adds a table.
+    /// Appends a table.
     pub fn print(&mut self, table: &Table, options: &Options) {
         if self.last != Some(table.resource) {
             self.end_group(!options.no_headers);
@@ -64,7 +63,7 @@ impl TablePrinter {
         }
     }
 
-    /// Takes what has been printed.
+    /// Flushes and returns the output so far.
     pub fn take(&mut self) -> Text {
         self.end_group(self.headed);
         std::mem::take(&mut self.out)
@@ -145,7 +144,7 @@ fn write_labels(writer: &mut TabWriter, object: &Object, options: &Options) {
     }
 }
 
-/// Adds the first line of `text`, with `...` where there are more.
+/// Appends the first line of `text`, followed by `...` if there are more.
 fn push_line(cell: &mut Text, text: &str) {
     if !text.bytes().any(|byte| byte.is_ascii_control()) {
         return cell.push_str(text);

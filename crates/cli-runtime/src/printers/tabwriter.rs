@@ -1,41 +1,42 @@
-//! Columns: cells of neighbouring lines padded to the same width.
+//! tabwriter: aligns columns by padding the cells of adjacent lines to the same width.
 //!
-//! Models Go's text/tabwriter as kubectl uses it, with elastic tabstops: a column ends where a line
-//! does not reach it, and the last cell of a line belongs to no column. Invariant: no cell is cut.
+//! Models Go's text/tabwriter as kubectl uses it, with elastic tabstops: a column ends at the first
+//! line with no cell in it, and the last cell of a line belongs to no column. Invariant: cells are
+//! never truncated.
 
 use std::ops::Range;
 
 use crate::text::{Pieces, Text};
 
-/// A writer of columns.
+/// A writer that aligns cells into columns.
 #[derive(Clone, Debug)]
 pub struct TabWriter {
-    /// The least width of a column, padding included.
+    /// Minimum column width, including padding.
     width_min: usize,
-    /// The space between a cell and the next.
+    /// The number of spaces between cells.
     padding: usize,
-    /// The widths that columns had when they were written last; kept only if they are to be.
+    /// Column widths from earlier flushes; `None` if widths are not remembered.
     remembered: Option<Vec<usize>>,
-    /// Whether tabs are left as they are.
+    /// Whether cells are joined with tabs instead of aligned.
     is_raw: bool,
     block: Block,
     out: Text,
 }
 
-/// Lines that are still to be written. There may be many, so their cells share one text.
+/// Buffered lines. There may be many, so all cells share one text buffer.
 #[derive(Clone, Debug, Default)]
 struct Block {
     text: Text,
     cells: Vec<Cell>,
-    /// Where the cells of each line end.
+    /// For each line, its end index in `cells`.
     lines: Vec<usize>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Cell {
-    /// Where it ends in the text, in bytes.
+    /// The end offset in the block's text, in bytes.
     end: usize,
-    /// How many columns it takes on a screen where every character takes one.
+    /// The display width, counting one column per character.
     width: usize,
 }
 
@@ -47,18 +48,18 @@ impl Block {
 }
 
 impl TabWriter {
-    /// The writer of `kubectl get`: minimum 6, padding 3. Models cli-runtime/pkg/printers
-    /// GetNewTabWriter.
+    /// Creates the writer for `kubectl get`: minimum width 6, padding 3. Models
+    /// cli-runtime/pkg/printers GetNewTabWriter.
     pub fn table() -> Self {
         Self::new(6, 3)
     }
 
-    /// The writer of `kubectl describe`: no minimum, padding 2.
+    /// Creates the writer for `kubectl describe`: no minimum width, padding 2.
     pub fn description() -> Self {
         Self::new(0, 2)
     }
 
-    /// A writer that leaves tabs as they are.
+    /// Creates a writer that emits tabs instead of aligning.
     pub fn raw() -> Self {
         Self { is_raw: true, ..Self::new(0, 0) }
     }
@@ -68,19 +69,19 @@ impl TabWriter {
         Self { width_min, padding, remembered: None, is_raw: false, block, out }
     }
 
-    /// Lets columns keep the widths they had, so that what comes later lines up with it.
+    /// Keeps column widths across flushes, so later output lines up with earlier output.
     #[must_use]
     pub fn remembering(self) -> Self {
         Self { remembered: Some(Vec::new()), ..self }
     }
 
-    /// Adds a line of cells.
+    /// Appends a line of cells.
     pub fn line(&mut self, cells: Vec<Text>) {
         cells.iter().for_each(|cell| self.cell(|text| text.push(cell)));
         self.end_line();
     }
 
-    /// Adds a cell to the last line: what `write` adds to the text it is given.
+    /// Appends a cell to the current line. `write` appends the cell's content to the buffer.
     pub fn cell(&mut self, write: impl FnOnce(&mut Text)) {
         let Block { text, cells, .. } = &mut self.block;
         let start = text.as_str().len();
@@ -89,12 +90,11 @@ impl TabWriter {
         cells.push(Cell { end: text.as_str().len(), width });
     }
 
-    /// Ends the line.
     pub fn end_line(&mut self) {
         self.block.lines.push(self.block.cells.len());
     }
 
-    /// Ends all columns.
+    /// Aligns and writes the buffered lines, ending all columns.
     pub fn flush(&mut self) {
         let mut block = std::mem::take(&mut self.block);
         let mut text = std::mem::take(&mut block.text).into();
@@ -106,7 +106,7 @@ impl TabWriter {
         }
     }
 
-    /// Ends all columns and takes what has been written.
+    /// Flushes and returns the output so far.
     pub fn take(&mut self) -> Text {
         self.flush();
         std::mem::take(&mut self.out)
@@ -122,7 +122,7 @@ impl TabWriter {
         }
     }
 
-    /// Writes `lines`, the `widths` of whose first columns are known.
+    /// Writes `lines`, given the `widths` of their leading columns.
     fn format(
         &mut self,
         block: &Block,

@@ -1,4 +1,4 @@
-//! What a template prints of a value. Models text/template/exec.go.
+//! Go template execution. Models text/template/exec.go.
 
 use std::fmt::Display;
 
@@ -6,30 +6,29 @@ use super::tree::{Command, Node, Operand, Pipeline, Word};
 use super::{GoTemplate, format, functions};
 use orrery_api::{Value, quote};
 
-/// How much one template prints at most.
+/// Maximum output size of one execution, in bytes.
 const PRINTED_MAX: usize = 1 << 20;
 
-/// How many steps a template takes at most: far more than any listing needs, far fewer than
-/// nested ranges could ask for.
+/// Maximum number of execution steps: far more than any listing needs, far fewer than nested ranges
+/// could take.
 const WORK_MAX: usize = 4_000_000;
 
-/// How deep parts may be within others while a template runs, those of the templates it runs
-/// included. Models maxExecDepth.
+/// Maximum nesting depth during execution, including invoked templates. Models maxExecDepth.
 const DEPTH_MAX: usize = 100;
 
-/// A value as Go sees it while a template runs.
+/// A runtime value, with the type distinctions Go makes.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Item {
-    /// Nothing at all.
+    /// No value, as for a missing key.
     Missing,
-    /// A number of the template itself, an `int`.
+    /// An `int` produced by the template itself; integers from the object are `int64`.
     Int(i64),
-    /// What came from the object, or a text.
+    /// A value from the object, or any other computed value.
     Data(Value),
 }
 
 impl Item {
-    /// The value, null if there is none.
+    /// Returns the value, or null if it is missing.
     pub fn value(&self) -> Value {
         match self {
             Self::Missing => Value::Null,
@@ -38,7 +37,7 @@ impl Item {
         }
     }
 
-    /// What Go calls its type.
+    /// Returns the Go type name.
     pub fn go_type(&self) -> &'static str {
         match self {
             Self::Int(_) => "int",
@@ -52,7 +51,7 @@ impl Item {
         }
     }
 
-    /// How many steps it counts to read or make it.
+    /// Returns the cost in steps of reading or producing this value.
     fn weight(&self) -> usize {
         match self {
             Self::Data(Value::Str(text)) => text.len() / 64,
@@ -61,7 +60,7 @@ impl Item {
         }
     }
 
-    /// Whether it is something. Models IsTrue.
+    /// Returns whether the value is truthy. Models IsTrue.
     pub fn is_true(&self) -> bool {
         !self.value().is_empty()
     }
@@ -69,7 +68,7 @@ impl Item {
 
 type Result<T> = std::result::Result<T, String>;
 
-/// What follows a part.
+/// Control flow after a node.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Flow {
     Next,
@@ -77,7 +76,7 @@ enum Flow {
     Continue,
 }
 
-/// What `template` prints of `value`, as far as it comes.
+/// Executes `template` against `value`. Returns the output even if execution fails partway.
 pub fn run(template: &GoTemplate, value: &Value) -> (String, Result<()>) {
     let whole = Item::Data(value.clone());
     let mut run = Run {
@@ -95,9 +94,9 @@ pub fn run(template: &GoTemplate, value: &Value) -> (String, Result<()>) {
 
 struct Run<'a> {
     template: &'a GoTemplate,
-    /// The template that runs, itself or one that it defines.
+    /// The name of the template being executed: the root or a defined one.
     name: &'a str,
-    /// What is looked at, for errors.
+    /// The byte offset and node being evaluated, for error messages.
     spot: (usize, &'a dyn Display),
     variables: Vec<(&'a str, Item)>,
     depth: usize,
@@ -118,7 +117,7 @@ impl<'a> Run<'a> {
     fn work(&mut self, amount: usize) -> Result<()> {
         match self.work_left.checked_sub(amount) {
             Some(left) if self.out.len() <= PRINTED_MAX => self.work_left = left,
-            _ => return self.fail("the template asks for too much"),
+            _ => return self.fail("template exceeds the execution limit"),
         }
         Ok(())
     }
@@ -243,7 +242,7 @@ impl<'a> Run<'a> {
         Ok(Flow::Next)
     }
 
-    /// Gives the variable that was declared last under this name another value.
+    /// Assigns to the innermost variable with this name.
     fn assign(&mut self, name: &str, value: Item) -> Result<()> {
         match self.variables.iter_mut().rev().find(|(known, _)| *known == name) {
             Some(variable) => variable.1 = value,
@@ -318,7 +317,8 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Fields within a value. Go knows the type of the value itself only where a pipeline made it.
+    /// Evaluates a field chain. Errors name the receiver's concrete type only if a pipeline
+    /// produced it, as in Go.
     fn fields(&mut self, value: Item, path: &[String], is_made: bool) -> Result<Item> {
         let mut found = value;
         for (at, name) in path.iter().enumerate() {

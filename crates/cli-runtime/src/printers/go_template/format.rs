@@ -1,13 +1,14 @@
-//! Values as text. Models fmt.Sprint, Sprintln and Sprintf for what a template can give them.
+//! Go's `fmt` formatting. Models fmt.Sprint, Sprintln and Sprintf for the values a template can
+//! pass.
 
 use super::eval::Item;
 use orrery_api::patch::printed;
 use orrery_api::{Value, quote};
 
-/// No text is padded to more columns than this.
+/// Maximum width and precision of a verb.
 const WIDTH_MAX: usize = 1000;
 
-/// A value as a template prints it.
+/// Formats a value as the output of an action.
 pub fn printable(item: &Item) -> String {
     match item {
         Item::Missing => "<no value>".to_owned(),
@@ -15,7 +16,7 @@ pub fn printable(item: &Item) -> String {
     }
 }
 
-/// The values one after another, with room between two that are no texts.
+/// Concatenates the values, with a space between two that are both non-strings.
 pub fn print(items: &[Item]) -> String {
     let mut out = String::new();
     let mut after_text = true;
@@ -31,13 +32,13 @@ pub fn print(items: &[Item]) -> String {
     out
 }
 
-/// The values with room between them, as a line.
+/// Joins the values with spaces and appends a newline.
 pub fn print_line(items: &[Item]) -> String {
     let all: Vec<String> = items.iter().map(|item| printed(&item.value())).collect();
     all.join(" ") + "\n"
 }
 
-/// How a value is to be written: what stands between `%` and the verb, and the verb.
+/// A format verb with its flags, width and precision.
 #[derive(Clone, Copy, Default)]
 struct Verb {
     minus: bool,
@@ -50,7 +51,7 @@ struct Verb {
     letter: char,
 }
 
-/// The values as `format` says.
+/// Formats the values according to `format`.
 pub fn print_as(format: &str, items: &[Item]) -> String {
     let mut out = String::new();
     let mut next = 0;
@@ -86,8 +87,8 @@ pub fn print_as(format: &str, items: &[Item]) -> String {
     out
 }
 
-/// What is said before and with a verb, and the text after it. A `*` takes its number from the
-/// values.
+/// Parses the flags, width, precision and verb after a `%`, and returns the remaining text too. A
+/// `*` consumes the next value.
 fn verb<'a>(text: &'a str, items: &[Item], next: &mut usize) -> (Verb, &'a str) {
     let mut verb = Verb::default();
     let mut rest = text;
@@ -191,7 +192,7 @@ fn fraction(number: f64, verb: Verb) -> String {
     }
 }
 
-/// A number with its sign, filled up with zeros if that is asked for.
+/// Adds the sign to a number and pads it, with zeros if the `0` flag is set.
 fn signed(is_negative: bool, digits: String, verb: Verb) -> String {
     let sign = match is_negative {
         true => "-",

@@ -1,10 +1,10 @@
-//! The functions a template may call. Models text/template/funcs.go, and what kubectl adds.
+//! Built-in template functions. Models text/template/funcs.go and kubectl's additions.
 
 use super::eval::Item;
 use super::format;
 use orrery_api::{Value, base64};
 
-/// The functions there are, how many arguments each takes, and whether it takes more.
+/// Each function's name, minimum argument count, and whether it is variadic.
 const FUNCTIONS: [(&str, usize, bool); 20] = [
     ("and", 1, true),
     ("base64decode", 1, false),
@@ -28,28 +28,28 @@ const FUNCTIONS: [(&str, usize, bool); 20] = [
     ("urlquery", 0, true),
 ];
 
-/// The longest text a function may make.
+/// Maximum length of a string returned by a function, in bytes.
 const TEXT_MAX: usize = 1 << 20;
 
 type Result<T> = std::result::Result<T, String>;
 
-/// Whether there is a function of that name.
+/// Returns whether a function with this name exists.
 pub fn exists(name: &str) -> bool {
     FUNCTIONS.iter().any(|(known, ..)| *known == name)
 }
 
-/// How many arguments a function takes at least, and whether it takes more.
+/// Returns a function's minimum argument count and whether it is variadic.
 pub fn arity(name: &str) -> (usize, bool) {
     let found = FUNCTIONS.iter().find(|(known, ..)| *known == name);
     found.map_or((0, true), |&(_, least, is_variadic)| (least, is_variadic))
 }
 
-/// Whether the first argument has to be a text.
+/// Returns whether the function's first argument must be a string.
 pub fn takes_text(name: &str) -> bool {
     matches!(name, "printf" | "base64decode")
 }
 
-/// What a function makes of its arguments, which are as many as it takes.
+/// Calls a function. The caller has checked the argument count.
 pub fn call(name: &str, args: &[Item]) -> Result<Item> {
     let truth = |truth: bool| Ok(Item::Data(truth.into()));
     let text = |text: String| match text.len() > TEXT_MAX {
@@ -60,7 +60,7 @@ pub fn call(name: &str, args: &[Item]) -> Result<Item> {
         return text(if name == "println" { "\n".into() } else { String::new() });
     };
     match name {
-        // Those before the last would have ended it.
+        // The evaluator short-circuits on earlier arguments, so the last one is the result.
         "and" | "or" => Ok(args[args.len() - 1].clone()),
         "not" => truth(!first.is_true()),
         "eq" => truth(equal(first, rest)?),
@@ -90,7 +90,7 @@ pub fn call(name: &str, args: &[Item]) -> Result<Item> {
     }
 }
 
-/// What kind a value is compared as; nothing if it cannot be ordered.
+/// Returns the kind a value is compared as, or `None` if it is not a basic type.
 fn basic_kind(item: &Item) -> Option<&'static str> {
     match item.go_type() {
         "int" | "int64" => Some("int"),
@@ -156,7 +156,7 @@ fn length(item: &Item) -> Result<Item> {
     Ok(Item::Int(length as i64))
 }
 
-/// Models indexArg.
+/// Validates an index against `length`. Models indexArg.
 fn position(index: &Item, length: usize) -> Result<usize> {
     match index.value() {
         Value::Int(at) => usize::try_from(at)
@@ -225,7 +225,7 @@ fn slice(first: &Item, bounds: &[Item]) -> Result<Item> {
     }))
 }
 
-/// Whether `index` would find something.
+/// Implements `exists`: returns whether `index` would yield a non-nil value.
 fn holds(first: &Item, keys: &[Item]) -> bool {
     let in_range = |item: &Item, key: &Item| match (item.value(), key.value()) {
         (Value::List(items), Value::Int(at)) => (0..items.len() as i64).contains(&at),
@@ -243,7 +243,7 @@ fn holds(first: &Item, keys: &[Item]) -> bool {
     !found.value().is_null()
 }
 
-/// The text of the arguments, each of its signs as `escape` writes it.
+/// Concatenates the arguments and escapes each character with `escape`.
 fn escaped(args: &[Item], escape: fn(char, &mut String)) -> String {
     let mut out = String::new();
     for c in format::print(args).chars() {

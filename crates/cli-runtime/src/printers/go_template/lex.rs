@@ -1,14 +1,13 @@
-//! From the text of a template to its tokens. Models text/template/parse/lex.go.
+//! The Go template lexer. Models text/template/parse/lex.go.
 
 use crate::printers::code_point;
 use orrery_api::quote;
 
-/// What a token is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
-    /// Why the text cannot be read on.
+    /// A lexing error; ends the token stream.
     Error,
-    /// The end of the text.
+    /// End of input.
     End,
     /// Text outside actions.
     Text,
@@ -16,7 +15,7 @@ pub enum Kind {
     Left,
     /// `}}`.
     Right,
-    /// Space within an action.
+    /// Whitespace inside an action.
     Space,
     /// `(`.
     Open,
@@ -28,36 +27,34 @@ pub enum Kind {
     Declare,
     /// `=`.
     Assign,
-    /// Any other sign.
+    /// Any other printable ASCII character.
     Sign,
     /// `true` or `false`.
     Bool,
-    /// A number, or a character in single quotes.
+    /// A number or a character constant.
     Number,
-    /// A text in quotes.
+    /// A quoted or raw string.
     Quoted,
     /// `.name`.
     Field,
     /// `$` or `$name`.
     Variable,
-    /// A word that means something to the language; the dot alone is one.
+    /// A keyword, including a lone dot.
     Keyword,
-    /// The name of a function.
+    /// A function name.
     Name,
 }
 
-/// A piece of the text.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Token<'a> {
-    /// What it is.
     pub kind: Kind,
-    /// Where it begins, in bytes.
+    /// The start offset, in bytes.
     pub at: usize,
-    /// How it is written; nothing of an error.
+    /// The source text; empty for an error.
     pub text: &'a str,
 }
 
-/// As it stands in error messages.
+/// Formats the token for error messages.
 impl std::fmt::Display for Token<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self.kind {
@@ -77,7 +74,8 @@ const KEYWORDS: [&str; 12] = [
     "with",
 ];
 
-/// The tokens of `source`, the last of which is its end or an error, and what that error is.
+/// Tokenizes `source`. The last token is `Eof` or `Error`; the string is the error message, or
+/// empty.
 pub fn tokens(source: &str) -> (Vec<Token<'_>>, String) {
     let mut lexer = Lexer { source, at: 0, open: 0, tokens: Vec::new() };
     let Err(why) = lexer.run() else { return (lexer.tokens, String::new()) };
@@ -87,9 +85,9 @@ pub fn tokens(source: &str) -> (Vec<Token<'_>>, String) {
 
 struct Lexer<'a> {
     source: &'a str,
-    /// Where the next token begins.
+    /// The byte offset of the next token.
     at: usize,
-    /// How many parentheses are open.
+    /// The number of open parentheses.
     open: usize,
     tokens: Vec<Token<'a>>,
 }
@@ -152,14 +150,15 @@ impl<'a> Lexer<'a> {
         Ok(())
     }
 
-    /// Leaves out the space that follows, if it is not wanted.
+    /// Skips the following whitespace if `trims` is set.
     fn trim(&mut self, trims: bool) {
         if trims {
             self.at = self.source.len() - self.rest().trim_start_matches(is_space).len();
         }
     }
 
-    /// Reads the end of an action, if it is there and all parentheses are closed.
+    /// Consumes the right delimiter if it is next and all parentheses are closed. Returns whether
+    /// it did.
     fn closes(&mut self) -> bool {
         let rest = self.rest();
         let trims = rest.starts_with(is_space) && rest[1..].starts_with("-}}");
@@ -183,7 +182,7 @@ impl<'a> Lexer<'a> {
         match first {
             c if is_space(c) => {
                 let length = rest.len() - rest.trim_start_matches(is_space).len();
-                // The last space belongs to a mark that trims what follows.
+                // The last space is part of a ` -}}` trim marker.
                 let marks = rest[length..].starts_with("-}}");
                 match length - usize::from(marks) {
                     0 => return Err("unclosed left paren".into()),
@@ -238,7 +237,7 @@ impl<'a> Lexer<'a> {
         Err(unterminated.into())
     }
 
-    /// A name, after `prefix` bytes that say what it is of.
+    /// Lexes an identifier after a sigil (`$` or `.`) of `prefix` bytes.
     fn name(&mut self, kind: Kind, prefix: usize) -> Outcome {
         let rest = self.rest();
         let length = rest[prefix..].find(|c| !is_letter(c)).map_or(rest.len(), |at| at + prefix);

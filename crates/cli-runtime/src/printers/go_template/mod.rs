@@ -1,7 +1,7 @@
-//! `-o go-template`: Go's text templates.
+//! `-o go-template`: Go text templates.
 //!
-//! Models text/template and cli-runtime/pkg/printers/template.go. Invariant: nesting is bounded,
-//! and so is what one template does and prints.
+//! Models text/template and cli-runtime/pkg/printers/template.go. Invariant: nesting depth,
+//! execution steps and output size are bounded.
 
 mod eval;
 mod format;
@@ -17,50 +17,48 @@ use orrery_api::{Value, quote};
 use orrery_sim::VecMap;
 use tree::Node;
 
-/// A template that has been read.
+/// A parsed template.
 #[derive(Clone, PartialEq, Debug)]
 pub struct GoTemplate {
     source: String,
     nodes: Vec<Node>,
-    /// Those that it defines.
+    /// Named templates from `define` and `block` actions.
     defined: VecMap<String, Vec<Node>>,
-    /// Whether a missing key is a mistake.
+    /// Whether a missing key is an error.
     is_strict: bool,
 }
 
-/// Why a template does not fit a value.
+/// A template execution error.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Failure {
-    /// What it had printed, and what helps to find the mistake.
+    /// The output so far, followed by debugging information.
     pub printed: String,
-    /// What is wrong.
     pub message: String,
 }
 
 impl GoTemplate {
-    /// Reads a template.
+    /// Parses a template.
     ///
     /// # Errors
     ///
-    /// What kubectl says of a text that is none.
+    /// Returns kubectl's message for a syntax error.
     pub fn parse(source: &str) -> Result<Self, String> {
         let (nodes, defined) = parse::template(source)
             .map_err(|why| format!("error parsing template {source}, template: {why}"))?;
         Ok(Self { source: source.to_owned(), nodes, defined, is_strict: false })
     }
 
-    /// The same template, for which a missing key is a mistake if `is_strict`. Models
-    /// AllowMissingKeys.
+    /// Sets whether a missing key is an error. Models AllowMissingKeys, inverted.
     #[must_use]
     pub fn strict(self, is_strict: bool) -> Self {
         Self { is_strict, ..self }
     }
 
-    /// What it prints of a value.
+    /// Executes the template against `value` and returns the output.
     ///
     /// # Errors
     ///
-    /// What kubectl says when the template does not fit the value.
+    /// Returns kubectl's output and message if execution fails.
     pub fn print(&self, value: &Value) -> Result<String, Failure> {
         let (mut out, outcome) = eval::run(self, value);
         let Err(why) = outcome else { return Ok(out) };

@@ -1,4 +1,4 @@
-//! From the tokens of a template to its parts. Models text/template/parse/parse.go.
+//! The Go template parser. Models text/template/parse/parse.go.
 
 use super::functions;
 use super::lex::{self, Kind, Token};
@@ -6,13 +6,13 @@ use super::tree::{Call, Command, Node, Operand, Pipeline, Word};
 use orrery_api::{Value, quote};
 use orrery_sim::VecMap;
 
-/// How deep parts and parentheses may nest.
+/// Maximum nesting depth of blocks and parentheses.
 const DEPTH_MAX: usize = 32;
 
 type Result<T> = std::result::Result<T, String>;
 type Defined = VecMap<String, Vec<Node>>;
 
-/// Reads a whole template, and those it defines. An error says where it is.
+/// Parses a template and the templates it defines. Errors include the line number.
 pub fn template(source: &str) -> Result<(Vec<Node>, Defined)> {
     let (tokens, mistake) = lex::tokens(source);
     let mut reader = Reader {
@@ -32,7 +32,7 @@ pub fn template(source: &str) -> Result<(Vec<Node>, Defined)> {
     Ok((nodes, reader.defined))
 }
 
-/// What ends a list of parts.
+/// The action that ends a node list.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Ended {
     Block,
@@ -42,17 +42,17 @@ enum Ended {
 struct Reader<'a> {
     tokens: Vec<Token<'a>>,
     next: usize,
-    /// The variables there are.
+    /// The variables in scope.
     variables: Vec<String>,
     depth: usize,
-    /// How many ranges are open.
+    /// The number of enclosing `range` blocks.
     ranges: usize,
     defined: Defined,
 }
 
 impl<'a> Reader<'a> {
     fn peek(&self) -> Token<'a> {
-        // The last token, an end or an error, is never passed.
+        // The parser never moves past the last token, which is EOF or an error.
         self.tokens[self.next.min(self.tokens.len() - 1)]
     }
 
@@ -110,7 +110,7 @@ impl<'a> Reader<'a> {
         self.define(name, CONTEXT)
     }
 
-    /// The body of another template, which knows no variable of this one.
+    /// Parses the body of a named template, in a fresh variable scope.
     fn define(&mut self, name: String, context: &str) -> Result<()> {
         let outer = std::mem::replace(&mut self.variables, vec!["$".to_owned()]);
         let ranges = std::mem::take(&mut self.ranges);
@@ -153,7 +153,7 @@ impl<'a> Reader<'a> {
         Err("unexpected EOF".into())
     }
 
-    /// The next part, or what ends a list of them.
+    /// Parses the next node, or the `end` or `else` that terminates a list.
     fn node(&mut self) -> Result<std::result::Result<Node, Ended>> {
         let token = self.take();
         match token.kind {
@@ -268,7 +268,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Variables that the pipeline sets, if it begins with such.
+    /// Parses the variable declarations or assignments at the start of a pipeline, if any.
     fn declarations(&mut self, found: &mut Pipeline, context: &str) -> Result<()> {
         while self.peek().kind == Kind::Variable {
             let begin = self.next;
@@ -318,7 +318,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// A word, and fields of it.
+    /// Parses a term and the field accesses that follow it.
     fn operand(&mut self) -> Result<Option<Word>> {
         let Some(mut word) = self.term()? else { return Ok(None) };
         let (at, mut path) = (self.peek().at, Vec::new());
@@ -385,7 +385,7 @@ fn unexpected(token: Token<'_>, context: &str) -> String {
     format!("unexpected {token} in {context}")
 }
 
-/// Models strconv.ParseInt and ParseFloat, and the characters that are numbers too.
+/// Parses a number or character constant. Models strconv.ParseInt and ParseFloat.
 fn number(text: &str) -> Result<Value> {
     let bad = || format!("bad number syntax: {}", quote(text));
     if text.starts_with('\'') {
@@ -416,7 +416,7 @@ fn number(text: &str) -> Result<Value> {
     float.filter(|number| number.is_finite()).map(|n| Value::Float(sign as f64 * n)).ok_or_else(bad)
 }
 
-/// Models strconv.Unquote.
+/// Unquotes a string or character literal. Models strconv.Unquote.
 fn unquoted(text: &str) -> Result<String> {
     let inner = &text[1..text.len() - 1];
     if text.starts_with('`') {

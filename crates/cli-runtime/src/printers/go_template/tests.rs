@@ -1,4 +1,4 @@
-//! Templates as people write them.
+//! Tests of Go template parsing and execution.
 
 use super::GoTemplate;
 use orrery_manifest as manifest;
@@ -103,13 +103,13 @@ fn mistakes_are_told_with_their_place() {
 #[test]
 fn work_is_bounded() {
     let nested = "{{range 100}}".repeat(20) + &"{{end}}".repeat(20);
-    check(&nested, Err("too much"));
+    check(&nested, Err("execution limit"));
     check("{{define \"x\"}}{{template \"x\"}}{{end}}{{template \"x\"}}", Err("exceeded"));
     let deep = format!("{}{{{{template \"x\"}}}}{}", "{{if 1}}".repeat(30), "{{end}}".repeat(30));
     check(&format!("{{{{define \"x\"}}}}{deep}{{{{end}}}}{{{{template \"x\"}}}}"), Err("exceeded"));
     check("{{$x := \"ab\"}}{{range 99}}{{$x = print $x $x}}{{end}}", Err("too long"));
     let long = "{{$x := \"ab\"}}{{range 16}}{{$x = print $x $x}}{{end}}".to_owned();
-    check(&(long + "{{range 9999}}{{if eq $x $x}}{{end}}{{end}}"), Err("too much"));
+    check(&(long + "{{range 9999}}{{if eq $x $x}}{{end}}{{end}}"), Err("execution limit"));
 }
 
 #[test]

@@ -1,91 +1,86 @@
-//! The parts of a template, and how they are written where one of them is complained about.
-//! Models text/template/parse/node.go.
+//! The Go template syntax tree, and how nodes are printed in error messages. Models
+//! text/template/parse/node.go.
 
 use std::fmt::{Display, Formatter, Result};
 
 use orrery_api::{Value, quote};
 
-/// A part of a template.
+/// A node of the syntax tree.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Node {
-    /// Text as it is.
+    /// Literal text.
     Text(String),
-    /// The value of a pipeline.
+    /// An action that prints the value of a pipeline.
     Print(Pipeline),
-    /// One of two parts, by whether a pipeline's value is something.
+    /// `if`: the condition, body and `else` branch.
     If(Pipeline, Vec<Node>, Vec<Node>),
-    /// The first part with the pipeline's value as the dot, if it is something.
+    /// `with`: like `if`, but the body runs with the pipeline's value as dot.
     With(Pipeline, Vec<Node>, Vec<Node>),
-    /// The first part for each item, the second if there is none.
+    /// `range`: the body runs for each item, the `else` branch if there are none.
     Range(Pipeline, Vec<Node>, Vec<Node>),
-    /// Another template.
+    /// `template` or `block`: an invocation of a named template.
     Template(Call),
-    /// The end of a range.
     Break,
-    /// The next item of a range.
     Continue,
 }
 
-/// A template that is to be run for the value of a pipeline.
+/// An invocation of a named template.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Call {
-    /// Where it stands.
+    /// The byte offset in the source.
     pub at: usize,
-    /// What it is called.
     pub name: String,
-    /// Its dot.
+    /// The pipeline whose value becomes the invoked template's dot.
     pub dot: Option<Pipeline>,
 }
 
-/// Commands, each of which gets the value of the one before as its last argument.
+/// A sequence of commands; each receives the previous result as its last argument.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Pipeline {
-    /// Where it begins.
+    /// The byte offset in the source.
     pub at: usize,
-    /// Variables that get the value: of a range the key and the item.
+    /// The variables that receive the value; in a `range`, the key and the item.
     pub variables: Vec<String>,
-    /// Whether those variables are there already.
+    /// Whether the variables are assigned (`=`) rather than declared (`:=`).
     pub assigns: bool,
-    /// The commands.
     pub commands: Vec<Command>,
 }
 
-/// A function and its arguments, or a value.
+/// A function call or a single value.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Command {
-    /// Where it begins.
+    /// The byte offset in the source.
     pub at: usize,
-    /// Its words, at least one.
+    /// The function or value, then the arguments; never empty.
     pub words: Vec<Word>,
 }
 
-/// A word of a command.
+/// An operand with its position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Word {
-    /// Where it stands; of several fields the second.
+    /// The byte offset in the source; for a field chain, that of the second element, as in Go.
     pub at: usize,
-    /// What it stands for.
     pub means: Operand,
 }
 
-/// What a word stands for.
+/// An operand of a command.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Operand {
-    /// The dot.
+    /// `.`.
     Dot,
-    /// Nothing.
+    /// `nil`.
     Nil,
-    /// Fields of the dot.
+    /// A field chain on dot.
     Fields(Vec<String>),
-    /// A variable and fields of it.
+    /// A variable and a field chain on it.
     Variable(String, Vec<String>),
-    /// A function.
+    /// A function name.
     Function(String),
-    /// A text, number or truth, and how it is written.
+    /// A string, number or boolean, with its source text.
     Literal(Value, String),
-    /// A pipeline in parentheses.
+    /// A parenthesized pipeline.
     Inner(Pipeline),
-    /// Fields of what a word stands for.
+    /// A field chain on another operand.
     Chain(Box<Word>, Vec<String>),
 }
 

@@ -1,21 +1,20 @@
-//! Following a template through a value. Models client-go/util/jsonpath/jsonpath.go, with its
-//! errors.
+//! JSONPath evaluation. Models client-go/util/jsonpath/jsonpath.go, including its errors.
 
 use super::{Filter, Node, Slice};
 use orrery_api::{Value, patch};
 
-/// How many values may be looked at: far more than any listing has, far fewer than nested ranges
-/// could ask for.
+/// Maximum number of values visited: far more than any listing has, far fewer than nested ranges
+/// could visit.
 const WORK_MAX: usize = 4_000_000;
 
-/// How deep ranges may nest.
+/// Maximum nesting depth of ranges.
 const DEPTH_MAX: usize = 100;
 
 type Result<T> = std::result::Result<T, String>;
 type Values = Vec<Value>;
 
-/// What `nodes` find in `value`, a group for each. A missing key finds nothing, or is a mistake
-/// if `is_strict`.
+/// Evaluates `nodes` against `value` and returns one group of results per evaluated node. A missing
+/// key yields no result, or an error if `is_strict`.
 pub fn find(nodes: &[Node], value: &Value, is_strict: bool) -> Result<Vec<Values>> {
     let mut walk = Walk {
         nodes,
@@ -29,17 +28,17 @@ pub fn find(nodes: &[Node], value: &Value, is_strict: bool) -> Result<Vec<Values
     walk.find(0, value.clone())
 }
 
-/// How far a template has been followed.
+/// The state of one evaluation.
 struct Walk<'a> {
     nodes: &'a [Node],
     is_strict: bool,
-    /// Ranges whose `range` has just been met.
+    /// The number of `range` actions just seen and not yet entered.
     ranges_begun: usize,
-    /// How many ranges are open.
+    /// The number of open ranges.
     depth: usize,
-    /// Ranges whose `end` has just been met.
+    /// The number of `end` actions just seen and not yet handled.
     ends: usize,
-    /// Where the last `end` was.
+    /// The node index of the last `end`.
     last_end: Option<usize>,
     work_left: usize,
 }
@@ -67,7 +66,7 @@ impl Walk<'_> {
                     all.extend(self.find(at + 1, value)?);
                 }
                 if nothing {
-                    // The body is followed all the same, to find its end.
+                    // The body of an empty range is still evaluated, to find its `end`.
                     self.find(at + 1, Value::Null)?;
                 }
                 self.depth -= 1;
@@ -112,7 +111,7 @@ impl Walk<'_> {
 
     fn work(&mut self, amount: usize) -> Result<()> {
         let left = self.work_left.checked_sub(amount);
-        self.work_left = left.ok_or("the template asks for too much")?;
+        self.work_left = left.ok_or("template exceeds the execution limit")?;
         Ok(())
     }
 
@@ -139,7 +138,7 @@ impl Walk<'_> {
         }
     }
 
-    /// Every value that holds others, from the outside inwards.
+    /// Collects every non-empty list and map, parents before children.
     fn descend(&mut self, input: &[Value], found: &mut Values) -> Result<()> {
         for value in input {
             let inner = children(value);
@@ -235,7 +234,7 @@ fn some(items: &[Value], slice: Slice) -> Result<Values> {
     Ok(items[from as usize..to as usize].iter().step_by(step).cloned().collect())
 }
 
-/// Models client-go/third_party/forked/golang/template/funcs.go.
+/// Applies a comparison operator. Models client-go/third_party/forked/golang/template/funcs.go.
 fn compare(left: &Value, operator: &str, right: &Value) -> Result<bool> {
     use std::cmp::Ordering;
     let order = match (left, right) {

@@ -1,29 +1,29 @@
-//! `-o jsonpath`: a template of text and of paths in braces.
+//! `-o jsonpath`: templates of literal text and JSONPath expressions in braces.
 //!
-//! Models client-go/util/jsonpath, a dialect of its own: `{.a.b}`, `{range .items[*]}…{end}`,
-//! unions, slices, filters and `..`. Invariant: no template takes more than a bounded amount of
-//! work, however it is nested.
+//! Models client-go/util/jsonpath, which is its own dialect: `{.a.b}`, `{range .items[*]}…{end}`,
+//! unions, slices, filters and `..`. Invariant: evaluation does a bounded amount of work, however
+//! the template is nested.
 
 mod eval;
 mod parse;
 
 use orrery_api::{Value, patch, quote};
 
-/// A template that has been read.
+/// A parsed JSONPath template.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Template {
     text: String,
     nodes: Vec<Node>,
-    /// Whether a missing key is a mistake.
+    /// Whether a missing key is an error.
     is_strict: bool,
 }
 
-/// A piece of a template.
+/// A node of the syntax tree.
 #[derive(Clone, PartialEq, Debug)]
 enum Node {
-    /// Text outside braces, or quoted within.
+    /// Text outside braces, or a quoted string inside them.
     Text(String),
-    /// What is within one pair of braces.
+    /// The contents of one pair of braces.
     Path(Vec<Node>),
     /// `.name`.
     Field(String),
@@ -39,55 +39,54 @@ enum Node {
     Recursive,
     /// A number, or `true` or `false`.
     Literal(Value),
-    /// `range` or `end`, or a word that means nothing.
+    /// `range`, `end`, or an unknown identifier, which fails on evaluation.
     Word(String),
 }
 
-/// Which items of a list are meant.
+/// An array index or slice.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Slice {
     from: Option<i64>,
     to: Option<i64>,
     step: Option<i64>,
-    /// Whether one item is meant and `to` was made of `from`.
+    /// Whether this is a single index, with `to` derived from `from`.
     single: bool,
 }
 
-/// Which items of a list are kept.
+/// A filter expression on array elements.
 #[derive(Clone, PartialEq, Debug)]
 struct Filter {
     left: Vec<Node>,
     operator: String,
-    /// Empty where only the existence of `left` is asked for.
+    /// The right operand; empty for an existence test on `left`.
     right: Vec<Node>,
 }
 
 impl Template {
-    /// Reads a template. An error says what is wrong with it.
+    /// Parses a template.
     pub fn parse(text: &str) -> Result<Self, String> {
         Ok(Self { text: text.to_owned(), nodes: parse::template(text, 0)?, is_strict: false })
     }
 
-    /// The same template, for which a missing key is a mistake if `is_strict`. Models
-    /// AllowMissingKeys.
+    /// Sets whether a missing key is an error. Models AllowMissingKeys, inverted.
     #[must_use]
     pub fn strict(self, is_strict: bool) -> Self {
         Self { is_strict, ..self }
     }
 
-    /// What the template finds in `value`, a group for each piece of it.
+    /// Evaluates the template against `value` and returns one group of results per evaluated node.
     pub fn find(&self, value: &Value) -> Result<Vec<Vec<Value>>, String> {
         eval::find(&self.nodes, value, self.is_strict)
     }
 
-    /// What `-o jsonpath` prints of `value`.
+    /// Returns the `-o jsonpath` output for `value`.
     pub fn print(&self, value: &Value) -> Result<String, String> {
         let groups = self.find(value).map_err(|error| self.failure(&error, value))?;
         let group = |group: &Vec<Value>| group.iter().map(shown).collect::<Vec<_>>().join(" ");
         Ok(groups.iter().map(group).collect())
     }
 
-    /// What `-o jsonpath-as-json` prints of `value`.
+    /// Returns the `-o jsonpath-as-json` output for `value`.
     pub fn print_json(&self, value: &Value) -> Result<String, String> {
         let groups = self.find(value).map_err(|error| self.failure(&error, value))?;
         let found: Value = groups.into_iter().flatten().collect();
@@ -106,7 +105,7 @@ impl Template {
     }
 }
 
-/// A value that was found, as text: lists, maps and nothing as JSON. Models evalToText.
+/// Formats a result; lists, maps and null are printed as JSON. Models evalToText.
 fn shown(value: &Value) -> String {
     match value {
         Value::List(_) | Value::Map(_) | Value::Null => value.to_json(),
@@ -114,7 +113,7 @@ fn shown(value: &Value) -> String {
     }
 }
 
-/// A value as Go's `%#v` prints it.
+/// Formats a value like Go's `%#v`.
 fn go_syntax(value: &Value) -> String {
     let list = |items: Vec<String>| items.join(", ");
     match value {

@@ -1,15 +1,15 @@
-//! Reading a template. Models client-go/util/jsonpath/parser.go, with its errors.
+//! The JSONPath parser. Models client-go/util/jsonpath/parser.go, including its errors.
 
 use super::{Filter, Node, Slice};
 use crate::printers::code_point;
 use orrery_api::Value;
 
-/// Filters and unions hold paths, which hold filters and unions: no deeper than this.
+/// Maximum nesting depth of paths inside filters and unions.
 const DEPTH_MAX: usize = 20;
 
 type Result<T> = std::result::Result<T, String>;
 
-/// Reads a whole template.
+/// Parses a template.
 pub fn template(text: &str, depth: usize) -> Result<Vec<Node>> {
     if depth > DEPTH_MAX {
         return Err("template is nested too deeply".into());
@@ -31,7 +31,7 @@ pub fn template(text: &str, depth: usize) -> Result<Vec<Node>> {
     Ok(nodes)
 }
 
-/// A path that stands by itself, without braces.
+/// Parses a path written without braces.
 fn path(text: &str, depth: usize) -> Result<Vec<Node>> {
     match template(&format!("{{{text}}}"), depth + 1)?.into_iter().next() {
         Some(Node::Path(nodes)) => Ok(nodes),
@@ -39,7 +39,7 @@ fn path(text: &str, depth: usize) -> Result<Vec<Node>> {
     }
 }
 
-/// What is within braces.
+/// A parser for the contents of one pair of braces.
 struct Action<'a> {
     rest: &'a str,
     nodes: Vec<Node>,
@@ -47,7 +47,7 @@ struct Action<'a> {
 }
 
 impl<'a> Action<'a> {
-    /// Reads to the closing brace and past it.
+    /// Parses up to and including the closing brace.
     fn read(&mut self) -> Result<()> {
         loop {
             if let Some(rest) = self.rest.strip_prefix('}') {
@@ -159,7 +159,7 @@ impl<'a> Action<'a> {
         }
     }
 
-    /// `[…]`: a key, an item, a slice, or several of them.
+    /// Parses `[…]`: a key, an index, a slice, or a union of them.
     fn brackets(&mut self) -> Result<()> {
         let end = self.rest.find([']', '\n']).filter(|&end| self.rest[end..].starts_with(']'));
         let end = end.ok_or("unterminated array")?;
@@ -204,7 +204,7 @@ impl<'a> Action<'a> {
         Ok(())
     }
 
-    /// The text up to `)]`; a bracket within quotes does not end it.
+    /// Consumes the filter text and the closing `)]`. A parenthesis inside quotes does not end it.
     fn until_filter_ends(&mut self) -> Result<&'a str> {
         let mut quote = None;
         let mut closed = false;

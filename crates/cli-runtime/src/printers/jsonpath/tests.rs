@@ -1,4 +1,4 @@
-//! Templates as people write them, and as nobody should.
+//! Tests of JSONPath with typical, invalid and pathological templates.
 
 use super::*;
 use orrery_manifest as manifest;
@@ -114,7 +114,7 @@ fn bad_templates_are_refused() {
 
 #[test]
 fn work_is_bounded() {
-    check_error(&"{range .items[*]}".repeat(40), "the template asks for too much");
+    check_error(&"{range .items[*]}".repeat(40), "template exceeds the execution limit");
     check_error(&"{range .none[*]}".repeat(20_000), "template is nested too deeply");
 }
 
