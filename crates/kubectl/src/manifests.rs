@@ -1,7 +1,7 @@
-//! Files that describe objects: found, read, and each object given its resource and namespace.
+//! `-f` and `-k`: finds and parses manifests, and resolves each object's resource and namespace.
 //!
-//! Models cli-runtime/pkg/resource visitor.go, mapper.go and kubectl's validation of what every
-//! object must have. What a field may hold is the server's to say.
+//! Models cli-runtime/pkg/resource visitor.go, mapper.go and kubectl's check of the fields that
+//! every object needs. Validation of field values is left to the server.
 
 use super::error::Error;
 use super::flags::Flags;
@@ -13,32 +13,31 @@ use orrery_api::{Codec, Key, Resource, Str, StrMap, Value, decode, quote};
 use orrery_manifest as manifest;
 use orrery_programs::shell::matching;
 
-/// An object as a file describes it.
+/// An object read from a file.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Manifest {
-    /// Its resource.
     pub resource: Resource,
-    /// Its name and namespace; the name may be empty.
+    /// The namespace and name. The name may be empty.
     pub key: Key,
-    /// The object, its namespace filled in.
+    /// The object, with its namespace filled in.
     pub value: Value,
-    /// The file.
+    /// The name of the file.
     pub source: Str,
 }
 
-/// What files are read for.
+/// Options for [`read`].
 #[derive(Clone, Copy, Debug)]
 pub struct Reading<'a> {
-    /// What is done about fields that are unknown; without it nothing is checked.
+    /// The field validation mode; `None` skips validation.
     pub validation: Option<FieldValidation>,
-    /// Whether the objects stay as they are, without a namespace of their own.
+    /// If true, namespaces are neither defaulted nor checked.
     pub is_local: bool,
-    /// Which objects are meant.
+    /// The label selector that objects must match.
     pub selector: &'a Selector,
 }
 
-/// An object as it is sent to be created: it has no version yet, whatever its file says.
-/// Models Helper.Create of cli-runtime/pkg/resource/helper.go.
+/// Builds the body of a create request, dropping any `resourceVersion`. Models Helper.Create of
+/// cli-runtime/pkg/resource/helper.go.
 pub fn unborn(mut object: Value) -> Payload {
     if !object.at_path(&["metadata", "resourceVersion"]).is_null() {
         object.entry("metadata").make_map().remove("resourceVersion");
@@ -46,12 +45,12 @@ pub fn unborn(mut object: Value) -> Payload {
     Payload::Text(object)
 }
 
-/// Lists may hold lists: no deeper than this.
+/// Maximum nesting depth of lists.
 const NESTED_MAX: usize = 8;
 const EXTENSIONS: [&str; 3] = [".json", ".yaml", ".yml"];
 
-/// The objects that the files of `-f` describe, or why one cannot be read, in order. An error is
-/// that the files themselves cannot be found. The flag says also whether one object is meant.
+/// Reads the objects of `-f` or `-k` in order, with a result per object. Also returns whether the
+/// input implies a single item. Fails only if the files themselves cannot be loaded.
 pub fn read(
     flags: &Flags,
     env: &Env,
@@ -79,7 +78,7 @@ pub fn read(
     Ok((objects, single))
 }
 
-/// The objects of the kustomization in a folder.
+/// Builds the kustomization in `dir` and reads its objects.
 fn read_kustomization(
     folder: &str,
     flags: &Flags,
@@ -98,8 +97,8 @@ fn read_kustomization(
     Ok((objects, true))
 }
 
-/// The files that `name` means, with their texts: one, those of a folder, or what a pattern stands
-/// for. Models ExpandPathsToFileVisitors.
+/// Expands a file, directory or glob pattern into file names and contents. Models
+/// ExpandPathsToFileVisitors.
 fn find(name: &str, env: &Env, is_recursive: bool) -> Result<Vec<(Str, Str)>, Error> {
     if name == "-" {
         let text = env.stdin.clone().unwrap_or_default();
@@ -166,7 +165,7 @@ fn read_text(
     }
 }
 
-/// Reads one object, or the objects of a list.
+/// Reads one object, or the items of a list.
 fn object(
     value: &Value,
     (source, env): (&str, &Env),
@@ -207,7 +206,7 @@ fn object(
     }
 }
 
-/// An item of a list. In a list of one kind items need not say what they are.
+/// Fills in a list item's missing `kind` and `apiVersion` from a typed list such as `PodList`.
 /// Models UnstructuredList decoding, apis/meta/v1/unstructured/helpers.go decodeToList.
 fn item_of(item: &Value, api_version: &str, list: &str) -> Value {
     let mut item = item.clone();
@@ -221,7 +220,7 @@ fn item_of(item: &Value, api_version: &str, list: &str) -> Value {
     item
 }
 
-/// The resource of a kind, which may be written in small letters as well.
+/// Maps a kind to its resource. Built-in kinds also match in lowercase.
 fn resource_of(api_version: &str, kind: &str, env: &Env) -> Option<Resource> {
     let exact = Resource::of_kind(api_version, kind);
     let is_it = |r: &Resource| r.info().kind == kind && r.api_version() == api_version;
@@ -232,7 +231,8 @@ fn resource_of(api_version: &str, kind: &str, env: &Env) -> Option<Resource> {
     })
 }
 
-/// Whether a value can be an object at all. Models ParamVerifyingSchema and the decoder behind it.
+/// Checks that a value decodes as an object. Models ParamVerifyingSchema and the decoder that
+/// follows it.
 fn check(value: &Value, source: &str, validation: Option<FieldValidation>) -> Result<(), Error> {
     let source = quote(source);
     if validation.is_some_and(|validation| validation != FieldValidation::Ignore) {
@@ -278,7 +278,7 @@ fn check(value: &Value, source: &str, validation: Option<FieldValidation>) -> Re
             "unable to decode {source}: Object 'Kind' is missing in '{json}'"
         )));
     }
-    // Of all fields the client looks at the metadata alone, which every kind has.
+    // The client decodes only the metadata, which is the same for every kind.
     let metadata = Value::map([("metadata", value.at("metadata").clone())]);
     match decode::examine(Resource::CONFIGMAPS.ty(), &metadata).mistake() {
         Some(mistake) => {
@@ -290,7 +290,7 @@ fn check(value: &Value, source: &str, validation: Option<FieldValidation>) -> Re
 }
 
 impl Manifest {
-    /// Gives the object the namespace that is meant. Models SetNamespace, RequireNamespace and
+    /// Defaults, checks or clears the object's namespace. Models SetNamespace, RequireNamespace and
     /// FilterNamespace.
     fn place(&mut self, env: &Env) -> Result<(), Error> {
         let globals = &env.globals;
@@ -316,7 +316,8 @@ impl Manifest {
         Ok(())
     }
 
-    /// The name and namespace of `object`, which was made of it: the server may have made the name.
+    /// Returns the key of `object`, which was created from this manifest. The server may have
+    /// generated its name.
     pub fn key_of(&self, object: &Value) -> Key {
         match object.at_path(&["metadata", "name"]).text() {
             "" => self.key.clone(),
@@ -324,7 +325,8 @@ impl Manifest {
         }
     }
 
-    /// What error messages say about it. Models resource.Info String.
+    /// Formats the resource, kind, name and namespace for error messages. Models resource.Info
+    /// String.
     pub fn describe(&self) -> String {
         let info = self.resource.info();
         let version = self.resource.api_version();

@@ -1,4 +1,4 @@
-//! Flags that several commands share, and what they mean.
+//! Flags shared by several commands, and their parsing.
 //!
 //! Models kubectl/pkg/cmd/util/helpers.go and cli-runtime/pkg/resource FilenameOptions.
 
@@ -8,67 +8,60 @@ use super::script::How;
 use orrery_api::quote;
 use orrery_api::rpc::{FieldValidation, Part};
 
-/// `-f` and what goes with it.
+/// `-f`, `-k` and `-R`.
 pub const FILES: &[Flag] = &[
-    Flag::text("filename", "The files that describe the objects.").short('f').kind(Kind::List),
-    Flag::text("kustomize", "A folder with a kustomization.").short('k'),
-    Flag::switch("recursive", "Read the folders within a folder as well.").short('R'),
+    Flag::text("filename", "Manifest files or directories.").short('f').kind(Kind::List),
+    Flag::text("kustomize", "A kustomization directory.").short('k'),
+    Flag::switch("recursive", "Read directories recursively.").short('R'),
 ];
 
-/// `-f` of commands that always read the folders within folders.
+/// `-f` and `-R` for commands that recurse by default.
 pub const FILES_RECURSIVE: &[Flag] = &[FILES[0], Flag { default: "true", ..FILES[2] }];
 
-/// Whether files say which objects are meant. Models IsFilenameSliceEmpty.
+/// Returns whether `-f` or `-k` was given. Models IsFilenameSliceEmpty, negated.
 pub fn are_described(flags: &Flags) -> bool {
     flags.is_given("filename") || flags.is_given("kustomize")
 }
 
-/// `-l`.
 pub const SELECTOR: &[Flag] =
-    &[Flag::text("selector", "Which objects are meant, by label.").short('l')];
+    &[Flag::text("selector", "Label selector to filter on.").short('l')];
 
-/// `--field-selector`.
 pub const FIELD_SELECTOR: &[Flag] =
-    &[Flag::text("field-selector", "Which objects are meant, by field.")];
+    &[Flag::text("field-selector", "Field selector to filter on.")];
 
-/// `-A`.
 pub const ALL_NAMESPACES: &[Flag] =
-    &[Flag::switch("all-namespaces", "Look in all namespaces.").short('A')];
+    &[Flag::switch("all-namespaces", "Include all namespaces.").short('A')];
 
-/// `--dry-run`.
 pub const DRY_RUN: &[Flag] = &[Flag::text(
     "dry-run",
-    "client: only show what would be sent. server: send it, and let nothing be stored.",
+    "client: only show what would be sent. server: send it without persisting it.",
 )
 .kind(Kind::Optional("unchanged"))
 .default("none")];
 
-/// `--validate`.
 pub const VALIDATE: &[Flag] = &[Flag::text(
     "validate",
-    "What to do about unknown fields: strict refuses them, warn drops them and says so, ignore \
+    "How to handle unknown fields: strict rejects them, warn drops them and warns, ignore \
      drops them.",
 )
 .kind(Kind::Optional("strict"))
 .default("strict")];
 
-/// `--field-manager`, and the name that a command goes by otherwise.
+/// Returns the `--field-manager` flag with a command's default manager name.
 pub const fn field_manager(default: &'static str) -> Flag {
-    Flag::text("field-manager", "Who is noted as the manager of the fields.").default(default)
+    Flag::text("field-manager", "Name of the manager that owns the fields.").default(default)
 }
 
-/// `--chunk-size`.
 pub const CHUNK_SIZE: &[Flag] =
-    &[Flag::int("chunk-size", "500", "How many objects a server sends at once; 0 for all.")];
+    &[Flag::int("chunk-size", "500", "Page size for lists; 0 disables paging.")];
 
-/// `--record`, which real kubectl still takes and no longer shows.
-pub const RECORD: &[Flag] = &[Flag::switch("record", "Note the command in an annotation.")
+/// `--record`, which upstream still accepts but hides from help.
+pub const RECORD: &[Flag] = &[Flag::switch("record", "Record the command in an annotation.")
     .deprecated("--record will be removed in the future")];
 
-/// `--local`.
-pub const LOCAL: Flag = Flag::switch("local", "Change what the files say, without the server.");
+pub const LOCAL: Flag = Flag::switch("local", "Operate on the files, without the server.");
 
-/// Whether the server is left alone.
+/// Returns whether `--local` is set. Fails if it is combined with `--dry-run=server`.
 pub fn is_local(flags: &Flags) -> Result<bool, Error> {
     let is_local = flags.is_on("local");
     if is_local && DryRun::of(flags)? == DryRun::Server {
@@ -78,19 +71,19 @@ pub fn is_local(flags: &Flags) -> Result<bool, Error> {
     Ok(is_local)
 }
 
-/// How much of a command is only pretended.
+/// The `--dry-run` strategy.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DryRun {
-    /// Nothing.
+    /// Not a dry run.
     None,
-    /// Nothing is sent.
+    /// No changes are sent to the server.
     Client,
-    /// Nothing is stored.
+    /// The server processes requests without persisting them.
     Server,
 }
 
 impl DryRun {
-    /// What `--dry-run` says.
+    /// Parses `--dry-run`.
     pub fn of(flags: &Flags) -> Result<Self, Error> {
         match flags.text("dry-run") {
             "none" | "false" => Ok(Self::None),
@@ -102,7 +95,7 @@ impl DryRun {
         }
     }
 
-    /// What stands behind the line about what was done.
+    /// Returns the suffix for status lines such as `pod/a created`.
     pub fn suffix(self) -> &'static str {
         match self {
             Self::None => "",
@@ -111,13 +104,13 @@ impl DryRun {
         }
     }
 
-    /// A request of the command.
+    /// Returns request options with `dry_run` set for a server dry run.
     pub fn how(self) -> How {
         How { dry_run: self == Self::Server, ..How::default() }
     }
 }
 
-/// What `--subresource` says; an error is what no object has.
+/// Parses `--subresource`. The error is the unknown name.
 pub fn part(flags: &Flags) -> Result<Part, &str> {
     match flags.text("subresource") {
         "" => Ok(Part::Main),
@@ -128,7 +121,7 @@ pub fn part(flags: &Flags) -> Result<Part, &str> {
     }
 }
 
-/// What `--validate` says.
+/// Parses `--validate`.
 pub fn validation(flags: &Flags) -> Result<FieldValidation, Error> {
     match flags.text("validate") {
         "strict" | "true" => Ok(FieldValidation::Strict),

@@ -1,6 +1,6 @@
-//! `-o`: what form the output has.
+//! `--output`: selects a printer and prints objects with it.
 //!
-//! Models cli-runtime/pkg/genericclioptions/print_flags.go and the printers behind it.
+//! Models cli-runtime/pkg/genericclioptions/print_flags.go and its printers.
 
 use super::error::Error;
 use super::flags::{Flag, Flags};
@@ -15,13 +15,13 @@ use orrery_manifest as manifest;
 /// The flags of commands that print objects.
 pub const FLAGS: &[Flag] = &[
     Flag::text("output", "Output format, such as yaml, json, name or jsonpath=….").short('o'),
-    Flag::text("template", "The template, where it is not given with the format."),
-    Flag::switch("allow-missing-template-keys", "Find nothing where a key is missing.")
+    Flag::text("template", "The template, if it is not part of --output."),
+    Flag::switch("allow-missing-template-keys", "Ignore missing keys in templates.")
         .default("true"),
     Flag::switch("show-managed-fields", "Keep managedFields when printing yaml or json."),
 ];
 
-/// Formats whose template stands in a file, and those of the same template on the command line.
+/// Formats that read their template from a file, each paired with its inline equivalent.
 const OF_FILES: [(&str, &str); 4] = [
     ("jsonpath-file", "jsonpath"),
     ("go-template-file", "go-template"),
@@ -29,8 +29,8 @@ const OF_FILES: [(&str, &str); 4] = [
     ("custom-columns-file", "custom-columns"),
 ];
 
-/// The format with the template that stands in the file it names, if it names one. `read` is the
-/// text of a file.
+/// Converts a format that names a template file into the inline `format=template` form, or returns
+/// `None` for other formats. `read` returns the contents of a file.
 pub fn with_file(
     format: &str,
     template: &str,
@@ -68,7 +68,7 @@ pub fn with_file(
     Ok(Some(format!("{plain}={}", columns.collect::<Vec<_>>().join(","))))
 }
 
-/// Fields that come first in Go's types, wherever they are, in their order.
+/// Field names in Go struct order. They are printed first, at any depth.
 const GO_ORDER: &[&str] = &[
     "kind",
     "apiVersion",
@@ -108,49 +108,44 @@ const GO_ORDER: &[&str] = &[
     "data",
 ];
 
-/// What `kubectl get` can print.
+/// The formats that `kubectl get` accepts.
 pub const GET_FORMATS: &str = "custom-columns,custom-columns-file,go-template,go-template-file,\
     json,jsonpath,jsonpath-as-json,jsonpath-file,kyaml,name,template,templatefile,wide,yaml";
-/// What other commands can print.
+/// The formats that other commands accept.
 pub const OPERATION_FORMATS: &str = "go-template,go-template-file,json,jsonpath,jsonpath-as-json,\
     jsonpath-file,kyaml,name,template,templatefile,yaml";
 
-/// The form of the output.
+/// An output format.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Format {
-    /// For people: a table, or a line about what was done.
+    /// The default: a table or a status line.
     Human,
-    /// A table with more columns.
+    /// A table with extra columns.
     Wide,
     /// `kind.group/name`.
     Name,
-    /// YAML, with or without the managers of the fields.
     Yaml(Managed),
-    /// JSON, with or without the managers of the fields.
     Json(Managed),
-    /// YAML in the form of JSON, with or without the managers of the fields.
+    /// KYAML, the flow-style subset of YAML.
     Kyaml(Managed),
-    /// What a template finds, as text.
+    /// JSONPath results as text.
     JsonPath(Template),
-    /// What a template finds, as JSON.
+    /// JSONPath results as JSON.
     JsonPathAsJson(Template),
-    /// A table of what paths find.
+    /// A table with one JSONPath per column.
     CustomColumns(Columns),
-    /// What a template of Go prints.
     GoTemplate(GoTemplate),
 }
 
-/// Whether `metadata.managedFields` is shown.
+/// The visibility of `metadata.managedFields`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Managed {
-    /// It is.
     Shown,
-    /// It is not.
     Hidden,
 }
 
 impl Format {
-    /// The form that the flags ask for, one of those in `allowed`.
+    /// Parses the output flags. `allowed` lists the accepted formats, separated by commas.
     pub fn of(flags: &Flags, allowed: &str) -> Result<Self, Error> {
         let text = flags.text("output");
         let (format, argument) = match text.split_once('=') {
@@ -158,7 +153,7 @@ impl Format {
             None => (text, flags.text("template")),
         };
         let format = if text.is_empty() && !argument.is_empty() { "go-template" } else { format };
-        // Only what takes a template is told apart from it.
+        // Only formats that take a template are split at `=`, so `json=x` is an unknown format.
         let is_plain = ["name", "wide", "json", "yaml", "kyaml"].contains(&format);
         let format = if is_plain && text.contains('=') { text } else { format };
         if !text.is_empty() && !allowed.split(',').any(|known| known == format) {
@@ -206,23 +201,23 @@ impl Format {
         })
     }
 
-    /// Whether the output is for people, so that it says what was done rather than show objects.
+    /// Returns whether the format is human-readable, so that commands print status lines instead of
+    /// objects.
     pub fn is_human(&self) -> bool {
         matches!(self, Self::Human | Self::Wide)
     }
 
-    /// What is printed of `values`, one after another.
+    /// Formats `values` in order.
     pub fn print(&self, values: &[Value]) -> Result<Text, Error> {
         self.print_with(values, true)
     }
 
-    /// What is printed of an object whose Go type the command knows: JSON then has the order of
-    /// that type's fields.
+    /// Formats an object that upstream holds as a Go struct, so JSON fields are in struct order.
     pub fn print_typed(&self, value: &Value) -> Result<Text, Error> {
         self.print_ordered(value, GO_ORDER)
     }
 
-    /// The same, for a type whose fields have an order of their own.
+    /// Formats an object with the JSON and KYAML fields in `order` first.
     pub fn print_ordered(&self, value: &Value, order: &[&str]) -> Result<Text, Error> {
         match self {
             Self::Json(_) => {
@@ -234,7 +229,7 @@ impl Format {
         }
     }
 
-    /// The same, with or without the headings of columns.
+    /// Formats `values`, with or without column headers.
     pub fn print_with(&self, values: &[Value], headings: bool) -> Result<Text, Error> {
         let mut text = String::new();
         for (at, value) in values.iter().enumerate() {
@@ -287,7 +282,7 @@ fn not_simulated(format: &str) -> Error {
     ))
 }
 
-/// The items of a list, or the object itself.
+/// Returns the items of a list, or the object itself.
 fn items(value: &Value) -> Vec<Value> {
     match value.at("items") {
         Value::List(items) => items.to_vec(),
@@ -302,7 +297,7 @@ fn names(value: &Value, text: &mut String) {
     }
 }
 
-/// `kind.group/name`. Models cli-runtime/pkg/printers/name.go.
+/// Returns `kind.group/name`. Models cli-runtime/pkg/printers/name.go.
 fn name(value: &Value) -> String {
     let kind = value.at("kind").text().to_lowercase();
     let group = value.at("apiVersion").text().split_once('/').map_or("", |(group, _)| group);
@@ -311,14 +306,14 @@ fn name(value: &Value) -> String {
     format!("{kind}{dot}{group}/{name}")
 }
 
-/// `kind.group/name` of an object of `resource`, as a link.
+/// Returns `kind.group/name` as a link to the object.
 pub fn named(resource: Resource, key: &orrery_api::Key) -> Text {
     let info = resource.info();
     let kind = info.with_group(info.singular);
     Text::link(format!("{kind}/{}", key.name()), resource, key.namespace())
 }
 
-/// The object, or each item of a list, without the managers of its fields.
+/// Removes `managedFields` from an object, or from each item of a list.
 pub fn unmanaged(value: &Value) -> Value {
     let mut value = value.clone();
     if let Some(meta) = value.make_map().get_mut("metadata") {
@@ -331,7 +326,7 @@ pub fn unmanaged(value: &Value) -> Value {
     value
 }
 
-/// Several objects as one of kind `List`.
+/// Wraps objects in a `List`.
 pub fn list(items: impl IntoIterator<Item = Value>) -> Value {
     Value::map([
         ("apiVersion", "v1".into()),

@@ -1,25 +1,24 @@
-//! `KEY=VALUE` and `KEY-` on command lines: what is set and what is taken away.
+//! `KEY=VALUE` and `KEY-` arguments, which set and remove labels, annotations and the like.
 //!
 //! Models kubectl/pkg/cmd/util GetResourcesAndPairs and ParsePairs.
 
 use super::error::Error;
 use orrery_api::Str;
 
-/// What is to be set, and what taken away.
+/// Keys to set and to remove.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Pairs {
-    /// Keys with their new values, as they were given.
+    /// Keys with their new values, in argument order.
     pub set: Vec<(Str, Str)>,
-    /// Keys that are to go.
     pub removed: Vec<Str>,
 }
 
-/// Whether a word is a pair and not the name of a resource.
+/// Returns whether an argument is a pair rather than a resource name.
 fn is_pair(word: &str) -> bool {
     word.contains('=') && !word.starts_with('=') || word.ends_with('-') && word.len() > 1
 }
 
-/// Parts words into those that name objects and those that are pairs; `what` names the pairs.
+/// Splits arguments into resources and pairs. `pair_type` names the pairs in errors.
 pub fn split(args: &[String], what: &str) -> Result<(Vec<String>, Vec<String>), Error> {
     let at = args.iter().position(|arg| is_pair(arg)).unwrap_or(args.len());
     let (resources, pairs) = args.split_at(at);
@@ -31,7 +30,7 @@ pub fn split(args: &[String], what: &str) -> Result<(Vec<String>, Vec<String>), 
     Ok((resources.to_vec(), pairs.to_vec()))
 }
 
-/// Reads pairs; `what` names them.
+/// Parses pairs. `pair_type` names them in errors.
 pub fn parse(words: &[String], what: &str) -> Result<Pairs, Error> {
     let mut pairs = Pairs::default();
     for word in words {

@@ -1,4 +1,5 @@
-//! `kubectl patch`: changes objects as a patch says. Models kubectl/pkg/cmd/patch/patch.go.
+//! `kubectl patch`: applies a JSON, merge or strategic merge patch. Models
+//! kubectl/pkg/cmd/patch/patch.go.
 
 use super::change::{Change, Edit, Edited};
 use super::command::{Command, Invocation};
@@ -13,7 +14,6 @@ use orrery_api::rpc::Patch;
 use orrery_api::{Reason, Status, Value, quote};
 use orrery_manifest as manifest;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "patch",
     usage: "(-f FILENAME | TYPE NAME) [-p PATCH|--patch-file FILE]",
@@ -28,8 +28,8 @@ pub const COMMAND: Command = Command {
             options::LOCAL,
             Flag::text("patch", "The patch, as JSON or YAML.").short('p'),
             Flag::text("patch-file", "A file that holds the patch."),
-            Flag::text("subresource", "A part of the object: status or scale."),
-            Flag::text("type", "What kind of patch it is: json, merge or strategic.")
+            Flag::text("subresource", "The subresource to patch: status or scale."),
+            Flag::text("type", "The patch type: json, merge or strategic.")
                 .default("strategic"),
         ],
     ],
@@ -37,10 +37,10 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What is said before the mistakes of manifests, and not before those of patches.
+/// The prefix of manifest parse errors, which patch parse errors omit.
 const CONVERTING: &str = "error converting YAML to JSON: ";
 
-/// A patch to be sent.
+/// The edit that `kubectl patch` makes to each object.
 #[derive(Clone, Debug)]
 pub struct PatchWith {
     patch: Patch,
@@ -65,7 +65,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let is_local = options::is_local(flags)?;
     let kind = flags.text("type");
     let value = match read(text, flags.text("patch")) {
-        // The libraries of the client refuse it in words of their own.
+        // With `--local`, the error comes from the client's patch libraries instead of the server.
         Err(Error::Refused(status)) if is_local => {
             return Err(Error::plain(match kind {
                 "merge" => "Invalid JSON Patch",
@@ -108,7 +108,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(change.of_part(part).locally(is_local).caused_by(invocation.cause()).task())
 }
 
-/// The server has no such part of the object that is meant.
+/// Returns the error for an unknown `--subresource`.
 pub fn unknown_part(invocation: &Invocation, env: &Env, part: &str) -> Error {
     let targets = match resources::find(invocation, env, Finding::default()) {
         Ok(targets) => targets,
@@ -119,15 +119,15 @@ pub fn unknown_part(invocation: &Invocation, env: &Env, part: &str) -> Error {
             let text = "the server could not find the requested resource";
             Status::new(404, Reason::NotFound, text).into()
         }
-        _ => Error::plain(format!("the server has no part {} of such objects", quote(part))),
+        _ => Error::plain(format!("the server has no subresource {} for this type", quote(part))),
     }
 }
 
-/// Reads a patch; `written` is what stood on the command line.
+/// Parses a patch. `patch_flag` is the value of `--patch`, for error messages.
 fn read(text: &str, written: &str) -> Result<Value, Error> {
     let (documents, error) = manifest::read(text);
     match (error, documents.into_iter().next()) {
-        // What begins as JSON goes to the server as it is, and the server refuses it.
+        // Input that starts like JSON is sent unchanged, so the server rejects it.
         (Some(_), _) if text.trim_start().starts_with('{') => {
             let error = manifest::parse_json(text).err();
             let why = error.map_or_else(String::new, |error| error.message);
@@ -143,7 +143,7 @@ fn read(text: &str, written: &str) -> Result<Value, Error> {
 }
 
 impl PatchWith {
-    /// The change of one object.
+    /// Returns the change for one object.
     pub fn edit(&self) -> Result<Edited, Error> {
         let patch = Some(self.patch.clone());
         Ok(Edited { patch, verb: "patched".to_owned(), ..Edited::default() })

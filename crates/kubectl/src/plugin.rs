@@ -1,4 +1,5 @@
-//! `kubectl plugin list`: there are no plugins here. Models kubectl/pkg/cmd/plugin/plugin.go.
+//! `kubectl plugin list`: always fails, since the simulation has no plugins. Models
+//! kubectl/pkg/cmd/plugin/plugin.go.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -6,7 +7,6 @@ use super::flags::Flag;
 use super::script::Env;
 use super::task::Task;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "plugin list",
     usage: "[flags]",

@@ -1,7 +1,7 @@
-//! `kubectl port-forward`: lets ports of a pod be reached on the person's machine.
+//! `kubectl port-forward`: exposes pod ports on the user's machine.
 //!
-//! Models kubectl/pkg/cmd/portforward/portforward.go. It serves until it is interrupted; `curl`
-//! finds the first of its ports, and what it asks goes to the pod by way of its `proxy`.
+//! Models kubectl/pkg/cmd/portforward/portforward.go. Runs until interrupted. `curl` can reach only
+//! the first forwarded port, and its requests go through the pod's `proxy` subresource.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -11,7 +11,6 @@ use super::script::{Ctx, Env, Flow, Next, Serving};
 use super::task::Task;
 use orrery_api::{Key, Resource, Value, quote};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "port-forward",
     usage: "TYPE/NAME [options] [LOCAL_PORT:]REMOTE_PORT [...[LOCAL_PORT_N:]REMOTE_PORT_N]",
@@ -26,19 +25,19 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `port-forward` has to do.
+/// The state of a running `kubectl port-forward`.
 #[derive(Clone, Debug)]
 pub struct PortForward {
     resource: Resource,
     key: Key,
-    /// The ports here and there, as they were written.
+    /// Local and remote ports, unparsed.
     ports: Vec<(String, String)>,
     listens: Vec<String>,
     serving: Option<(u16, Key, u16)>,
 }
 
-/// Where ports begin that the system chooses; the one that is asked for is added, so that it is
-/// another for each.
+/// The start of the ephemeral port range. The remote port is added to it, so that each forward gets
+/// a different local port.
 const EPHEMERAL: u16 = 32768;
 
 fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
@@ -74,7 +73,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl PortForward {
-    /// Finds the pod and listens, then serves.
+    /// Resolves the pod and binds the ports, then serves.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if let Some((port, pod, remote)) = self.serving.clone() {
             return ctx.serve(Serving::Forward(port, pod, remote));
@@ -116,7 +115,7 @@ impl PortForward {
         Ok(Next::Again)
     }
 
-    /// What is said of a port at which another process listens.
+    /// Returns the error message for a port that another process has bound.
     fn in_use(&self, port: u16) -> String {
         let refusals = self.listens.iter().map(|address| {
             let version = if address.contains(':') { 6 } else { 4 };
@@ -133,8 +132,8 @@ impl PortForward {
     }
 }
 
-/// The port of the pod that is meant by `port`, which a service may map to another. Models
-/// translateServicePortToTargetPort.
+/// Resolves `port` to a container port, through the Service's `targetPort` if there is a Service.
+/// Models translateServicePortToTargetPort.
 fn target(service: Option<&Value>, pod: &Value, port: &str, name: &str) -> Result<u16, Error> {
     let invalid = || {
         let why = if port.bytes().all(|b| b.is_ascii_digit()) && !port.is_empty() {

@@ -1,8 +1,9 @@
-//! A running kubectl: sends what its task asks for, waits, and runs the task on.
+//! A running kubectl process: sends its task's requests, waits for the results and resumes the
+//! task.
 //!
-//! Models one process of kubectl with its client: requests one after another, 50 a second with
-//! bursts of 300, over a connection of its own. Invariant: an answer that comes after the process
-//! has ended is not heard by the next one.
+//! Models one kubectl process and its client: sequential requests over its own connection, at 50
+//! QPS with a burst of 300. Invariant: a response that arrives after the process has exited never
+//! reaches the next process.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
@@ -26,72 +27,68 @@ use orrery_client::{Client, Identity, Inbound};
 use orrery_programs::net::Fetch;
 use orrery_sim::{Address, Duration, HostId, Time};
 
-/// How many requests a second, and how many at once. Models cli-runtime's defaults.
+/// The client's QPS and burst. Models cli-runtime's defaults.
 const RATE: (u32, u32) = (50, 300);
 
-/// What a process is started with.
+/// The inputs of a new process.
 #[derive(Clone, Debug)]
 pub struct Start {
-    /// The words after `kubectl`.
+    /// The arguments after `kubectl`.
     pub args: Vec<String>,
-    /// What was piped into it.
+    /// Piped input, if any.
     pub stdin: Option<Str>,
-    /// The files there are.
     pub files: Files,
-    /// The kubeconfig.
     pub config: Arc<KubeConfig>,
-    /// Where API servers are, by the URLs that kubeconfigs have for them.
+    /// API server addresses, by their URL in a kubeconfig.
     pub servers: Arc<[(Str, Address)]>,
-    /// What API servers show that may be other than kubeadm has made it.
+    /// API server certificates, by host, that may differ from those kubeadm generated.
     pub certificates: Arc<[(HostId, Str)]>,
-    /// The number of the process.
+    /// The process number, which keeps its timers and requests apart from those of other processes.
     pub number: u32,
-    /// How long it takes to begin.
+    /// The delay before the first step.
     pub startup: Duration,
-    /// What `curl` wants, if that asks, through a process that serves.
+    /// The `curl` request to relay, if this process runs on behalf of a proxy or port forward.
     pub curls: Option<Arc<Fetch>>,
-    /// The ports at which other processes listen.
+    /// Local ports that other processes have bound.
     pub taken: Vec<u16>,
 }
 
-/// A running process.
 #[derive(Clone, Debug)]
 pub struct Process {
-    /// With what it began.
+    /// The inputs, kept to restart the command after discovery.
     start: Arc<Start>,
     env: Arc<Env>,
     task: Box<Task>,
     client: Client<Token>,
-    /// The time at which the step began.
     since: Time,
-    /// What the step has heard.
+    /// The replies that the current step has received.
     replies: Vec<(Time, Reply)>,
-    /// How much of what the step prints has been shown.
+    /// The number of output pieces of the current step that were already printed.
     shown: usize,
-    /// What is said before its first step.
+    /// Warnings to print before the first step.
     notes: Vec<Piece>,
-    /// The warnings that earlier steps gave.
+    /// The warnings that earlier steps printed.
     warned: Vec<Str>,
-    /// What the step waits for; nothing before its first.
+    /// The current wait; `None` before the first step.
     waiting: Option<Waiting>,
-    /// What a watch has told and no step has asked for yet.
+    /// Watch and stream events that no step has consumed yet.
     heard: VecDeque<Heard>,
-    /// The number of the timer that counts; those of the past mean nothing.
+    /// The ID of the current timer. Older timers are ignored.
     timer: u64,
     config: Option<Arc<KubeConfig>>,
     serving: Option<Serving>,
-    /// How many streams have been asked for.
+    /// The number of streams opened so far.
     streams: u32,
-    /// The shell in a container that a person types into.
+    /// The interactive terminal session with a container, if any.
     typing: Option<Typing>,
 }
 
-/// What a request was for.
+/// The tag that matches incoming messages to their request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Token {
     Answer,
     Watch,
-    /// What streams from a container, by number.
+    /// A container stream, by index.
     Stream(u32),
 }
 
@@ -105,7 +102,7 @@ enum Waiting {
 }
 
 impl Process {
-    /// Begins a process: it will wake up when its start is over.
+    /// Starts a process. Its first step runs after the startup delay.
     pub fn start(start: Start, now: Time, out: &mut Out) -> Self {
         let (env, task, notes) = begin(&start, None);
         let identity =
@@ -133,7 +130,7 @@ impl Process {
         }
     }
 
-    /// Something has happened.
+    /// Handles an event, and resumes the task if it was waiting for that event.
     pub fn handle(&mut self, now: Time, event: Event, out: &mut Out) -> Step {
         let goes_on = match event {
             Event::Message(message) => self.on_message(now, message),
@@ -153,22 +150,23 @@ impl Process {
         step
     }
 
-    /// Closes its connection.
+    /// Closes the connection.
     pub fn hang_up(&mut self, out: &mut Out) {
         self.client.abandon(out, |_| true);
     }
 
-    /// Whether a program in a container waits for a line of the person's, if it reads any.
+    /// Returns whether the program in the container is waiting for input, or `None` if it has never
+    /// prompted.
     pub fn waits(&self) -> Option<bool> {
         self.typing.as_ref()?.waits()
     }
 
-    /// The prompt of that program, while it waits.
+    /// Returns the prompt of the program in the container while it waits for input.
     pub fn prompt(&self) -> Option<&Str> {
         self.typing.as_ref()?.prompt()
     }
 
-    /// The person types a line into that program; none is Ctrl+D.
+    /// Sends a line of input to the container. `None` is Ctrl+D.
     pub fn type_line(&mut self, line: Option<&str>, out: &mut Out) {
         if let Some(typing) = &mut self.typing {
             let said = typing.line(line);
@@ -176,7 +174,7 @@ impl Process {
         }
     }
 
-    /// The person presses Ctrl+C. Says whether that is for a shell in a container.
+    /// Handles Ctrl+C. Returns whether it was forwarded to the container.
     pub fn interrupt(&mut self, out: &mut Out) -> bool {
         let said = self.typing.as_mut().and_then(Typing::interrupt);
         if let Some(said) = &said {
@@ -185,22 +183,22 @@ impl Process {
         said.is_some()
     }
 
-    /// What was piped into it.
     pub fn stdin(&self) -> Option<Str> {
         self.env.stdin.clone()
     }
 
-    /// What it serves on the person's machine, if it does.
+    /// Returns the local listener of `kubectl proxy` or `port-forward`, if any.
     pub fn serving(&self) -> Option<&Serving> {
         self.serving.as_ref()
     }
 
-    /// The configuration it leaves behind, if it changed it.
+    /// Returns the new kubeconfig if the command changed it.
     pub fn config(&self) -> Option<&Arc<KubeConfig>> {
         self.config.as_ref()
     }
 
-    /// Each of these says whether what the step waits for has come.
+    /// Handles a server message. Like the other `on_*` methods, returns whether the step can
+    /// resume.
     fn on_message(&mut self, now: Time, message: ToClient) -> bool {
         match self.client.receive(message) {
             Some(Inbound::Response(_, response)) if self.waiting == Some(Waiting::Answer) => {
@@ -222,7 +220,7 @@ impl Process {
 
     fn on_disconnected(&mut self, now: Time) -> bool {
         let lost = self.client.disconnected(now);
-        // A request that waits for the rate limit will leave over the next connection.
+        // A request that is still held by the rate limiter goes out on the next connection.
         if self.waiting == Some(Waiting::Answer) && self.client.open_len() == 0 {
             return self.reply(now, Reply::NoAnswer { timed_out: false });
         }
@@ -255,7 +253,7 @@ impl Process {
         self.waiting == Some(Waiting::Events) && self.tell(now)
     }
 
-    /// Tells the step what the watch told first, if it told anything.
+    /// Delivers the oldest pending event to the step. Returns whether there was one.
     fn tell(&mut self, now: Time) -> bool {
         let heard = self.heard.pop_front();
         heard.is_some_and(|heard| self.reply(now, Reply::Events(heard)))
@@ -313,7 +311,7 @@ impl Process {
                     return;
                 }
                 Err(Stop::Waiting) => {
-                    let want = outcome.want.expect("a step that waits says for what");
+                    let want = outcome.want.expect("a suspended step records what it waits for");
                     if let Want::Edit(text) = &want {
                         let name = format!("kubectl-edit-{}.yaml", self.timer >> 32);
                         step.edits = Some((name.into(), text.clone()));
@@ -326,7 +324,8 @@ impl Process {
         }
     }
 
-    /// Sees to it that what is wanted comes. Says whether it has come already.
+    /// Starts the operation that the step waits for. Returns whether its result is already
+    /// available.
     fn wait(&mut self, now: Time, want: Want, out: &mut Out) -> bool {
         match want {
             Want::Answer(request) => {
@@ -377,8 +376,8 @@ impl Process {
     }
 }
 
-/// What the process knows and what it has to do; what is wrong with its arguments is said when it
-/// runs.
+/// Parses the command line into an environment, a task and initial warnings. Invalid arguments
+/// yield a task that fails when it runs.
 fn begin(start: &Start, served: Option<List<Served>>) -> (Env, Task, Vec<Piece>) {
     let mut config = Ok(start.config.clone());
     let found = command::find(&start.args);

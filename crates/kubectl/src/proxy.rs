@@ -1,7 +1,7 @@
-//! `kubectl proxy`: serves the API on the person's machine, without credentials.
+//! `kubectl proxy`: serves the API on the user's machine to clients without credentials.
 //!
-//! Models kubectl/pkg/cmd/proxy/proxy.go. It serves until it is interrupted; `curl` finds it by
-//! its port.
+//! Models kubectl/pkg/cmd/proxy/proxy.go. Runs until interrupted; `curl` finds the process by its
+//! port.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -9,29 +9,28 @@ use super::flags::{Flag, Kind};
 use super::script::{Ctx, Env, Flow, Next, Serving};
 use super::task::Task;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "proxy",
     usage: "[--port=PORT] [--www=static-dir] [--www-prefix=prefix] [--api-prefix=prefix]",
     about: "Serve the API of the cluster on this machine",
     flags: &[&[
-        Flag::text("accept-hosts", "The hosts that are answered.")
+        Flag::text("accept-hosts", "The hosts to accept.")
             .default("^localhost$,^127\\.0\\.0\\.1$,^\\[::1\\]$"),
-        Flag::text("accept-paths", "The paths that are answered.").default("^.*"),
+        Flag::text("accept-paths", "The paths to accept.").default("^.*"),
         Flag::text("address", "The address to listen on.").default("127.0.0.1"),
-        Flag::text("api-prefix", "The path below which the API is.").default("/"),
-        Flag::switch("append-server-path", "Put the path of the server before paths."),
-        Flag::switch("disable-filter", "Answer everything."),
-        Flag::text("keepalive", "How often to check that a connection lives.")
+        Flag::text("api-prefix", "The prefix to serve the API under.").default("/"),
+        Flag::switch("append-server-path", "Prefix requests with the server's path."),
+        Flag::switch("disable-filter", "Disable request filtering."),
+        Flag::text("keepalive", "The keep-alive period of connections.")
             .kind(Kind::Duration)
             .default("0s"),
         Flag::int("port", "8001", "The port to listen on; 0 for any.").short('p'),
-        Flag::text("reject-methods", "The methods that are not answered.").default("^$"),
-        Flag::text("reject-paths", "The paths that are not answered.")
+        Flag::text("reject-methods", "The HTTP methods to reject.").default("^$"),
+        Flag::text("reject-paths", "The paths to reject.")
             .default("^/api/.*/pods/.*/exec,^/api/.*/pods/.*/attach"),
         Flag::text("unix-socket", "A socket to listen on.").short('u'),
-        Flag::text("www", "A folder that is served as well.").short('w'),
-        Flag::text("www-prefix", "The path below which that folder is.")
+        Flag::text("www", "A directory of static files to serve.").short('w'),
+        Flag::text("www-prefix", "The prefix to serve static files under.")
             .short('P')
             .default("/static/"),
     ]],
@@ -39,7 +38,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `proxy` has to do.
+/// The state of a running `kubectl proxy`.
 #[derive(Clone, Debug)]
 pub struct Proxy {
     address: String,
@@ -47,7 +46,7 @@ pub struct Proxy {
     listens: bool,
 }
 
-/// The port that is taken when any will do.
+/// The port chosen for `--port=0`.
 const ANY_PORT: u16 = 40001;
 
 fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
@@ -67,7 +66,7 @@ fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
 }
 
 impl Proxy {
-    /// Listens, then serves.
+    /// Binds the port, then serves.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if self.listens {
             return ctx.serve(Serving::Proxy(self.port));

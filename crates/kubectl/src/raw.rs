@@ -1,7 +1,8 @@
-//! `kubectl get --raw` and what `--raw` is of other verbs: paths of the API, as they are.
+//! `--raw` for `kubectl get`, `create`, `replace` and `delete`: sends a plain HTTP request to an
+//! API path.
 //!
-//! Models kubectl/pkg/rawhttp/raw.go and how client-go reads refusals. The request goes to the
-//! server as HTTP has it, and what comes back is printed as it comes.
+//! Models kubectl/pkg/rawhttp/raw.go and client-go's decoding of error responses. The response body
+//! is printed unchanged.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -17,24 +18,24 @@ use orrery_manifest as manifest;
 use orrery_programs::net::{Fetch, Heard};
 use orrery_programs::{Files as _, Stream};
 
-/// What a raw request still has to do.
+/// The task that sends a raw request.
 #[derive(Clone, Debug)]
 pub struct Raw {
     request: Arc<HttpRequest>,
 }
 
 impl Raw {
-    /// Asks for what is at a path.
+    /// Returns a task that sends a GET request to `path`.
     pub fn get(path: &str) -> Result<Task, Error> {
         Self::of(HttpRequest::get(path))
     }
 
-    /// Deletes what is at a path.
+    /// Returns a task that sends a DELETE request to `path`.
     pub fn delete(path: &str) -> Result<Task, Error> {
         Self::of(HttpRequest { method: Str::new_static("DELETE"), ..HttpRequest::get(path) })
     }
 
-    /// Sends the one file that is given to the path of `--raw`.
+    /// Returns a task that sends the single `-f` file to the `--raw` path.
     pub fn file(method: &'static str, invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         let [name] = invocation.flags.list("filename") else {
             return Err(Error::plain("--raw can only use a single local file or stdin"));
@@ -62,14 +63,14 @@ impl Raw {
         Ok(Task::from(Self { request: Arc::new(request) }))
     }
 
-    /// Asks and prints.
+    /// Sends the request and prints the response.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let curls = ctx.env().curls.clone();
         let own = curls.as_ref().map(|fetch| Arc::new(fetch.request.clone()));
         let call = Call::Http(own.unwrap_or_else(|| self.request.clone()));
         let answer = match ctx.ask(call, How::default())?? {
             Answer::Http(answer) => answer,
-            _ => return Err(Error::plain("unexpected answer from the server").into()),
+            _ => return Err(Error::plain("unexpected response from the server").into()),
         };
         if let Some(fetch) = curls.filter(|_| !answer.streams) {
             let is_nobody = answer.body.contains("error trying to reach service");
@@ -83,7 +84,7 @@ impl Raw {
             return Err(refusal(&answer).into());
         }
         if answer.streams {
-            let text = "a watch does not end; kubectl get --watch shows what changes";
+            let text = "--raw cannot stream a watch here; use kubectl get --watch";
             return Err(Error::plain(text).into());
         }
         ctx.print(answer.body.as_str());
@@ -91,7 +92,7 @@ impl Raw {
     }
 }
 
-/// Prints an answer as the flags of `curl` say.
+/// Prints a response according to the `curl` flags.
 fn as_curl(fetch: &Fetch, answer: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next {
     let mut files = ctx.env().files.clone();
     let (here, before) = (files.here.clone(), files.version());
@@ -110,7 +111,7 @@ fn as_curl(fetch: &Fetch, answer: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next 
     Next::Exit(code)
 }
 
-/// The refusal that an answer is.
+/// Converts an HTTP error response into an API status error.
 pub fn refusal(answer: &HttpResponse) -> Error {
     Status::read(answer.code, &manifest::parse_json(&answer.body).unwrap_or_default()).into()
 }

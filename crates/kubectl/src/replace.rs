@@ -1,6 +1,7 @@
-//! `kubectl replace -f FILE`: puts objects in place of those that are there.
+//! `kubectl replace -f FILE`: overwrites existing objects with their manifests.
 //!
-//! Models kubectl/pkg/cmd/replace/replace.go. Invariant: what is not there is not created.
+//! Models kubectl/pkg/cmd/replace/replace.go. Invariant: without `--force`, a missing object is not
+//! created.
 
 use super::command::{Command, Invocation};
 use super::delete;
@@ -20,11 +21,10 @@ use orrery_api::rpc::{Call, DeleteOptions, FieldValidation, Part, Payload};
 use orrery_api::{Value, quote};
 use orrery_sim::Duration;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "replace",
     usage: "-f FILENAME",
-    about: "Replace objects by what files say",
+    about: "Replace objects from manifests",
     flags: &[
         options::FILES,
         options::DRY_RUN,
@@ -32,25 +32,25 @@ pub const COMMAND: Command = Command {
         &[options::field_manager("kubectl-replace")],
         output::FLAGS,
         &[
-            Flag::text("cascade", "What becomes of what belongs to deleted objects.")
+            Flag::text("cascade", "How dependents are deleted.")
                 .kind(Kind::Optional("background"))
                 .default("background"),
             Flag::switch("force", "Delete it and create it again."),
-            Flag::int("grace-period", "-1", "How many seconds deleted objects have to end."),
-            Flag::text("raw", "A path to send the file to."),
-            Flag::text("subresource", "A part of the object: status or scale."),
+            Flag::int("grace-period", "-1", "Seconds allowed for graceful termination."),
+            Flag::text("raw", "An API path to PUT the file to."),
+            Flag::text("subresource", "The subresource: status or scale."),
             Flag::text("timeout", "How long to wait for a deletion.")
                 .kind(Kind::Duration)
                 .default("0s"),
             Flag::switch("wait", "Wait for the deletion."),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
         ],
     ],
     required: &[],
     start,
 };
 
-/// What `replace` still has to do.
+/// The state of a running `kubectl replace`.
 #[derive(Clone, Debug)]
 pub struct Replace {
     walk: Walk,
@@ -58,12 +58,11 @@ pub struct Replace {
     dry_run: DryRun,
     validation: FieldValidation,
     saves: bool,
-    /// How objects are deleted first, if they are.
+    /// The options for deleting each object first; `None` without `--force`.
     forced: Option<DeleteOptions>,
     timeout: Duration,
 }
 
-/// How long a deletion is waited for when nothing is said of it.
 const DELETION_MAX: Duration = Duration::from_secs(300);
 
 fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
@@ -136,8 +135,8 @@ impl Replace {
             return self.recreate(ctx, manifest, options, value);
         }
         if self.dry_run != DryRun::Client {
-            // Without a version in the file, whatever is there is replaced; that nothing is there
-            // is for the server to say, which looks at the file first.
+            // Without a `resourceVersion` in the file, the current version is replaced. A missing
+            // object is left for the server to report, because it checks the request body first.
             let current = ctx.get(resource, &key)?;
             let version = value.entry_path(&["metadata", "resourceVersion"]);
             if let Ok(current) = &current
@@ -157,7 +156,7 @@ impl Replace {
         Ok(Ok(()))
     }
 
-    /// Deletes the object, waits until it is gone, and creates it. Models forceReplace.
+    /// Deletes the object, waits until it is gone, and creates it again. Models forceReplace.
     fn recreate(
         &self,
         ctx: &mut Ctx<'_>,

@@ -1,6 +1,7 @@
-//! Which objects a command is about: by type and name, by type and selector, or by file.
+//! The resource builder: resolves a command's targets by type and name, by type and selector, or
+//! from files.
 //!
-//! Models cli-runtime/pkg/resource/builder.go, with its errors.
+//! Models cli-runtime/pkg/resource/builder.go, including its errors.
 
 use super::command::Invocation;
 use super::error::Error;
@@ -11,47 +12,47 @@ use orrery_api::labels::{FieldSelector, Selector};
 use orrery_api::rpc::{FieldValidation, Selection};
 use orrery_api::{Collection, Key, List, Reason, Resource, Status, Str, quote};
 
-/// Objects by resource and key.
+/// Object references, as resource and key.
 pub type Keys = Vec<(Resource, Key)>;
 
-/// What a command takes as its objects.
+/// Options for [`find`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Finding {
-    /// Whether a type alone means all objects of it.
+    /// If true, a type without names selects all objects of that type.
     pub type_means_all: bool,
-    /// Whether `--all` was given.
+    /// True if `--all` was given.
     pub all: bool,
-    /// Whether files are checked before they are sent, and how.
+    /// The validation mode for files; `None` skips validation.
     pub validation: Option<FieldValidation>,
-    /// Whether only files are meant, and the server is not asked.
+    /// If true, only files are accepted and their namespaces are left unchanged.
     pub is_local: bool,
-    /// Whether `--selector` says something else than which objects are meant.
+    /// If true, `--selector` does not filter targets, as in `kubectl expose`.
     pub is_unselected: bool,
 }
 
-/// Objects a command is about.
+/// An object or set of objects that a command operates on.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Target {
-    /// One that a file describes.
+    /// An object read from a file.
     File(Manifest),
-    /// One that was named.
+    /// An object named on the command line.
     Named(Resource, Key),
-    /// All that are selected.
+    /// All objects that match a selection.
     Selected(Selection),
 }
 
-/// What a command is about.
+/// The resolved targets of a command.
 #[derive(Clone, Debug)]
 pub struct Targets {
-    /// Its objects in order, or why one of them cannot be found.
+    /// The targets in order, with an error for each one that could not be resolved.
     pub list: List<Result<Target, Error>>,
-    /// Whether one object is meant, so that it is shown as itself and not as a list of one.
+    /// True if the input implies one object, which is then printed without a `List` wrapper.
     pub single: bool,
-    /// The selectors as they were written, for messages.
+    /// The unparsed label and field selectors, for error messages.
     pub written: (Str, Str),
 }
 
-/// What is said when no object is meant.
+/// The error message for a command without targets.
 pub const NOTHING_GIVEN: &str = "You must provide one or more resources by argument or filename.
 Example resource specifications include:
    '-f rsrc.yaml'
@@ -64,7 +65,7 @@ Example resource specifications include:
    '-f rsrc.yaml'
    '--filename=rsrc.json'";
 
-/// Finds what the command is about, without asking the server.
+/// Resolves a command's targets without contacting the server.
 pub fn find(invocation: &Invocation, env: &Env, finding: Finding) -> Result<Targets, Error> {
     let flags = &invocation.flags;
     let labels = if finding.is_unselected { "" } else { flags.text("selector") };
@@ -133,12 +134,12 @@ pub fn find(invocation: &Invocation, env: &Env, finding: Finding) -> Result<Targ
     }
 }
 
-/// What a file describes, as a target.
+/// Converts a manifest, or the error from reading it, into a target.
 fn described(object: Result<Manifest, Error>) -> Result<Target, Error> {
     object.map(Target::File).map_err(|error| Error::Unread(Box::new(error)))
 }
 
-/// Before it is said that there is no such kind, the server is asked.
+/// Fails early on an unknown kind, so that discovery runs before the kind is reported as missing.
 fn ask_first(objects: &[Result<Manifest, Error>]) -> Result<(), Error> {
     let mut errors = objects.iter().filter_map(|object| object.as_ref().err());
     match errors.find(|error| matches!(error, Error::Undiscovered(_))) {
@@ -147,7 +148,7 @@ fn ask_first(objects: &[Result<Manifest, Error>]) -> Result<(), Error> {
     }
 }
 
-/// Arguments that say which objects are meant.
+/// Parsed resource arguments.
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Args {
     None,
@@ -175,7 +176,7 @@ impl Args {
     }
 }
 
-/// Models ResourceTypeOrNameArgs.
+/// Parses resource arguments. Models ResourceTypeOrNameArgs.
 fn arguments(args: &[String], env: &Env) -> Result<Args, Error> {
     let Some(first) = args.first() else { return Ok(Args::None) };
     let types = unique(first);
@@ -207,7 +208,7 @@ fn arguments(args: &[String], env: &Env) -> Result<Args, Error> {
     Ok(Args::Names(args[0].clone(), args[1..].to_vec()))
 }
 
-/// The one object that `kind/name` means.
+/// Resolves a single `kind/name` argument.
 pub fn one(env: &Env, text: &str) -> Result<(Resource, Key), Error> {
     if !text.contains('/') {
         env.resource(text)?;
@@ -230,7 +231,7 @@ fn tuple(arg: &str) -> Result<(String, String), Error> {
     }
 }
 
-/// The parts between commas, each once.
+/// Splits at commas and removes duplicates.
 fn unique(arg: &str) -> Vec<String> {
     let mut parts: Vec<String> = Vec::new();
     for part in arg.split(',') {
@@ -241,7 +242,7 @@ fn unique(arg: &str) -> Vec<String> {
     parts
 }
 
-/// The resources of a category such as `all`, or the name itself.
+/// Expands a category such as `all` into its resources. Any other name is returned unchanged.
 fn expand(env: &Env, name: &str) -> Result<Vec<String>, Error> {
     let in_category = |resource: &Resource| resource.info().categories.contains(&name);
     let mut members: Vec<_> =
@@ -258,7 +259,7 @@ fn expand(env: &Env, name: &str) -> Result<Vec<String>, Error> {
     Ok(if members.is_empty() { vec![name.to_owned()] } else { members })
 }
 
-/// The resource a person means by `name`.
+/// Looks up a built-in resource by a user-supplied name.
 pub fn resource(name: &str) -> Result<Resource, Error> {
     Resource::named(name).ok_or_else(|| Error::no_resource(name))
 }
@@ -290,8 +291,8 @@ fn target(
     Ok(Target::Named(resource, Key::new(namespace, name)))
 }
 
-/// All of `resources` that are selected. What is wrong with a selector the server says, once for
-/// each resource.
+/// Returns one selection per resource. An invalid selector yields the server's error, once per
+/// resource.
 fn select(
     resources: &[Resource],
     namespace: &str,
@@ -321,7 +322,7 @@ fn field_selector(text: &str) -> Result<FieldSelector, String> {
         .map_err(|term| format!("invalid selector: '{text}'; can't understand '{term}'"))
 }
 
-/// Says which list it was that the server refused. Models EnhanceListError.
+/// Adds the resource and selectors to a BadRequest or NotFound list error. Models EnhanceListError.
 pub fn enhance(error: Error, resource: Resource, written: &(Str, Str)) -> Error {
     let Error::Refused(mut status) = error else { return error };
     if !matches!(status.reason, Reason::BadRequest | Reason::NotFound) {
@@ -348,12 +349,12 @@ pub fn enhance(error: Error, resource: Resource, written: &(Str, Str)) -> Error 
 }
 
 impl Target {
-    /// The resource of what is meant, if it is known.
+    /// Returns the resource of a target that was resolved.
     pub fn resource(target: &Result<Self, Error>) -> Option<Resource> {
         target.as_ref().ok().map(Self::of)
     }
 
-    /// The resource of what is meant.
+    /// Returns the target's resource.
     pub fn of(&self) -> Resource {
         match self {
             Self::File(manifest) => manifest.resource,
@@ -364,7 +365,7 @@ impl Target {
 }
 
 impl Targets {
-    /// The objects that `target` means, the first of them last.
+    /// Returns the objects of `target` in reverse order, ready to be popped.
     pub fn keys(&self, ctx: &mut Ctx<'_>, target: &Target) -> Flow<Result<Keys, Error>> {
         Ok(match target {
             Target::File(manifest) => Ok(vec![(manifest.resource, manifest.key.clone())]),
@@ -375,7 +376,7 @@ impl Targets {
         })
     }
 
-    /// Lists what `selection` selects.
+    /// Lists the objects that match `selection`.
     pub fn list(
         &self,
         ctx: &mut Ctx<'_>,

@@ -1,8 +1,8 @@
-//! The revisions of a workload, one for each template it has had: the ReplicaSets of a Deployment,
-//! the ControllerRevisions of a DaemonSet or a StatefulSet.
+//! Rollout history: a workload has one revision per pod template it has had. Revisions are
+//! ReplicaSets for a Deployment, and ControllerRevisions for a DaemonSet or StatefulSet.
 //!
 //! Models kubectl/pkg/util/deployment/deployment.go and polymorphichelpers/history.go. Invariant: a
-//! revision belongs to the workload that controls it, whatever its labels.
+//! revision belongs to its controller owner; matching labels are not enough.
 
 use super::error::Error;
 use super::script::{Ctx, Flow};
@@ -11,12 +11,12 @@ use orrery_api::rpc::Selection;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Object, Resource, Value};
 
-/// The annotation that numbers the revisions.
+/// The annotation that holds a ReplicaSet's revision number.
 pub const REVISION: &str = "deployment.kubernetes.io/revision";
-/// The label that tells the pods of one template from those of another.
+/// The label that distinguishes pods of different templates.
 const HASH: &str = "pod-template-hash";
 
-/// The revisions of a workload, by name.
+/// Lists the revisions of a workload, ordered by name.
 pub fn of(ctx: &mut Ctx<'_>, deployment: &Object) -> Flow<Result<Vec<Object>, Error>> {
     let value = deployment.to_value();
     let resource = match deployment.resource() {
@@ -34,19 +34,20 @@ pub fn of(ctx: &mut Ctx<'_>, deployment: &Object) -> Flow<Result<Vec<Object>, Er
     Ok(listed.map(|(sets, _)| sets.iter().filter(is_its).cloned().collect()))
 }
 
-/// The one made of the template the deployment has now. Models FindNewReplicaSet.
+/// Returns the oldest revision that matches the workload's current template. Models
+/// FindNewReplicaSet.
 pub fn current<'a>(deployment: &Object, sets: &'a [Object]) -> Option<&'a Object> {
     let wanted = template(deployment);
     let same = sets.iter().filter(|set| template(set) == wanted);
     same.min_by_key(|set| (set.meta().creation_timestamp, set.name().to_owned()))
 }
 
-/// Whether workloads of a resource have revisions.
+/// Returns whether workloads of this resource have revisions.
 pub fn are_kept(resource: Resource) -> bool {
     matches!(resource, Resource::DEPLOYMENTS | Resource::DAEMONSETS | Resource::STATEFULSETS)
 }
 
-/// The template of a workload or of a revision.
+/// Returns the pod template of a workload or revision.
 pub fn whole_template(object: &Object) -> Value {
     let value = object.to_value();
     if object.resource() != Resource::CONTROLLERREVISIONS {
@@ -57,7 +58,7 @@ pub fn whole_template(object: &Object) -> Value {
     template
 }
 
-/// The template without the label that every set adds.
+/// Returns the pod template without the `pod-template-hash` label.
 pub fn template(object: &Object) -> Value {
     let mut template = whole_template(object);
     if let Some(labels) = template.entry("metadata").make_map().get_mut("labels") {
@@ -66,7 +67,7 @@ pub fn template(object: &Object) -> Value {
     template
 }
 
-/// Which revision it is; 0 if it does not say.
+/// Returns the revision number, or 0 if it is missing.
 pub fn number(revision: &Object) -> i64 {
     if revision.resource() == Resource::CONTROLLERREVISIONS {
         return revision.to_value().at("revision").as_int().unwrap_or(0);

@@ -1,4 +1,4 @@
-//! Rules of roles as people read them: one line a resource, with all that may be done with it.
+//! RBAC policy rules formatted for display: one row per resource, with all its allowed verbs.
 //!
 //! Models pkg/apis/rbac/v1 evaluation_helpers.go and kubectl/pkg/describe BreakdownRule,
 //! CompactRules and CombineResourceGroup.
@@ -6,7 +6,7 @@
 use orrery_api::Value;
 use orrery_sim::SharedSort;
 
-/// What may be done with one resource, or with one path.
+/// The verbs allowed on one resource or non-resource URL.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Rule {
     verbs: Vec<String>,
@@ -16,7 +16,8 @@ pub struct Rule {
     path: Option<String>,
 }
 
-/// The rules, one for each resource, object and path, in the order in which they are shown.
+/// Breaks rules down into one per resource, resource name and URL, merges their verbs, and sorts
+/// them for display.
 pub fn compacted(rules: &[Value]) -> Vec<Rule> {
     let mut all: Vec<Rule> = Vec::new();
     for rule in rules {
@@ -37,7 +38,7 @@ pub fn compacted(rules: &[Value]) -> Vec<Rule> {
             }
         }
         for path in texts("nonResourceURLs") {
-            // Paths stand alone each time they are named.
+            // Non-resource URLs are never merged.
             let path = Some(path);
             all.push(Rule { path, verbs: verbs.clone(), ..Rule::default() });
         }
@@ -65,13 +66,13 @@ fn add(all: &mut Vec<Rule>, rule: Rule, verbs: &[String]) {
 }
 
 impl Rule {
-    /// What stands in its line: resource, paths, names, verbs.
+    /// Returns the table cells: resource, non-resource URLs, resource names and verbs.
     pub fn cells(&self) -> [String; 4] {
         let list = |one: &Option<String>| format!("[{}]", one.as_deref().unwrap_or_default());
         [self.what(), list(&self.path), list(&self.name), format!("[{}]", self.verbs.join(" "))]
     }
 
-    /// `deployments.apps/scale`.
+    /// Formats the resource, such as `deployments.apps/scale`.
     fn what(&self) -> String {
         let Some(resource) = &self.resource else { return String::new() };
         let (plural, part) = resource.split_once('/').unwrap_or((resource, ""));
@@ -85,7 +86,7 @@ impl Rule {
         what
     }
 
-    /// Upstream sorts by what Go prints of a rule.
+    /// Returns the sort key. Upstream sorts by the Go string form of a rule.
     fn order(&self) -> String {
         let list = |one: &Option<String>| one.as_deref().unwrap_or_default().to_owned();
         format!(
@@ -99,7 +100,7 @@ impl Rule {
     }
 }
 
-/// A rule as Go's `%+v` prints it.
+/// Formats a rule as Go's `%+v` does.
 pub fn go_rule(rule: &Value) -> String {
     let list = |field: &str| {
         let items: Vec<&str> = rule.at(field).items().iter().map(Value::text).collect();
@@ -115,7 +116,7 @@ pub fn go_rule(rule: &Value) -> String {
     )
 }
 
-/// A subject as Go's `%+v` prints it.
+/// Formats a subject as Go's `%+v` does.
 pub fn go_subject(subject: &Value) -> String {
     let text = |field: &str| subject.at(field).text();
     format!(

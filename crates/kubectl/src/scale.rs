@@ -1,8 +1,8 @@
-//! `kubectl scale`: changes how many replicas there are to be.
+//! `kubectl scale`: sets the desired number of replicas.
 //!
-//! Models kubectl/pkg/cmd/scale/scale.go and kubectl/pkg/scale. It reads and writes the scale of
-//! an object, a part that all kinds with replicas have alike. Invariant: with `--current-replicas`
-//! an object is changed only if there are so many; the first that cannot be scaled is the last.
+//! Models kubectl/pkg/cmd/scale/scale.go and kubectl/pkg/scale. Uses the `scale` subresource, which
+//! all scalable kinds share. Invariant: with `--current-replicas`, an object changes only if its
+//! replica count matches; the command stops at the first object that fails to scale.
 
 use std::collections::VecDeque;
 
@@ -20,12 +20,11 @@ use orrery_api::rpc::{Call, Part, Patch, Payload};
 use orrery_api::{Key, Object, Resource, Str, Value};
 use orrery_sim::Duration;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "scale",
     usage: "[--resource-version=version] [--current-replicas=count] --replicas=COUNT (-f FILENAME \
             | TYPE NAME)",
-    about: "Change how many replicas there are to be",
+    about: "Set the number of replicas",
     flags: &[
         options::FILES,
         options::SELECTOR,
@@ -33,10 +32,10 @@ pub const COMMAND: Command = Command {
         output::FLAGS,
         &[
             Flag::switch("all", "All objects of the type."),
-            Flag::int("current-replicas", "-1", "Only if there are so many."),
-            Flag::int("replicas", "0", "How many there are to be."),
-            Flag::text("resource-version", "Only if the object is of this version."),
-            Flag::text("timeout", "How long to wait until there are so many; 0 for not at all.")
+            Flag::int("current-replicas", "-1", "Only scale if the current count matches."),
+            Flag::int("replicas", "0", "The desired number of replicas."),
+            Flag::text("resource-version", "Only scale if the resource version matches."),
+            Flag::text("timeout", "How long to wait for the replicas; 0 does not wait.")
                 .kind(Kind::Duration)
                 .default("0s"),
             options::RECORD[0],
@@ -46,14 +45,14 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// How often it is looked whether there are so many replicas. Models scale.NewRetryParams.
+/// The interval between checks of the replica count. Models scale.NewRetryParams.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// What `scale` still has to do.
+/// The state of a running `kubectl scale`.
 #[derive(Clone, Debug)]
 pub struct Scale {
     walk: Walk,
-    /// The objects that are left, once all have been found.
+    /// The objects left to scale; `None` until all have been fetched.
     found: Option<VecDeque<(Resource, Object)>>,
     format: Format,
     dry_run: DryRun,
@@ -61,7 +60,7 @@ pub struct Scale {
     current: Option<i64>,
     version: String,
     timeout: Duration,
-    /// What is noted as the cause of the change.
+    /// The change cause for `--record`.
     cause: Option<Str>,
 }
 
@@ -94,7 +93,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Scale {
-    /// Finds all objects, or scales the next one.
+    /// Fetches all objects, or scales the next one.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(found) = &mut self.found else {
             self.found = Some(self.find(ctx)?);
@@ -111,7 +110,7 @@ impl Scale {
         }
     }
 
-    /// All objects there are: one that is missing does not keep the others from being scaled.
+    /// Fetches all objects. A missing one does not prevent the others from being scaled.
     fn find(&mut self, ctx: &mut Ctx<'_>) -> Flow<VecDeque<(Resource, Object)>> {
         let all = self.walk.found(ctx)?;
         if !self.version.is_empty() && all.len() > 1 {
@@ -137,7 +136,7 @@ impl Scale {
         self.report(ctx, resource, object)
     }
 
-    /// Notes the cause, which is a change of its own: a scale has no annotations.
+    /// Records the change cause in a separate patch, because a Scale has no annotations.
     fn record(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<()> {
         if self.cause.is_none() {
             return Ok(());
@@ -160,7 +159,8 @@ impl Scale {
         Ok(ctx.ask(call, self.dry_run.how())?.map(drop))
     }
 
-    /// Changes the scale as it was read. Models ScaleSimple with preconditions.
+    /// Reads the Scale, checks the preconditions and updates it. Models ScaleSimple with
+    /// preconditions.
     fn update(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<Result<(), Error>> {
         let call = Call::Get { resource, key: key.clone(), part: Part::Scale };
         let answer = ctx.ask(call, How::default())?;
@@ -186,7 +186,7 @@ impl Scale {
         Ok(ctx.ask(call, self.dry_run.how())?.map(drop))
     }
 
-    /// Waits until there are so many replicas; says whether they came in time.
+    /// Polls until the replica count is reached. Returns `false` on timeout.
     fn settled(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<bool> {
         let until = ctx.now() + self.timeout;
         while ctx.now() < until {
@@ -204,8 +204,8 @@ impl Scale {
         Ok(false)
     }
 
-    /// Shows the object as it was found, but for its replicas. Models updateReplicas, which knows
-    /// where only the kinds of Kubernetes have them.
+    /// Prints the object as fetched, with the new replica count. Models updateReplicas, which sets
+    /// the count only for built-in kinds.
     fn report(&self, ctx: &mut Ctx<'_>, resource: Resource, object: &Object) -> Flow<()> {
         if self.format.is_human() {
             let suffix = self.dry_run.suffix();

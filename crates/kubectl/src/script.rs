@@ -1,11 +1,11 @@
-//! How a command waits: it is run again from the beginning of its step each time something it
-//! waits for has come, and what it has heard before is told to it once more.
+//! The step runtime, which stands in for kubectl's goroutines. A step that has to wait is rerun
+//! from its start when the result arrives, and its earlier replies are replayed to it.
 //!
-//! So a command reads like a program that blocks, while it is plain data that can be cloned,
-//! rewound and replayed at any moment. Models no part of kubectl; it stands for its goroutines.
+//! A command therefore reads like blocking code, yet is plain data that can be cloned, rewound and
+//! replayed at any time. Models no part of kubectl.
 //!
-//! Invariant: a step is a function of its task, of [`Env`] and of the replies so far. It prints
-//! the same each time, and what has been shown is not shown again.
+//! Invariant: a step is a pure function of its task, the [`CommandEnv`] and the replies so far.
+//! Every rerun prints the same output, and output that was already shown is not repeated.
 
 use std::sync::{Arc, OnceLock};
 
@@ -25,24 +25,24 @@ use orrery_cli_runtime::screen::Piece;
 use orrery_cli_runtime::text::Text;
 use orrery_sim::{Duration, Time};
 
-/// Why a step stops before its end.
+/// The reason why a step returned early.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Stop {
-    /// It waits for something.
+    /// The step is suspended until a reply arrives.
     Waiting,
-    /// It failed, and with it the command.
+    /// The step failed, which fails the command.
     Failed(Error),
 }
 
-/// What a step comes to, if it does not have to wait.
+/// The result of an operation that may suspend or fail the step.
 pub type Flow<T> = Result<T, Stop>;
 
-/// What follows a step.
+/// The action to take after a step completes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Next {
-    /// Another step, of the task as it is now.
+    /// Run another step with the updated task.
     Again,
-    /// Nothing: the command ends with this exit code.
+    /// Exit with this code.
     Exit(i32),
 }
 
@@ -52,37 +52,34 @@ impl From<Error> for Stop {
     }
 }
 
-/// What a command knows from the beginning.
+/// The inputs of a command, which stay fixed while it runs.
 #[derive(Clone, Debug)]
 pub struct Env {
-    /// The files there are.
     pub files: Files,
-    /// What was piped into it.
+    /// Piped input, if any.
     pub stdin: Option<Str>,
-    /// How it reaches its cluster.
     pub config: Arc<KubeConfig>,
-    /// What `curl` wants, if that asks: whatever comes is printed, refusals too.
+    /// The `curl` request being relayed, if any. Every response is then printed, including errors.
     pub curls: Option<Arc<orrery_programs::net::Fetch>>,
-    /// The ports at which other processes listen.
+    /// Local ports that other processes have bound.
     pub taken: Vec<u16>,
-    /// What its global flags say.
+    /// The parsed global flags.
     pub globals: Globals,
-    /// Under which name it manages the fields it changes.
     pub manager: Str,
-    /// What the server has said that it serves beside what every server does; nothing before it
-    /// was asked.
+    /// The resources that the server offers beyond the built-in ones; `None` before discovery.
     pub served: Option<List<Served>>,
-    /// What is to be said before anything is done: that a short name stands for something else as
-    /// well, or that a kustomization uses old fields.
+    /// A warning to print before the command runs: an ambiguous short name, or deprecated
+    /// kustomization fields.
     pub warning: OnceLock<String>,
 }
 
 impl Env {
-    /// The resource a person means by `name`. Models the shortcut expander of client-go/restmapper.
+    /// Resolves a user-supplied resource name. Models the shortcut expander of
+    /// client-go/restmapper.
     ///
     /// # Errors
     ///
-    /// That there is none, or that the server has to be asked.
+    /// Fails if the resource does not exist, or if discovery has to run first.
     pub fn resource(&self, name: &str) -> Result<Resource, Error> {
         let known = Resource::named(name);
         let is_short = |it: &Resource| it.info().short_names.contains(&name);
@@ -103,28 +100,29 @@ impl Env {
             .ok_or_else(|| self.unknown(Error::no_resource(name)))
     }
 
-    /// The custom resources that the server has told of.
+    /// Returns the custom resources found by discovery.
     pub fn custom(&self) -> impl Iterator<Item = &Served> {
         self.served.iter().flat_map(|served| served.iter())
     }
 
-    /// What is said of what nobody knows, or that the server has to be asked first.
+    /// Wraps an unknown-resource error so that it triggers discovery, unless discovery has already
+    /// run.
     pub fn unknown(&self, error: Error) -> Error {
         if self.served.is_none() { Error::Undiscovered(Box::new(error)) } else { error }
     }
 }
 
-/// What a process serves on the person's machine while it runs.
+/// A port on the user's machine that a running process listens on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Serving {
-    /// The API, on this port.
+    /// `kubectl proxy` on this port.
     Proxy(u16),
-    /// A port of a pod, on this port: the pod, and the port there.
+    /// `kubectl port-forward`: the local port, the pod and the pod's port.
     Forward(u16, Key, u16),
 }
 
 impl Serving {
-    /// The port.
+    /// Returns the local port.
     pub fn port(&self) -> u16 {
         match self {
             Self::Proxy(port) | Self::Forward(port, ..) => *port,
@@ -132,68 +130,65 @@ impl Serving {
     }
 }
 
-/// What a step waits for.
+/// The operation that a suspended step waits for.
 #[derive(Clone, Debug)]
 pub enum Want {
-    /// The answer to a request; a watch stays open after it.
+    /// The response to a request. A watch stays open afterwards.
     Answer(Arc<Request>),
-    /// Events of the watch, or this time.
+    /// Watch or stream events, with an optional deadline.
     Events(Option<Time>),
-    /// That so much time passes.
+    /// A delay.
     Pause(Duration),
-    /// That a person edits a text.
+    /// The user editing this text.
     Edit(Str),
-    /// Nothing any more: it serves until it is interrupted.
+    /// Nothing: the process serves until it is interrupted.
     Serve(Serving),
 }
 
-/// What a step has heard.
+/// The result of a [`WaitFor`].
 #[derive(Clone, Debug)]
 pub enum Reply {
-    /// An answer.
     Answer(Arc<Response>),
-    /// No answer: the connection was refused or lost, or took too long.
+    /// The connection was refused or lost, or the request timed out.
     NoAnswer {
-        /// Whether it took too long.
         timed_out: bool,
     },
-    /// What came of the watch.
     Events(Heard),
-    /// The time has passed.
+    /// The delay has elapsed.
     Paused,
-    /// A person has edited the text; or what is wrong with the editor.
+    /// The edited text, or the editor's error.
     Edited(Result<Str, Str>),
 }
 
-/// What came of a watch.
+/// An event from a watch or a container stream.
 #[derive(Clone, Debug)]
 pub enum Heard {
-    /// Events.
+    /// A batch of watch events.
     Events(List<WatchEvent>),
-    /// More of a stream from a container, by the order in which streams were asked for.
+    /// Output from a container stream. Streams are numbered in the order they were opened.
     Text(u32, Str),
-    /// Such a stream has ended.
+    /// A container stream ended.
     Ended,
-    /// It ended.
+    /// The watch closed or the connection was lost.
     Closed,
-    /// Nothing, until the time that was given.
+    /// The deadline passed without an event.
     Nothing,
 }
 
-/// How a request is made, beside what it asks.
+/// Per-request options.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct How {
-    /// Whether nothing is to be stored.
+    /// True for a server-side dry run.
     pub dry_run: bool,
-    /// What is to be done about unknown fields.
+    /// The handling of unknown fields.
     pub validation: FieldValidation,
-    /// Whether a table is wanted.
+    /// True to request a `Table` response.
     pub as_table: bool,
-    /// The manager of the fields that change, where it is not that of the whole command.
+    /// A field manager that overrides the command's.
     pub manager: Option<&'static str>,
 }
 
-/// What a step works with.
+/// A step's interface for output, API requests and waiting.
 #[derive(Debug)]
 pub struct Ctx<'a> {
     env: &'a Env,
@@ -207,27 +202,27 @@ pub struct Ctx<'a> {
     served: Option<List<Served>>,
 }
 
-/// What is left of a step that was run.
+/// The effects of running a step.
 #[derive(Debug)]
 pub struct Outcome {
-    /// What it waits for, if it does.
+    /// The operation to wait for, if the step was suspended.
     pub want: Option<Want>,
-    /// Everything it printed.
+    /// All output since the start of the step.
     pub shown: Vec<Piece>,
-    /// The warnings that have been printed so far.
+    /// The warnings printed so far.
     pub warned: Vec<Str>,
-    /// The configuration, if it changed it.
+    /// The new kubeconfig, if the step changed it.
     pub config: Option<Arc<KubeConfig>>,
-    /// What goes on in its place, in a container.
+    /// The container program that replaces this process, if any.
     pub exec: Option<Arc<Exec>>,
-    /// What the server has said that it serves, if it was asked: the command begins anew.
+    /// The discovery result, if discovery ran. The command then restarts.
     pub served: Option<List<Served>>,
-    /// The time at its end.
+    /// The time at the end of the step.
     pub now: Time,
 }
 
 impl<'a> Ctx<'a> {
-    /// What a step works with that began at `now` and has heard `replies`.
+    /// Creates the context for a step that started at `now` and has received `replies`.
     pub fn new(env: &'a Env, now: Time, replies: &'a [(Time, Reply)], warned: Vec<Str>) -> Self {
         let replies = replies.iter();
         let shown = Vec::new();
@@ -235,28 +230,26 @@ impl<'a> Ctx<'a> {
         Self { env, replies, now, want: None, shown, warned, config, exec, served }
     }
 
-    /// What is left of the step.
     pub fn finish(self) -> Outcome {
         let Self { want, shown, warned, config, exec, served, now, .. } = self;
         Outcome { want, shown, warned, config, exec, served, now }
     }
 
-    /// The time, as of what was heard last.
+    /// Returns the time of the last replayed reply, or of the start of the step.
     pub fn now(&self) -> Time {
         self.now
     }
 
-    /// What the command knows from the beginning.
     pub fn env(&self) -> &'a Env {
         self.env
     }
 
-    /// Prints a line.
+    /// Prints a line to stdout.
     pub fn say(&mut self, line: impl Into<Text>) {
         self.shown.push(Piece::out(line.into().with("\n")));
     }
 
-    /// Prints text as it is.
+    /// Prints text to stdout without adding a newline.
     pub fn print(&mut self, text: impl Into<Text>) {
         let text = text.into();
         if !text.is_empty() {
@@ -264,17 +257,17 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// Prints a line on stderr.
+    /// Prints a line to stderr.
     pub fn complain(&mut self, line: impl Into<Text>) {
         self.shown.push(Piece::err(line.into().with("\n")));
     }
 
-    /// Prints text on stderr as it is.
+    /// Prints text to stderr without adding a newline.
     pub fn complain_raw(&mut self, text: impl Into<Text>) {
         self.shown.push(Piece::err(text));
     }
 
-    /// Warns, unless the same warning has been given before.
+    /// Prints a warning unless the same one was already printed.
     pub fn warn(&mut self, warning: &str) {
         if !self.warned.iter().any(|known| known == warning) {
             self.warned.push(warning.into());
@@ -282,40 +275,40 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// Leaves another configuration behind when the command ends.
+    /// Sets the kubeconfig to save when the command exits.
     pub fn configure(&mut self, config: KubeConfig) {
         self.config = Some(Arc::new(config));
     }
 
-    /// Begins anew, knowing what the server serves.
+    /// Records the discovery result, which restarts the command.
     pub fn discover(&mut self, served: List<Served>) {
         self.served = Some(served);
     }
 
-    /// Goes on as a program in a container.
+    /// Replaces this process with a program in a container.
     pub fn exec(&mut self, exec: Exec) {
         self.exec = Some(Arc::new(exec));
     }
 
-    /// Lets time pass.
+    /// Sleeps for `duration`.
     pub fn pause(&mut self, duration: Duration) -> Flow<()> {
         self.hear(Want::Pause(duration)).map(drop)
     }
 
-    /// Lets a person edit a text.
+    /// Opens `text` in the user's editor and waits for the result.
     pub fn edit(&mut self, text: &str) -> Flow<Result<Str, Error>> {
         match self.hear(Want::Edit(text.into()))? {
             Reply::Edited(edited) => Ok(edited.map_err(|why| Error::plain(why.as_str()))),
-            _ => unreachable!("what is waited for is what comes"),
+            _ => unreachable!("the reply matches the wait"),
         }
     }
 
-    /// Serves until it is interrupted.
+    /// Serves until interrupted.
     pub fn serve(&mut self, serving: Serving) -> Flow<Next> {
         self.hear(Want::Serve(serving)).map(|_| Next::Again)
     }
 
-    /// Asks the server.
+    /// Sends an API request and waits for the response.
     pub fn ask(&mut self, call: Call, how: How) -> Flow<Result<Answer, Error>> {
         let globals = &self.env.globals;
         let unreachable = |timed_out| {
@@ -345,12 +338,12 @@ impl<'a> Ctx<'a> {
             }
             Reply::NoAnswer { timed_out } => Ok(Err(unreachable(timed_out))),
             Reply::Events(_) | Reply::Paused | Reply::Edited(_) => {
-                unreachable!("a request is answered by an answer")
+                unreachable!("the reply to a request is a response")
             }
         }
     }
 
-    /// Asks for an object.
+    /// Gets an object.
     pub fn get(&mut self, resource: Resource, key: &Key) -> Flow<Result<Object, Error>> {
         let call = Call::Get { resource, key: key.clone(), part: Part::Main };
         match self.ask(call, How::default())?.and_then(object) {
@@ -359,8 +352,8 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// Why an object is not found: it may be that its namespace is not there. Models Info.Get,
-    /// which asks for it unless it is the default one.
+    /// Replaces a NotFound error with that of the namespace if the namespace is missing too. Models
+    /// Info.Get, which checks every namespace except `default`.
     pub fn missing(&mut self, error: Error, key: &Key) -> Flow<Error> {
         let namespace = key.namespace();
         if !error.is_not_found() || matches!(namespace, "" | "default") {
@@ -374,7 +367,7 @@ impl<'a> Ctx<'a> {
         })
     }
 
-    /// Asks for all objects that are selected, and the revision at which they were so.
+    /// Lists the selected objects, and returns them with the list's revision.
     pub fn list(&mut self, selection: Selection) -> Flow<Result<(Collection, u64), Error>> {
         let answer = self.ask(Call::List(selection), How::default())?;
         Ok(answer.and_then(|answer| match answer {
@@ -383,7 +376,7 @@ impl<'a> Ctx<'a> {
         }))
     }
 
-    /// Asks for a table.
+    /// Sends a request for a `Table`.
     pub fn table(&mut self, call: Call) -> Flow<Result<Arc<Table>, Error>> {
         let answer = self.ask(call, How { as_table: true, ..How::default() })?;
         Ok(answer.and_then(|answer| match answer {
@@ -392,7 +385,8 @@ impl<'a> Ctx<'a> {
         }))
     }
 
-    /// Reaches through to a node. What streams comes as [`Heard::Text`].
+    /// Calls a pod subresource that the API server proxies to the node. Streamed output arrives as
+    /// [`InboundEvent::Text`].
     pub fn connect(&mut self, key: &Key, how: Connect) -> Flow<Result<Arc<HttpResponse>, Error>> {
         let call = Call::Connect { resource: Resource::PODS, key: key.clone(), how: how.into() };
         Ok(self.ask(call, How::default())?.and_then(|answer| match answer {
@@ -401,17 +395,17 @@ impl<'a> Ctx<'a> {
         }))
     }
 
-    /// Opens a watch, in place of the one that may be open.
+    /// Opens a watch, replacing any that is open.
     pub fn watch(&mut self, selection: Selection, from: u64, how: How) -> Flow<Result<(), Error>> {
         let call = Call::Watch { selection, from, bookmarks: false };
         Ok(self.ask(call, how)?.map(drop))
     }
 
-    /// Waits for events of the watch, no longer than until `until`.
+    /// Waits for watch or stream events, at most until `deadline`.
     pub fn events(&mut self, until: Option<Time>) -> Flow<Heard> {
         match self.hear(Want::Events(until))? {
             Reply::Events(heard) => Ok(heard),
-            _ => unreachable!("what is waited for is what comes"),
+            _ => unreachable!("the reply matches the wait"),
         }
     }
 
@@ -429,7 +423,7 @@ impl<'a> Ctx<'a> {
     }
 }
 
-/// The object of an answer.
+/// Extracts the object from a response.
 pub fn object(answer: Answer) -> Result<Object, Error> {
     match answer {
         Answer::Object(object) => Ok(object),
@@ -437,7 +431,7 @@ pub fn object(answer: Answer) -> Result<Object, Error> {
     }
 }
 
-/// The answer as a value, as it is printed.
+/// Extracts the body of a response as a printable value.
 pub fn value(answer: &Answer) -> Result<Value, Error> {
     match answer {
         Answer::Object(object) => Ok(object.to_value()),
@@ -447,5 +441,5 @@ pub fn value(answer: &Answer) -> Result<Value, Error> {
 }
 
 fn unexpected() -> Error {
-    Error::plain("unexpected answer from the server")
+    Error::plain("unexpected response from the server")
 }

@@ -1,4 +1,4 @@
-//! Whom a binding is for, as flags name it: users, groups and service accounts.
+//! RBAC binding subjects (users, groups and service accounts), parsed from flags.
 //!
 //! Models kubectl/pkg/cmd/create/create_rolebinding.go and kubectl/pkg/cmd/set/set_subject.go.
 //! Invariant: every service account has a name and a namespace.
@@ -7,11 +7,11 @@ use super::error::Error;
 use super::flags::Flags;
 use orrery_api::Value;
 
-/// The group of roles, and of users and groups as subjects.
+/// The API group of roles and of `User` and `Group` subjects.
 pub const GROUP: &str = "rbac.authorization.k8s.io";
 
-/// The subjects that `--user`, `--group` and `--serviceaccount` name. An account that is named
-/// without its namespace is one of `namespace`, unless that is empty.
+/// Parses `--user`, `--group` and `--serviceaccount`. A service account written as `:name` defaults
+/// to `namespace`, or is an error if that is empty.
 pub fn named(flags: &Flags, namespace: &str) -> Result<Vec<Value>, Error> {
     let mut subjects = Vec::new();
     for (flag, kind) in [("user", "User"), ("group", "Group")] {

@@ -1,4 +1,4 @@
-//! `kubectl taint`: sets and removes the taints of nodes. Models kubectl/pkg/cmd/taint.
+//! `kubectl taint`: adds and removes node taints. Models kubectl/pkg/cmd/taint.
 
 use super::change::{Change, Edit, Edited};
 use super::command::{Command, Invocation};
@@ -13,7 +13,6 @@ use super::task::Task;
 use orrery_api::rpc::Patch;
 use orrery_api::{Resource, Str, Value, quote};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "taint",
     usage: "NODE NAME KEY_1=VAL_1:TAINT_EFFECT_1 ... KEY_N=VAL_N:TAINT_EFFECT_N",
@@ -26,14 +25,14 @@ pub const COMMAND: Command = Command {
         output::FLAGS,
         &[
             Flag::switch("all", "All nodes."),
-            Flag::switch("overwrite", "Change taints that are there."),
+            Flag::switch("overwrite", "Overwrite existing taints."),
         ],
     ],
     required: &[],
     start,
 };
 
-/// Taints to be set and removed.
+/// The taints to add and to remove.
 #[derive(Clone, Debug)]
 pub struct Taints {
     set: Vec<Spec>,
@@ -41,7 +40,7 @@ pub struct Taints {
     overwrite: bool,
 }
 
-/// A taint as it was written; without an effect, all of its key are meant.
+/// A taint from the command line. An empty effect matches every taint with the key.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Spec {
     key: Str,
@@ -119,7 +118,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Change::new(targets, Edit::Taint(taints), format, DryRun::of(flags)?).task())
 }
 
-/// Reads `key=value:effect`. Models parseTaint.
+/// Parses `key=value:effect`. Models parseTaint.
 fn read(invocation: &Invocation, spec: &str, needs_effect: bool) -> Result<Spec, Error> {
     let refuse = |why: String| invocation.usage(why);
     let parts: Vec<&str> = spec.split(':').collect();
@@ -135,7 +134,7 @@ fn read(invocation: &Invocation, spec: &str, needs_effect: bool) -> Result<Spec,
     }
     let pieces: Vec<&str> = pair.split('=').collect();
     let (key, value) = match pieces[..] {
-        // Without an effect all of it is the key.
+        // Without an effect, the whole argument is the key.
         _ if parts.len() == 1 => (pair, ""),
         [key] => (key, ""),
         [key, value] => (key, value),
@@ -153,7 +152,7 @@ fn read(invocation: &Invocation, spec: &str, needs_effect: bool) -> Result<Spec,
     Ok(Spec { key: key.into(), value: value.into(), effect: effect.into() })
 }
 
-/// What is wrong with a key. Models IsQualifiedName.
+/// Returns the validation error for a key, if any. Models IsQualifiedName.
 fn wrong_key(key: &str) -> Option<String> {
     let name = key.split_once('/').map_or(key, |(_, name)| name);
     let ends = |c: Option<char>| c.is_some_and(|c| c.is_ascii_alphanumeric());
@@ -192,7 +191,7 @@ impl Spec {
     }
 }
 
-/// As errors name it.
+/// Formats the taint for error messages.
 impl std::fmt::Display for Spec {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { key, value, effect } = self;
@@ -203,7 +202,7 @@ impl std::fmt::Display for Spec {
 }
 
 impl Taints {
-    /// The change of one node. Models reorganizeTaints.
+    /// Computes the patch for one node. Models reorganizeTaints.
     pub fn edit(&self, node: &Value) -> Result<Edited, Error> {
         let old = node.at_path(&["spec", "taints"]).items();
         let there = |spec: &&Spec| old.iter().any(|taint| spec.is(taint));

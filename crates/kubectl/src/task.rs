@@ -1,4 +1,4 @@
-//! What kubectl can do: one file a verb, listed once, here.
+//! The registry of kubectl commands and of the tasks that run them. Each verb has its own file.
 
 use super::command::Command;
 use super::config::{self, KubeConfig};
@@ -13,7 +13,7 @@ use super::{
 };
 use orrery_cli_runtime::text::Text;
 
-/// Every command, in the order of its help.
+/// All commands, in help order.
 pub const COMMANDS: &[&Command] = &[
     &create::COMMAND,
     &create::configmap::COMMAND,
@@ -117,15 +117,15 @@ pub const COMMANDS: &[&Command] = &[
     &kustomize::COMMAND,
 ];
 
-/// Lists the tasks that commands become.
+/// Defines [`Task`] with one variant per task type.
 macro_rules! tasks {
     ($($name:ident $($file:ident)::+,)*) => {
-        /// What a command that has been begun still has to do.
+        /// The state of a running command.
         #[derive(Clone, Debug)]
-        // A process has one task and holds it in a box: no room is lost.
+        // A process has a single, boxed task, so large variants waste no memory.
         #[allow(clippy::large_enum_variant)]
         pub enum Task {
-            /// Nothing that needs the cluster.
+            /// A command that does not contact the cluster.
             Local(Local),
             $(
                 #[doc = concat!("`", stringify!($($file)::+), "`.")]
@@ -198,7 +198,7 @@ tasks! {
     WhoAmI auth::whoami,
 }
 
-/// A task that needs no cluster: what it prints, what it leaves behind, how it ends.
+/// A task that needs no cluster: its output, kubeconfig change and result are known up front.
 #[derive(Clone, Debug)]
 pub struct Local {
     text: Text,
@@ -208,23 +208,23 @@ pub struct Local {
 }
 
 impl Local {
-    /// Prints `text` and ends.
+    /// Returns a task that prints `text`.
     pub fn print(text: impl Into<Text>, end: Next) -> Task {
         Task::Local(Self { text: text.into(), ..Self::nothing(Ok(end)) })
     }
 
-    /// Prints a line and ends.
+    /// Returns a task that prints a line.
     pub fn say(line: impl Into<Text>, end: Next) -> Task {
         Self::print(line.into().with("\n"), end)
     }
 
-    /// Prints a line and leaves another configuration behind.
+    /// Returns a task that prints a line and saves a new kubeconfig.
     pub fn configure(line: impl Into<Text>, config: KubeConfig) -> Task {
         let (text, config) = (line.into().with("\n"), Some(config));
         Task::Local(Self { text, config, ..Self::nothing(Ok(Next::Exit(0))) })
     }
 
-    /// Warns, prints a line and leaves another configuration behind.
+    /// Returns a task that prints a warning and a line, and saves a new kubeconfig.
     pub fn configure_warning(
         warning: impl Into<Text>,
         line: impl Into<Text>,
@@ -235,20 +235,20 @@ impl Local {
         Task::Local(Self { text, complaint, config, ..Self::nothing(Ok(Next::Exit(0))) })
     }
 
-    /// Prints `text`, says what is wrong in words of its own, and fails.
+    /// Returns a task that prints `text` and then `message`, both to stdout, and fails.
     pub fn print_and_refuse(text: impl Into<Text>, complaint: impl Into<Text>) -> Task {
         let mut all: Text = text.into();
         all.push(&complaint.into());
         Task::Local(Self { text: all, ..Self::nothing(Err(Error::Silent)) })
     }
 
-    /// Says what is wrong in words of its own and fails.
+    /// Returns a task that prints `message` to stderr without an `error:` prefix, and fails.
     pub fn refuse(complaint: impl Into<Text>) -> Task {
         let complaint = complaint.into();
         Task::Local(Self { complaint, ..Self::nothing(Err(Error::Silent)) })
     }
 
-    /// Fails.
+    /// Returns a task that fails with `error`.
     pub fn fail(error: Error) -> Task {
         Task::Local(Self::nothing(Err(error)))
     }

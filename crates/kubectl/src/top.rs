@@ -1,4 +1,4 @@
-//! `kubectl top`: what nodes and pods use, as metrics-server tells it.
+//! `kubectl top`: prints the CPU and memory usage of nodes and pods from metrics-server.
 //!
 //! Models kubectl/pkg/cmd/top.
 
@@ -20,51 +20,48 @@ use orrery_cli_runtime::text::Text;
 use orrery_manifest as manifest;
 use orrery_sim::SharedSort;
 
-/// `top node`.
 pub const NODE: Command = Command {
     path: "top node",
     usage: "[NAME | -l label]",
-    about: "Show what nodes use",
+    about: "Show the CPU and memory usage of nodes",
     flags: &[
         options::SELECTOR,
         &[
-            Flag::switch("no-headers", "Leave the headings out."),
-            Flag::switch("show-capacity", "Show how much there is, not how much can be used."),
-            Flag::switch("show-swap", "Show the swap."),
-            Flag::text("sort-by", "The order: cpu or memory."),
-            Flag::switch("use-protocol-buffers", "Ask in another form.").default("true"),
+            Flag::switch("no-headers", "Do not print headers."),
+            Flag::switch("show-capacity", "Compare with capacity instead of allocatable."),
+            Flag::switch("show-swap", "Show swap usage."),
+            Flag::text("sort-by", "Sort by cpu or memory."),
+            Flag::switch("use-protocol-buffers", "Request metrics as protobuf.").default("true"),
         ],
     ],
     required: &[],
     start,
 };
 
-/// `top pod`.
 pub const POD: Command = Command {
     path: "top pod",
     usage: "[NAME | -l label]",
-    about: "Show what pods use",
+    about: "Show the CPU and memory usage of pods",
     flags: &[
         options::SELECTOR,
         options::FIELD_SELECTOR,
         options::ALL_NAMESPACES,
         &[
             Flag::switch("containers", "Show each container."),
-            Flag::switch("no-headers", "Leave the headings out."),
-            Flag::switch("show-swap", "Show the swap."),
-            Flag::text("sort-by", "The order: cpu or memory."),
+            Flag::switch("no-headers", "Do not print headers."),
+            Flag::switch("show-swap", "Show swap usage."),
+            Flag::text("sort-by", "Sort by cpu or memory."),
             Flag::switch("sum", "Show the sum."),
-            Flag::switch("use-protocol-buffers", "Ask in another form.").default("true"),
+            Flag::switch("use-protocol-buffers", "Request metrics as protobuf.").default("true"),
         ],
     ],
     required: &[],
     start,
 };
 
-/// Where the numbers are.
 const API: &str = "/apis/metrics.k8s.io/v1beta1";
 
-/// What `top` has to do.
+/// The task of `kubectl top node` and `kubectl top pod`.
 #[derive(Clone, Debug)]
 pub struct Top {
     is_node: bool,
@@ -72,15 +69,15 @@ pub struct Top {
     selector: Str,
     everywhere: bool,
     headed: bool,
-    /// Which numbers decide about the order, if any do.
+    /// The sort column: `cpu`, `memory`, or empty to sort by name.
     sort: Str,
-    /// Whether nodes are compared with what they have rather than with what pods may use.
+    /// If true, node percentages are relative to capacity instead of allocatable.
     of_capacity: bool,
     containers: bool,
     sum: bool,
 }
 
-/// A line: its names, thousandths of a processor, and bytes.
+/// A table row: the name columns, CPU in millicores and memory in bytes.
 struct Row {
     names: Vec<Str>,
     cpu: i64,
@@ -115,14 +112,14 @@ fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
     }))
 }
 
-/// How much processor time and memory are used.
+/// Parses a usage map into millicores and bytes.
 fn amounts(usage: &Value) -> (i64, i64) {
     let amount = |name: &str| Quantity::parse(usage.at(name).text()).unwrap_or_default();
     (amount("cpu").milli_value(), amount("memory").value())
 }
 
 impl Top {
-    /// Asks for the numbers and shows them.
+    /// Fetches and prints the metrics.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let namespace = ctx.env().globals.namespace.clone();
         let mut path = match (self.is_node, self.everywhere) {
@@ -139,7 +136,7 @@ impl Top {
         let call = Call::Http(Arc::new(HttpRequest::get(&path)));
         let answer = match ctx.ask(call, How::default())?? {
             Answer::Http(answer) => answer,
-            _ => return Err(Error::plain("unexpected answer from the server").into()),
+            _ => return Err(Error::plain("unexpected response from the server").into()),
         };
         let found = manifest::parse_json(&answer.body).unwrap_or_default();
         if answer.code == 503 || answer.code == 404 && found.at("kind").text() != "Status" {
@@ -172,7 +169,7 @@ impl Top {
         Ok(Next::Exit(0))
     }
 
-    /// Nothing is told of anything. Models verifyEmptyMetrics.
+    /// Reports an empty metrics list. Models verifyEmptyMetrics.
     fn nothing(&self, ctx: &mut Ctx<'_>, namespace: &Str) -> Flow<Next> {
         if self.is_node {
             return Err(Error::plain("metrics not available yet").into());

@@ -1,7 +1,8 @@
-//! Whether who asks believes the API server, and as whom the API server knows who asks.
+//! TLS: verifies the API server's certificate, and derives the user's identity from a client
+//! certificate.
 //!
-//! Models crypto/tls as client-go and curl use it. The certificate of a server is the one in the
-//! files of its machine; one that nobody has logged in to has a good one.
+//! Models crypto/tls as client-go and curl use it. A server presents the certificate in its
+//! machine's files. If no user has logged in to that machine, the certificate is assumed valid.
 
 use crate::config::KubeConfig;
 use orrery_api::certificate::Certificate;
@@ -10,12 +11,12 @@ use orrery_api::{Str, base64};
 use orrery_cli_runtime::files::Files;
 use orrery_sim::{HostId, Time};
 
-/// Who signs what clients and API servers show.
+/// The common name of the CA that signs client and API server certificates.
 const AUTHORITY: &str = "kubernetes";
-/// The user whom every API server takes for an administrator.
+/// The user that every API server treats as an administrator.
 const ADMINISTRATOR: &str = "kubernetes-admin";
 
-/// A part of a kubeconfig that is in it, or in a file that it names.
+/// Loads a kubeconfig field from its inline `-data` form or from the file it names.
 fn part(config: &crate::config::Entry, name: &str, files: &Files) -> Option<String> {
     let data = config.text(&format!("{name}-data"));
     if !data.is_empty() {
@@ -25,8 +26,8 @@ fn part(config: &crate::config::Entry, name: &str, files: &Files) -> Option<Stri
     files.get(config.text(name)).map(Str::to_string)
 }
 
-/// As whom the API server knows `user` of a kubeconfig, with the groups: by the certificate that
-/// goes with the name, if there is one.
+/// Returns the username and groups in the client certificate of a kubeconfig `user`, or `None` if
+/// it has no certificate.
 pub fn identity(
     user: &Str,
     config: &KubeConfig,
@@ -37,7 +38,7 @@ pub fn identity(
     let certificate = Certificate::read(&part(entry, "client-certificate", files)?)?;
     let is_valid = (certificate.not_before..=certificate.not_after).contains(&now);
     if !certificate.is_sound || certificate.issuer != AUTHORITY || !is_valid {
-        // Nobody is known by it.
+        // An invalid certificate maps to a token that authenticates no user.
         return Some((format!("{BEARER}certificate").into(), Vec::new()));
     }
     if certificate.name == ADMINISTRATOR {
@@ -47,14 +48,15 @@ pub fn identity(
     Some((certificate.name.into(), groups))
 }
 
-/// Whether the authority that a kubeconfig has for a cluster can be read, if it has one.
+/// Returns whether the cluster's certificate authority is either absent or PEM data.
 pub fn has_authority(cluster: &str, config: &KubeConfig, files: &Files) -> bool {
     let entry = config.cluster(cluster);
     let text = entry.and_then(|entry| part(entry, "certificate-authority", files));
     text.is_none_or(|text| text.contains("-----BEGIN "))
 }
 
-/// Why a client with this kubeconfig does not believe the server at `url`, which is on `host`.
+/// Verifies the certificate of the server at `url`, which runs on `host`. Returns the TLS error, if
+/// any.
 pub fn distrust(
     (url, host): (&str, HostId),
     cluster: &str,

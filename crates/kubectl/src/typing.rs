@@ -1,39 +1,38 @@
-//! A program in a container that a person types into, line by line.
+//! The TTY session of `kubectl exec -it`: line-by-line input to a program in a container.
 //!
-//! Models the terminal of `kubectl exec -it`, which shows what the other end sends back. Here a
-//! line is on the screen as soon as it is typed, behind its prompt, so neither the prompt nor a
-//! shell's echo of the line is shown again.
+//! Models the terminal of `kubectl exec -it`, which displays whatever the remote end sends. Here a
+//! line appears after its prompt as soon as it is typed, so the remote prompt and the shell's echo
+//! are suppressed.
 
 use orrery_api::Str;
 use orrery_api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT};
 
-/// How far such a program is.
+/// The state of an interactive session.
 #[derive(Clone, Debug, Default)]
 pub struct Typing {
-    /// What it last asked for a line with; many programs never ask.
+    /// The most recent prompt; `None` if the program has never prompted.
     prompt: Option<Str>,
-    /// Whether the next message is a prompt.
+    /// True if the next message is a prompt.
     is_announced: bool,
-    /// Whether it waits for a line.
     waits: bool,
-    /// Whether it has been interrupted and has not asked for a line since.
+    /// True from a Ctrl+C until the next prompt.
     is_interrupted: bool,
-    /// What is still to be sent back of the last one.
+    /// The expected echo of the last input.
     echo: Option<String>,
 }
 
 impl Typing {
-    /// Whether it waits for a line, if it has ever asked for one.
+    /// Returns whether the program is waiting for a line, or `None` if it has never prompted.
     pub fn waits(&self) -> Option<bool> {
         self.prompt.as_ref().map(|_| self.waits)
     }
 
-    /// Its prompt, while it waits for a line.
+    /// Returns the prompt while the program is waiting for a line.
     pub fn prompt(&self) -> Option<&Str> {
         self.prompt.as_ref().filter(|_| self.waits)
     }
 
-    /// A line is typed; none is Ctrl+D. Returns what is said to the container.
+    /// Handles a typed line (`None` is Ctrl+D) and returns the message to send to the container.
     pub fn line(&mut self, line: Option<&str>) -> String {
         let is_shell = self.prompt().is_some_and(|it| [PROMPT, PROMPT_FOR_MORE].contains(&&**it));
         self.waits = false;
@@ -41,8 +40,8 @@ impl Typing {
         line.map_or(format!("{STDIN}{END}"), |line| format!("{STDIN}{line}\n"))
     }
 
-    /// Ctrl+C is pressed. Returns what is said to the container; nothing if the program has never
-    /// asked for a line, or has not answered the last Ctrl+C.
+    /// Handles Ctrl+C and returns the message to send to the container. Returns `None` if the
+    /// program has never prompted, or has not prompted since the last Ctrl+C.
     pub fn interrupt(&mut self) -> Option<String> {
         if self.prompt.is_none() || self.is_interrupted {
             return None;
@@ -52,8 +51,7 @@ impl Typing {
         Some(format!("{STDIN}{INTERRUPT}"))
     }
 
-    /// What is to be shown of something that came from the container: of an echo and of a prompt
-    /// nothing.
+    /// Returns the part of a container message to display. Echoes and prompts are dropped.
     pub fn hear(&mut self, text: Str) -> Str {
         let Some(said) = text.strip_prefix(STDOUT) else { return text };
         if std::mem::take(&mut self.is_announced) {
@@ -83,13 +81,13 @@ mod tests {
     #[test]
     fn an_interrupt_is_for_a_shell_that_answers() {
         let mut typing = Typing::default();
-        assert_eq!(typing.interrupt(), None, "it has not asked for a line");
+        assert_eq!(typing.interrupt(), None, "the program has not prompted");
         ask(&mut typing, PROMPT);
         assert_eq!(typing.line(Some("sleep 9")), "\0sleep 9\n");
         assert_eq!(typing.hear(said("sleep 9\r\n")), said(""));
         assert_eq!(typing.waits(), Some(false));
         assert_eq!(typing.interrupt().as_deref(), Some("\0\u{3}"));
-        assert_eq!(typing.interrupt(), None, "it does not answer");
+        assert_eq!(typing.interrupt(), None, "the last interrupt is still pending");
         assert_eq!(typing.hear(said("^C\r\n")), said(""));
         ask(&mut typing, PROMPT);
         assert!(typing.waits() == Some(true) && typing.interrupt().is_some());

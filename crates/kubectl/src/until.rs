@@ -1,7 +1,7 @@
-//! Waiting until one object is as it is wanted.
+//! UntilWithSync: waits until one object meets a condition.
 //!
-//! Models client-go/tools/watch UntilWithSync as kubectl uses it: list, watch, and again if the
-//! watch ends. Invariant: a change between list and watch is not missed.
+//! Models client-go/tools/watch UntilWithSync as kubectl uses it: list, watch, and start over if
+//! the watch closes. Invariant: no change between the list and the watch is missed.
 
 use super::error::Error;
 use super::script::{Ctx, Flow, Heard, How};
@@ -10,11 +10,11 @@ use orrery_api::rpc::{Selection, WatchEvent};
 use orrery_api::{Key, Object, Resource};
 use orrery_sim::Time;
 
-/// What is asked of an object, or of its absence; an error if it can never be so.
+/// A predicate on an object (`None` if it does not exist). An error means that it can never hold.
 pub type IsMet<'a> = &'a dyn Fn(Option<&Object>) -> Result<bool, Error>;
 
-/// Waits until `is_met` says so of the object, or of its absence; no longer than until `until`.
-/// Returns the object, or its absence, then; `None` if it did not come to be.
+/// Waits until `is_met` holds. Returns `Some` of the object at that point (`Some(None)` if it does
+/// not exist), or `None` if `deadline` passes first.
 pub fn wait(
     ctx: &mut Ctx<'_>,
     resource: Resource,

@@ -1,10 +1,11 @@
-//! The URL of a request, for the messages that name it.
+//! Request URLs for error messages.
 //!
-//! Models client-go/rest/request.go. The simulation sends no URLs; a person may still be shown one.
+//! Models client-go/rest/request.go. Simulated requests are typed calls, so URLs are built only for
+//! display.
 
 use orrery_api::rpc::{Call, Part, Review};
 
-/// The method, as Go's net/http writes it in errors.
+/// Returns the HTTP method as Go's net/http spells it in errors.
 pub fn verb(call: &Call) -> &'static str {
     match call {
         Call::Get { .. } | Call::List(_) | Call::Watch { .. } | Call::Discover => "Get",
@@ -19,13 +20,13 @@ pub fn verb(call: &Call) -> &'static str {
     }
 }
 
-/// The host and port of a server.
+/// Returns the host and port of a server URL.
 pub fn host(server: &str) -> String {
     let host = server.split_once("://").map_or(server, |(_, host)| host);
     host.trim_end_matches('/').to_owned()
 }
 
-/// The URL of a call to `server`.
+/// Builds the URL of a call to `server`.
 pub fn of(server: &str, call: &Call) -> String {
     let mut url = format!("{server}{}", call.resource().path(call.namespace()));
     if !call.name().is_empty() && !matches!(call, Call::Create { .. }) {

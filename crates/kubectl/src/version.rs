@@ -9,20 +9,19 @@ use orrery_api::rpc::{Answer, Call};
 use orrery_api::{HttpRequest, Str, Value, discovery};
 use orrery_manifest as manifest;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "version",
     usage: "[flags]",
     about: "Show the versions of the client and of the server",
     flags: &[&[
-        Flag::switch("client", "Only that of the client."),
+        Flag::switch("client", "Show only the client version."),
         Flag::text("output", "Output format: yaml or json.").short('o'),
     ]],
     required: &[],
     start,
 };
 
-/// The order of the fields in JSON.
+/// The field order of JSON output.
 const ORDER: &[&str] = &[
     "clientVersion",
     "kustomizeVersion",
@@ -39,12 +38,11 @@ const ORDER: &[&str] = &[
     "buildDate",
 ];
 
-/// The version of kubectl.
 const VERSION: &str = "1.36.2";
-/// The version of kustomize that is part of it.
+/// The version of the bundled kustomize.
 const KUSTOMIZE: &str = "v5.8.1";
 
-/// `kubectl version` that asks the server.
+/// The task of `kubectl version` without `--client`.
 #[derive(Clone, Debug)]
 pub struct Version {
     format: Str,
@@ -66,12 +64,12 @@ fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
 }
 
 impl Version {
-    /// Asks the server, and prints both.
+    /// Fetches the server version and prints both versions.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let request = HttpRequest::get("/version");
         let answer = match ctx.ask(Call::Http(request.into()), How::default())? {
             Ok(Answer::Http(answer)) => answer,
-            Ok(_) => return Err(Error::plain("unexpected answer from the server").into()),
+            Ok(_) => return Err(Error::plain("unexpected response from the server").into()),
             Err(error) => {
                 ctx.print(written(&self.format, None));
                 return Err(error.into());
@@ -83,7 +81,7 @@ impl Version {
     }
 }
 
-/// Both versions, in a format.
+/// Formats the client version and, if given, the server version.
 fn written(format: &str, server: Option<Value>) -> String {
     if format.is_empty() {
         let own = format!("Client Version: v{VERSION}\nKustomize Version: {KUSTOMIZE}\n");
@@ -102,7 +100,7 @@ fn written(format: &str, server: Option<Value>) -> String {
     }
 }
 
-/// A line with two spaces a level where it has four, and with its end.
+/// Converts a line from four-space to two-space indentation and appends a newline.
 fn half_indented(line: &str) -> String {
     let rest = line.trim_start();
     " ".repeat((line.len() - rest.len()) / 2) + rest + "\n"

@@ -1,4 +1,4 @@
-//! `kubectl wait`: waits until objects are as wanted. Models kubectl/pkg/cmd/wait.
+//! `kubectl wait`: waits until objects meet a condition. Models kubectl/pkg/cmd/wait.
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -15,12 +15,11 @@ use orrery_cli_runtime::printers::custom_columns::relaxed;
 use orrery_cli_runtime::printers::jsonpath::Template;
 use orrery_sim::{Duration, Time};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "wait",
     usage: "([-f FILENAME] | resource.group/resource.name | resource.group [(-l label | --all)]) \
             [--for=create|--for=delete|--for condition=available|--for=jsonpath='{}'[=value]]",
-    about: "Wait until objects are as wanted",
+    about: "Wait until objects meet a condition",
     flags: &[
         options::FILES_RECURSIVE,
         options::SELECTOR,
@@ -29,7 +28,7 @@ pub const COMMAND: Command = Command {
         output::FLAGS,
         &[
             Flag::switch("all", "All objects of the type."),
-            Flag::text("for", "What is waited for.").kind(Kind::Repeated),
+            Flag::text("for", "The condition to wait for.").kind(Kind::Repeated),
             options::LOCAL,
             Flag::text("timeout", "How long to wait for each; negative for a week.")
                 .kind(Kind::Duration)
@@ -40,32 +39,32 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `wait` still has to do.
+/// The state of a running `kubectl wait`.
 #[derive(Clone, Debug)]
 pub struct Wait {
     walk: Walk,
-    /// The objects of the target that was taken last, the next one last.
+    /// The remaining objects of the current target, in reverse order.
     found: Keys,
     count: usize,
-    /// One after another.
+    /// The `--for` conditions, awaited in order.
     wanted: Vec<Wanted>,
     timeout: Duration,
     format: Format,
-    /// Until when to wait for all of them, once it has begun.
+    /// The deadline shared by all objects; `None` until the first wait starts.
     until: Option<Time>,
 }
 
-/// How often it is looked whether anything has been created.
+/// The polling interval for `--for=create`.
 const POLLING: Duration = Duration::from_millis(500);
 
-/// What is waited for.
+/// A parsed `--for` value.
 #[derive(Clone, Debug)]
 enum Wanted {
     Created,
     Deleted,
-    /// A condition of this type has this status.
+    /// A status condition's type and expected status, in lowercase.
     Condition(String, String),
-    /// What the path finds is this; with nothing given, anything.
+    /// A JSONPath and its expected value; `None` accepts any value.
     Path(Template, Option<String>),
 }
 
@@ -89,7 +88,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     }))
 }
 
-/// Models conditionFuncsFor.
+/// Parses a `--for` value. Models conditionFuncsFor.
 fn wanted(text: &str) -> Result<Wanted, Error> {
     match text.to_lowercase().as_str() {
         "create" => return Ok(Wanted::Created),
@@ -127,13 +126,12 @@ fn wanted(text: &str) -> Result<Wanted, Error> {
     Ok(Wanted::Path(Template::parse(&path).map_err(Error::plain)?, value))
 }
 
-/// What stands between single signs of equality; two of them belong to an expression.
-/// Models splitJSONPathInput.
+/// Splits at each single `=`; `==` belongs to the expression. Models splitJSONPathInput.
 fn parts(spec: &str) -> Vec<String> {
     let mut parts = vec![String::new()];
     let mut rest = spec;
     while let Some(at) = rest.find('=') {
-        let last = parts.last_mut().expect("there is one from the beginning");
+        let last = parts.last_mut().expect("parts starts non-empty");
         last.push_str(&rest[..at]);
         rest = &rest[at + 1..];
         match rest.strip_prefix('=') {
@@ -144,12 +142,13 @@ fn parts(spec: &str) -> Vec<String> {
             None => parts.push(String::new()),
         }
     }
-    parts.last_mut().expect("there is one from the beginning").push_str(rest);
+    parts.last_mut().expect("parts starts non-empty").push_str(rest);
     parts
 }
 
 impl Wanted {
-    /// Whether an object, or its absence, is what is waited for. An error says why it never is.
+    /// Returns whether the object (`None` if it does not exist) meets the condition. An error means
+    /// that it never can.
     fn is_met(&self, object: Option<&Object>) -> Result<bool, Error> {
         Ok(match (self, object) {
             (Self::Deleted, object) => object.is_none(),
@@ -166,8 +165,8 @@ impl Wanted {
     }
 }
 
-/// Whether the condition of this kind has this status, and tells of the object as it is now.
-/// Models ConditionalWait's checkCondition.
+/// Returns whether the condition of type `kind` has `status` and was observed at the current
+/// generation. Models ConditionalWait's checkCondition.
 fn has_condition(object: &Value, kind: &str, status: &str) -> bool {
     let conditions = object.at_path(&["status", "conditions"]).items();
     let is_it = |condition: &&Value| condition.at("type").text().to_lowercase() == kind;
@@ -179,7 +178,7 @@ fn has_condition(object: &Value, kind: &str, status: &str) -> bool {
     !is_old && condition.at("status").text().to_lowercase() == status
 }
 
-/// Whether what a path found is what is waited for. Models JSONPathWait's checkCondition.
+/// Returns whether JSONPath results match the expected value. Models JSONPathWait's checkCondition.
 fn is_found(found: Vec<Value>, wanted: Option<&str>) -> Result<bool, Error> {
     let value = match &found[..] {
         [] => return Ok(false),
@@ -195,7 +194,7 @@ fn is_found(found: Vec<Value>, wanted: Option<&str>) -> Result<bool, Error> {
 }
 
 impl Wait {
-    /// Finds or waits for the next object.
+    /// Resolves the next target, or waits for the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if let Some((resource, key)) = self.found.pop() {
             let outcome = self.wait(ctx, resource, &key)?;
@@ -224,7 +223,7 @@ impl Wait {
         };
         if let Some((resource, key)) = keys.first().filter(|_| is_named) {
             match ctx.get(*resource, key)? {
-                // What is gone already is not waited for, and nothing is said of it.
+                // An object that is already deleted is skipped silently.
                 Err(error) if is_deletion && error.is_not_found() => keys.clear(),
                 found => _ = found?,
             }
@@ -238,8 +237,8 @@ impl Wait {
         self.wanted.iter().any(what)
     }
 
-    /// Looks again and again until there is something of what is meant, which is always waited
-    /// for before anything else.
+    /// Polls until the target matches an object. Creation is always awaited before other
+    /// conditions.
     fn created(&mut self, ctx: &mut Ctx<'_>, target: &Target) -> Flow<Keys> {
         let now = ctx.now();
         let end = *self.until.get_or_insert(now + self.timeout);
@@ -265,7 +264,7 @@ impl Wait {
         }
     }
 
-    /// Waits for all that is wanted of an object, one after another.
+    /// Waits for each condition on an object in turn.
     fn wait(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -273,7 +272,7 @@ impl Wait {
         key: &Key,
     ) -> Flow<Result<(), Error>> {
         let now = ctx.now();
-        // Who comes later has what those before have left.
+        // Later objects get only the time that earlier ones left.
         let end = *self.until.get_or_insert(now + self.timeout);
         let name = format!("{}/{}", resource.info().plural, key.name());
         let late = match self.timeout.is_zero() {

@@ -1,7 +1,7 @@
-//! Going through the objects a command is about, one after another.
+//! Resource visitors: iterates over the objects that a command targets.
 //!
-//! Models the visitors of cli-runtime/pkg/resource: what cannot be found is noted, and the rest is
-//! done all the same. Invariant: every target is taken once, in the order it was given.
+//! Models the visitors of cli-runtime/pkg/resource: errors are collected and the remaining objects
+//! are still processed. Invariant: each target is visited once, in the order given.
 
 use std::collections::VecDeque;
 
@@ -10,35 +10,32 @@ use super::resources::{Keys, Target, Targets};
 use super::script::{Ctx, Flow, Stop};
 use orrery_api::{Key, Object, Resource};
 
-/// The objects a command is about, as far as they have not been dealt with.
+/// A cursor over a command's targets.
 #[derive(Clone, Debug)]
 pub struct Walk {
-    /// What the command is about.
     pub targets: Targets,
-    /// What went wrong so far.
+    /// The errors collected so far.
     pub errors: Vec<Error>,
-    /// How many objects have been found.
+    /// The number of objects yielded so far.
     pub count: usize,
-    /// How many targets have been taken.
+    /// The index of the next target.
     taken: usize,
-    /// The objects of the target that was taken last, the next one last.
+    /// The remaining objects of the current target, in reverse order.
     found: Keys,
 }
 
 impl Walk {
-    /// A walk through `targets`.
     pub fn of(targets: Targets) -> Self {
         Self { targets, errors: Vec::new(), count: 0, taken: 0, found: Keys::new() }
     }
 
-    /// The next target.
     pub fn target(&mut self) -> Option<Result<Target, Error>> {
         let target = self.targets.list.get(self.taken).cloned()?;
         self.taken += 1;
         Some(target)
     }
 
-    /// The next object, or why the next target cannot be found; `None` at the end.
+    /// Returns the next object or the error from resolving the next target; `None` at the end.
     pub fn object(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(Resource, Key), Error>>> {
         loop {
             if let Some(object) = self.found.pop() {
@@ -57,7 +54,7 @@ impl Walk {
         }
     }
 
-    /// All objects that are left, in order, up to the first that cannot be found.
+    /// Returns all remaining objects in order, or the first error.
     pub fn objects(&mut self, ctx: &mut Ctx<'_>) -> Flow<Result<Keys, Error>> {
         let mut all = Keys::new();
         while let Some(object) = self.object(ctx)? {
@@ -69,7 +66,7 @@ impl Walk {
         Ok(Ok(all))
     }
 
-    /// All objects there are; what cannot be found is noted.
+    /// Fetches all remaining objects, collecting errors instead of stopping.
     pub fn found(&mut self, ctx: &mut Ctx<'_>) -> Flow<VecDeque<(Resource, Object)>> {
         let mut all = VecDeque::new();
         while let Some(object) = self.object(ctx)? {
@@ -82,7 +79,7 @@ impl Walk {
         Ok(all)
     }
 
-    /// Notes it if a target has failed, so that the command goes on with the next.
+    /// Collects a target's failure so that the command continues with the next target.
     pub fn outlive(&mut self, flow: Flow<()>) -> Flow<()> {
         match flow {
             Err(Stop::Failed(error)) => {
@@ -93,12 +90,12 @@ impl Walk {
         }
     }
 
-    /// Notes what went wrong, if something did.
+    /// Collects the error of `outcome`, if any.
     pub fn note(&mut self, outcome: Result<(), Error>) {
         self.errors.extend(outcome.err());
     }
 
-    /// Everything that went wrong, as what the command ends with.
+    /// Returns the collected errors as the command's result.
     pub fn end(&mut self) -> Result<(), Error> {
         Error::of_files(std::mem::take(&mut self.errors)).map_or(Ok(()), Err)
     }

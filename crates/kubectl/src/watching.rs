@@ -1,8 +1,8 @@
-//! `kubectl get --watch`: shows objects, and again whatever changes.
+//! `kubectl get --watch`: prints objects, then each change to them.
 //!
-//! Models kubectl/pkg/cmd/get/get.go watch. The real server sends rows over the watch; here each
-//! change is followed by asking for the row, which shows the same. Invariant: it never ends by
-//! itself while the watch is open.
+//! Models kubectl/pkg/cmd/get/get.go watch. The real server sends table rows over the watch; here
+//! each event triggers a GET for the row, with the same output. Invariant: the command never exits
+//! while the watch is open.
 
 use super::error::Error;
 use super::output::Format;
@@ -14,7 +14,7 @@ use orrery_api::{Change, Key, List, Object};
 use orrery_cli_runtime::printers::table::{Options, TablePrinter};
 use orrery_sim::Map;
 
-/// A watch that is shown.
+/// The state of a running `kubectl get --watch`.
 #[derive(Clone, Debug)]
 pub struct Watching {
     selection: Selection,
@@ -22,9 +22,9 @@ pub struct Watching {
     with_events: bool,
     phase: Phase,
     printer: TablePrinter,
-    /// The rows shown last, to show once more when their objects go.
+    /// The last row of each object, printed again when the object is deleted.
     rows: Map<Key, Row>,
-    /// Their columns.
+    /// The columns of `rows`.
     columns: List<Column>,
 }
 
@@ -36,7 +36,7 @@ enum Phase {
 }
 
 impl Watching {
-    /// Watches what `targets` are, which must be of one resource.
+    /// Creates a watch on `targets`, which must hold exactly one target.
     pub fn of(targets: &Targets, only: bool, with_events: bool) -> Result<Self, Error> {
         let [target] = &targets.list[..] else {
             return Err(Error::plain("you may only specify a single resource type"));
@@ -57,7 +57,7 @@ impl Watching {
         })
     }
 
-    /// Shows what there is, then what changes.
+    /// Runs the next phase: prints the initial list, opens the watch, or prints a batch of events.
     pub fn step(&mut self, ctx: &mut Ctx<'_>, format: &Format, options: &Options) -> Flow<Next> {
         match self.phase {
             Phase::Listing => {

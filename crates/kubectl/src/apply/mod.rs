@@ -1,8 +1,9 @@
-//! `kubectl apply -f FILE`: makes objects what files say, and keeps what others have set.
+//! `kubectl apply -f FILE`: creates or updates objects to match manifests, keeping fields that
+//! others have set.
 //!
-//! Models kubectl/pkg/cmd/apply/{apply,patcher}.go: each object is read, and a patch made of what
-//! was applied last, what the file says and what is there. Invariant: an object whose patch is
-//! empty is not written.
+//! Models kubectl/pkg/cmd/apply/{apply,patcher}.go: each object is fetched and gets a three-way
+//! patch computed from the last applied configuration, the manifest and the live object. Invariant:
+//! an object with an empty patch is not written.
 
 mod prune;
 mod server_side;
@@ -25,11 +26,10 @@ use orrery_api::{List, Resource, Str, Value, patch};
 use orrery_manifest as manifest;
 use orrery_sim::Duration;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "apply",
     usage: "(-f FILENAME | -k DIRECTORY)",
-    about: "Make objects what files say, creating those that are missing",
+    about: "Create or update objects to match manifests",
     flags: &[
         options::FILES,
         options::SELECTOR,
@@ -40,20 +40,20 @@ pub const COMMAND: Command = Command {
         output::FLAGS,
         &[
             Flag::switch("overwrite", "Overwrite what others have changed.").default("true"),
-            Flag::switch("force", "Delete and create again what cannot be changed."),
-            Flag::switch("server-side", "Let the server merge, which knows who manages what."),
-            Flag::switch("force-conflicts", "With --server-side, take fields over."),
-            Flag::switch("prune", "Delete what was applied once and is in no file any longer."),
-            Flag::switch("all", "With --prune, all that was applied."),
+            Flag::switch("force", "Delete and recreate objects that cannot be patched."),
+            Flag::switch("server-side", "Merge on the server, which tracks field managers."),
+            Flag::switch("force-conflicts", "With --server-side, take over conflicting fields."),
+            Flag::switch("prune", "Delete applied objects that are no longer in the files."),
+            Flag::switch("all", "With --prune, consider all applied objects."),
             Flag::text("prune-allowlist", "With --prune, a kind as group/version/kind.")
                 .kind(Kind::Repeated),
             Flag::switch("openapi-patch", "Use the server's schema.").default("true"),
-            Flag::switch("wait", "Wait for what is deleted."),
-            Flag::text("cascade", "What becomes of what belongs to deleted objects.")
+            Flag::switch("wait", "Wait for deletions to finish."),
+            Flag::text("cascade", "How dependents are deleted.")
                 .kind(Kind::Optional("background"))
                 .default("background"),
-            Flag::int("grace-period", "-1", "How many seconds deleted objects have to end."),
-            Flag::text("subresource", "With --server-side, the part that is meant."),
+            Flag::int("grace-period", "-1", "Seconds allowed for graceful termination."),
+            Flag::text("subresource", "With --server-side, the subresource to apply."),
             Flag::text("timeout", "How long to wait for a deletion.")
                 .kind(Kind::Duration)
                 .default("0s"),
@@ -63,17 +63,17 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// How often an object that someone changes meanwhile is patched anew, and how long to wait from
-/// the second time on. Models maxPatchRetry and backOffPeriod.
+/// Maximum number of patch attempts on conflict. Retries after the first wait for `BACKOFF_PERIOD`.
+/// Models maxPatchRetry and backOffPeriod.
 const PATCH_MAX: u32 = 5;
 const BACK_OFF: Duration = Duration::from_secs(1);
 
-/// What `apply` still has to do.
+/// The state of a running `kubectl apply`.
 #[derive(Clone, Debug)]
 pub struct Apply {
     targets: List<Result<Target, Error>>,
     next: usize,
-    /// What there is now of those that are done, if it is to be printed as a whole.
+    /// The applied objects, collected for formats that print them together at the end.
     applied: Vec<Value>,
     count: usize,
     errors: Vec<Error>,
@@ -82,17 +82,16 @@ pub struct Apply {
     validation: FieldValidation,
     overwrite: bool,
     force: bool,
-    /// Whether the server merges, and whether it takes fields over.
+    /// `Some(force_conflicts)` for server-side apply; `None` for client-side apply.
     server_side: Option<bool>,
-    /// The part of the objects that is meant.
     part: Part,
-    /// What becomes of objects that are in no file any longer.
+    /// `None` without `--prune`.
     prune: Option<prune::Prune>,
-    /// What is to be warned of first.
+    /// Warnings to print before the first object.
     complaints: Vec<String>,
-    /// How objects are deleted.
+    /// The options for deletions by `--force` and `--prune`.
     deletion: DeleteOptions,
-    /// The objects that have been applied, which are not pruned.
+    /// The UIDs of the applied objects, which are not pruned.
     uids: Vec<Str>,
 }
 
@@ -165,7 +164,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(apply))
 }
 
-/// Whether the server merges, and whether it takes over fields of others.
+/// Parses `--server-side`. Returns `Some(force_conflicts)` if it is set.
 fn server_side(flags: &Flags, dry_run: DryRun) -> Result<Option<bool>, Error> {
     let (on, forced) = (flags.is_on("server-side"), flags.is_on("force-conflicts"));
     let why = match (on, forced) {
@@ -213,7 +212,7 @@ impl Apply {
         if let Some(prune) = self.prune.take().filter(|_| self.errors.is_empty()) {
             prune.run(ctx, &self.uids, self.dry_run, &self.deletion)?;
         }
-        // All files are read before the first object is applied.
+        // Read errors come first, because all files are read before any object is applied.
         let (unread, errors) = Error::apart(std::mem::take(&mut self.errors));
         match Error::all(unread.into_iter().chain(errors).collect()) {
             Some(error) => Err(error.into()),
@@ -274,7 +273,7 @@ impl Apply {
         }
     }
 
-    /// Patches what is there, again if someone changes it meanwhile.
+    /// Patches an existing object, retrying on conflict.
     fn change(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -336,7 +335,7 @@ impl Apply {
         unreachable!("the last attempt returns")
     }
 
-    /// `--force`: deletes the object, waits until it is gone, and creates it again.
+    /// Deletes the object, waits until it is gone, and creates it again (`--force`).
     fn replace(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -366,7 +365,7 @@ impl Apply {
         ));
     }
 
-    /// Says what was done, or keeps what there is now for the end.
+    /// Prints the status line, or saves the object to print at the end.
     fn report(
         &mut self,
         ctx: &mut Ctx<'_>,
@@ -388,13 +387,14 @@ impl Apply {
     }
 }
 
-/// A change in the form that the server takes: it knows no keys of lists of custom resources.
+/// Wraps a diff as a strategic merge patch, or as a JSON merge patch for custom resources, which
+/// have no merge keys.
 pub fn patch_of(resource: Resource, change: Value) -> Patch {
     if resource.is_custom() { Patch::Merge(change) } else { Patch::Strategic(change) }
 }
 
-/// The patch that makes of `current` what the file says. Models Patcher buildStrategicMerge and
-/// buildMergePatch.
+/// Computes the three-way patch that brings `current` to the manifest. Models Patcher
+/// buildStrategicMerge and buildMergePatch.
 pub fn three_way(
     manifest: &Manifest,
     wanted: &Value,

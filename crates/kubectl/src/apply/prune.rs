@@ -1,7 +1,7 @@
-//! `kubectl apply --prune`: deletes what was applied once and is in no file any longer.
+//! `kubectl apply --prune`: deletes previously applied objects that are no longer in the manifests.
 //!
-//! Models kubectl/pkg/cmd/apply/prune.go. Invariant: what carries no annotation of `kubectl apply`
-//! is left alone.
+//! Models kubectl/pkg/cmd/apply/prune.go. Invariant: objects without the last-applied annotation
+//! are never pruned.
 
 use crate::error::Error;
 use crate::flags::Flags;
@@ -13,7 +13,7 @@ use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, DeleteOptions, Selection};
 use orrery_api::{Object, Resource, Str};
 
-/// The kinds that are looked through when none is named.
+/// The kinds to prune without `--prune-allowlist`.
 const KINDS: [(&str, &str); 16] = [
     ("v1", "ConfigMap"),
     ("v1", "Endpoints"),
@@ -33,7 +33,7 @@ const KINDS: [(&str, &str); 16] = [
     ("v1", "PersistentVolume"),
 ];
 
-/// What is to be pruned.
+/// The resources and label selector that limit pruning.
 #[derive(Clone, Debug)]
 pub struct Prune {
     resources: Vec<Resource>,
@@ -41,7 +41,7 @@ pub struct Prune {
 }
 
 impl Prune {
-    /// What the flags say.
+    /// Parses the prune flags.
     pub fn of(flags: &Flags) -> Result<Self, Error> {
         let labels = flags.text("selector");
         if labels.is_empty() && !flags.is_on("all") {
@@ -78,7 +78,7 @@ impl Prune {
         Ok(Self { resources, labels })
     }
 
-    /// Deletes what is to go; `applied` are the objects that stay.
+    /// Deletes stale objects. `applied_uids` identifies the objects to keep.
     pub fn run(
         &self,
         ctx: &mut Ctx<'_>,

@@ -1,7 +1,8 @@
-//! `kubectl apply --server-side`: the server merges, and knows who manages what.
+//! `kubectl apply --server-side`: the server merges and tracks field ownership.
 //!
-//! Models the server-side half of kubectl/pkg/cmd/apply/apply.go and client-go/util/csaupgrade.
-//! An object that was applied by the client before is taken over, its annotation included.
+//! Models the server-side half of kubectl/pkg/cmd/apply/apply.go and client-go/util/csaupgrade. An
+//! object previously managed by client-side apply is migrated, including its last-applied
+//! annotation.
 
 use super::Apply;
 use crate::error::Error;
@@ -12,11 +13,11 @@ use crate::script::{self, Ctx, Flow, How};
 use orrery_api::rpc::{Call, Patch};
 use orrery_api::{Value, managed};
 
-/// The manager of who applies without another name.
+/// The default field manager of server-side apply.
 const MANAGER: &str = "kubectl";
-/// The manager of the annotation that the client used to keep.
+/// The field manager that owns the last-applied annotation after migration.
 const ANNOTATION_MANAGER: &str = "kubectl-last-applied";
-/// The manager of what the client used to apply.
+/// The field manager of client-side apply.
 const CLIENT_MANAGER: &str = "kubectl-client-side-apply";
 
 const WAYS_OUT: &str = "Please review the fields above--they currently have other managers. Here
@@ -65,8 +66,9 @@ impl Apply {
         Ok(answer.and_then(|answer| script::value(&answer)))
     }
 
-    /// Takes over what the client applied before: the annotation gets a manager of its own, so
-    /// that it stays, and everything else becomes ours. What fails is no failure of applying.
+    /// Migrates an object from client-side apply. The last-applied annotation gets its own manager
+    /// so that it is kept, and all other fields move to `kubectl`. A failure here does not fail the
+    /// apply.
     fn take_over(
         &self,
         ctx: &mut Ctx<'_>,
@@ -106,7 +108,7 @@ impl Apply {
             replace("/metadata/resourceVersion", revision),
         ];
         if self.send(ctx, manifest, Patch::Json(change.into()), Some(MANAGER))?.is_ok() {
-            // Fields that are no longer in the file can go now.
+            // Applying again now removes the fields that are no longer in the manifest.
             let _reapplied = self.send(ctx, manifest, patch, None)?;
         }
         Ok(())

@@ -1,7 +1,8 @@
-//! `kubectl apply set-last-applied`: says what was applied last, without applying it.
+//! `kubectl apply set-last-applied`: sets the last-applied annotation from a manifest without
+//! applying it.
 //!
-//! Models kubectl/pkg/cmd/apply/apply_set_last_applied.go. Invariant: nothing is changed unless
-//! every file has been found good.
+//! Models kubectl/pkg/cmd/apply/apply_set_last_applied.go. Invariant: nothing is patched until
+//! every manifest has been validated.
 
 use crate::command::{Command, Invocation};
 use crate::error::Error;
@@ -17,22 +18,20 @@ use crate::walk::Walk;
 use orrery_api::Value;
 use orrery_api::rpc::{Call, Part, Patch};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "apply set-last-applied",
     usage: "-f FILENAME",
-    about: "Set what was applied last to objects to what files say",
+    about: "Set the last-applied annotation of objects from manifests",
     flags: &[
         &[options::FILES[0]],
         options::DRY_RUN,
         output::FLAGS,
-        &[Flag::switch("create-annotation", "Add the annotation where there is none.")],
+        &[Flag::switch("create-annotation", "Create the annotation if it is missing.")],
     ],
     required: &[],
     start,
 };
 
-/// What the command still has to do.
 #[derive(Clone, Debug)]
 pub struct SetLastApplied {
     walk: Walk,
@@ -52,7 +51,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl SetLastApplied {
-    /// Looks at all objects, then changes those that have to be.
+    /// Validates all objects, then patches those whose annotation differs.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let mut changes: Vec<(Manifest, Value)> = Vec::new();
         while let Some(target) = self.walk.target() {

@@ -1,4 +1,4 @@
-//! `kubectl apply view-last-applied`: shows what was applied last.
+//! `kubectl apply view-last-applied`: prints the last-applied annotation.
 //!
 //! Models kubectl/pkg/cmd/apply/apply_view_last_applied.go.
 
@@ -13,11 +13,10 @@ use crate::task::Task;
 use crate::walk::Walk;
 use orrery_manifest as manifest;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "apply view-last-applied",
     usage: "(TYPE [NAME | -l label] | TYPE/NAME | -f FILENAME)",
-    about: "Show what was applied last to objects",
+    about: "Show the last-applied annotation of objects",
     flags: &[
         options::FILES,
         options::SELECTOR,
@@ -30,7 +29,6 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What the command still has to do.
 #[derive(Clone, Debug)]
 pub struct ViewLastApplied {
     walk: Walk,
@@ -55,7 +53,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl ViewLastApplied {
-    /// Shows that of the next object.
+    /// Prints the annotation of the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(object) = self.walk.object(ctx)? else { return Ok(Next::Exit(0)) };
         let (resource, key) = object?;
@@ -71,7 +69,7 @@ impl ViewLastApplied {
     }
 }
 
-/// The text with two spaces a level where it has four.
+/// Converts four-space indentation to two spaces.
 fn half_indented(text: &str) -> String {
     let line = |line: &str| {
         let rest = line.trim_start();

@@ -13,25 +13,24 @@ use orrery_api::{Str, discovery};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "auth can-i",
     usage: "VERB [TYPE | TYPE/NAME | NONRESOURCEURL]",
-    about: "Say whether something may be done",
+    about: "Check whether an action is allowed",
     flags: &[
         options::ALL_NAMESPACES,
         &[
-            Flag::switch("list", "Show everything that may be done."),
-            Flag::switch("no-headers", "Leave the headings out."),
-            Flag::switch("quiet", "Say nothing; only the exit code tells.").short('q'),
-            Flag::text("subresource", "A part of the objects, such as log."),
+            Flag::switch("list", "List all allowed actions."),
+            Flag::switch("no-headers", "Do not print headers."),
+            Flag::switch("quiet", "Print nothing; only set the exit code.").short('q'),
+            Flag::text("subresource", "A subresource, such as log."),
         ],
     ],
     required: &[],
     start,
 };
 
-/// Verbs that are known, of resources and of paths.
+/// The known verbs for resources.
 const VERBS: [&str; 16] = [
     "*",
     "get",
@@ -52,10 +51,9 @@ const VERBS: [&str; 16] = [
 ];
 const PATH_VERBS: [&str; 8] = ["*", "get", "put", "post", "head", "options", "delete", "patch"];
 
-/// What the command still has to do.
 #[derive(Clone, Debug)]
 pub struct CanI {
-    /// What is asked about; everything, if nothing.
+    /// The access to check; `None` for `--list`.
     access: Option<Access>,
     namespace: Str,
     warnings: Vec<String>,
@@ -99,7 +97,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(CanI { access: Some(access), namespace, warnings, quiet, headed }))
 }
 
-/// Reads `deployments.apps/web`.
+/// Parses an argument such as `deployments.apps/web` into `access`.
 fn resource(
     env: &Env,
     access: &mut Access,
@@ -118,7 +116,7 @@ fn resource(
         }
         Err(_) => match discovery::all().into_iter().find(|entry| entry.plural == kind) {
             Some(entry) => (entry.group.into(), entry.plural.into()),
-            // There are no such objects, but rights to them.
+            // `users` and `groups` are not API resources, but RBAC rules can name them.
             None if matches!(kind, "users" | "groups") => (Str::default(), kind.into()),
             None => {
                 warnings.push(match kind.split_once('.') {
@@ -145,7 +143,7 @@ fn resource(
 }
 
 impl CanI {
-    /// Asks and says.
+    /// Sends the review and prints the result.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let who = subject(ctx.env());
         let Some(access) = &self.access else {

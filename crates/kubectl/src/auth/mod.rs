@@ -1,6 +1,6 @@
-//! `kubectl auth`: what someone may do, and who someone is.
+//! `kubectl auth`: inspects permissions and identity, and reconciles RBAC objects.
 //!
-//! Models kubectl/pkg/cmd/auth. One file a command.
+//! Models kubectl/pkg/cmd/auth. Each subcommand has its own file.
 
 pub mod can_i;
 pub mod reconcile;
@@ -10,7 +10,7 @@ use super::script::Env;
 use orrery_api::List;
 use orrery_api::rpc::Subject;
 
-/// Who asks, as the flags say.
+/// Returns the effective user: the impersonated one with `--as`, otherwise the authenticated one.
 fn subject(env: &Env) -> Subject {
     if let Some(subject) = &env.globals.acts_as {
         return subject.clone();

@@ -1,7 +1,8 @@
-//! `kubectl auth reconcile`: makes roles and bindings allow at least what files say.
+//! `kubectl auth reconcile`: updates roles and bindings to grant at least the permissions in the
+//! manifests.
 //!
 //! Models kubectl/pkg/cmd/auth/reconcile.go and component-helpers/auth/rbac/reconciliation.
-//! Invariant: nobody loses a right unless that is asked for.
+//! Invariant: permissions are removed only on request.
 
 use crate::command::{Command, Invocation};
 use crate::error::Error;
@@ -18,31 +19,30 @@ use orrery_api::rights::{self, Operation, Plan};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::{Key, Resource, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "auth reconcile",
     usage: "-f FILENAME",
-    about: "Make roles and bindings as files describe them",
+    about: "Reconcile roles and bindings with manifests",
     flags: &[
         options::FILES,
         options::DRY_RUN,
         output::FLAGS,
         &[
-            Flag::switch("remove-extra-permissions", "Take away what files do not name."),
-            Flag::switch("remove-extra-subjects", "Take away whom files do not name."),
+            Flag::switch("remove-extra-permissions", "Remove rules that are not in the files."),
+            Flag::switch("remove-extra-subjects", "Remove subjects that are not in the files."),
         ],
     ],
     required: &[],
     start,
 };
 
-/// What `reconcile` still has to do.
+/// The state of a running `kubectl auth reconcile`.
 #[derive(Clone, Debug)]
 pub struct Reconcile {
     walk: Walk,
     format: Format,
     is_dry: bool,
-    /// Whether rules go that no file names, and whether subjects do.
+    /// `--remove-extra-permissions` and `--remove-extra-subjects`.
     removes: (bool, bool),
 }
 
@@ -59,7 +59,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         let text = "--dry-run=server for command reconcile is not supported yet";
         return Err(Error::plain(text));
     }
-    // The files are read as they are: what names no namespace gets none.
+    // The manifests are used as they are: a missing namespace is not defaulted.
     let finding = Finding { is_local: true, ..Finding::default() };
     Ok(Task::from(Reconcile {
         walk: Walk::of(resources::find(invocation, env, finding)?),
@@ -70,7 +70,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Reconcile {
-    /// Deals with the next object of the files.
+    /// Reconciles the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let Some(target) = self.walk.target() else {
             self.walk.end()?;
@@ -90,7 +90,7 @@ impl Reconcile {
         let (part, removes) = match resource {
             Resource::ROLES | Resource::CLUSTERROLES => ("rules", self.removes.0),
             Resource::ROLEBINDINGS | Resource::CLUSTERROLEBINDINGS => ("subjects", self.removes.1),
-            // Whatever else is in the files is passed over.
+            // Other kinds are ignored.
             _ => return Ok(Ok(())),
         };
         let call = Call::Get { resource, key: manifest.key.clone(), part: Part::Main };
@@ -112,7 +112,7 @@ impl Reconcile {
         Ok(Ok(()))
     }
 
-    /// Models printResults.
+    /// Prints the result of a reconciliation. Models printResults.
     fn report(
         &self,
         ctx: &mut Ctx<'_>,
@@ -155,8 +155,8 @@ impl Reconcile {
     }
 }
 
-/// Does what a plan says. Models the clients of reconciliation, which make the namespace of what
-/// they create.
+/// Executes a plan. Models the reconciliation clients, which create a missing namespace before the
+/// object.
 fn carry_out(
     ctx: &mut Ctx<'_>,
     manifest: &Manifest,
@@ -186,7 +186,8 @@ fn carry_out(
     Ok(ctx.ask(call, how)?.and_then(|answer| script::value(&answer)).map(Some))
 }
 
-/// Models tryEnsureNamespace, and how clients refuse to ask for nothing.
+/// Creates the namespace if it is missing. Models tryEnsureNamespace, and the client's rejection of
+/// empty names.
 fn ensure_namespace(ctx: &mut Ctx<'_>, name: &str) -> Flow<Result<(), Error>> {
     if name.is_empty() {
         return Ok(Err(Error::plain("resource name may not be empty")));

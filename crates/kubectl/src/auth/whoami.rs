@@ -11,34 +11,32 @@ use orrery_api::{Reason, Str, Timestamp, Value};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "auth whoami",
     usage: "",
-    about: "Show who the server takes you for",
+    about: "Show the user that you are authenticated as",
     flags: &[output::FLAGS],
     required: &[],
     start,
 };
 
-/// Models notEnabledErr.
+/// The message for a Forbidden response. Models notEnabledErr.
 const NOT_ALLOWED: &str = "the selfsubjectreviews API is not enabled in the cluster or you do not \
                            have permission to call it";
 
-/// What the command still has to do.
 #[derive(Clone, Debug)]
 pub struct WhoAmI {
     format: Format,
 }
 
-/// Further words are passed over.
+/// Starts the command. Extra arguments are ignored.
 fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
     let format = Format::of(&invocation.flags, output::OPERATION_FORMATS)?;
     Ok(Task::from(WhoAmI { format }))
 }
 
 impl WhoAmI {
-    /// Asks and shows.
+    /// Sends a SelfSubjectReview and prints the user info.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let call = Call::Review(Review::Who(subject(ctx.env())));
         let answer = ctx.ask(call, How::default())?;

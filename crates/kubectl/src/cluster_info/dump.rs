@@ -1,7 +1,7 @@
-//! `kubectl cluster-info dump`: everything about a cluster that helps to find out what is wrong.
+//! `kubectl cluster-info dump`: prints cluster state and container logs for debugging.
 //!
-//! Models kubectl/pkg/cmd/clusterinfo/clusterinfo_dump.go. It is printed: there are no folders to
-//! write it to.
+//! Models kubectl/pkg/cmd/clusterinfo/clusterinfo_dump.go. Output always goes to stdout;
+//! `--output-directory` is not simulated.
 
 use std::collections::VecDeque;
 
@@ -15,16 +15,15 @@ use crate::task::Task;
 use orrery_api::rpc::Selection;
 use orrery_api::{Connect, Key, LogOptions, Object, Resource, Str, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "cluster-info dump",
     usage: "[flags]",
-    about: "Print the state of the cluster, for finding out what is wrong with it",
+    about: "Dump the state of the cluster for debugging",
     flags: &[
         options::ALL_NAMESPACES,
         output::FLAGS,
         &[
-            Flag::text("namespaces", "Which namespaces.").kind(Kind::List),
+            Flag::text("namespaces", "The namespaces to dump.").kind(Kind::List),
             Flag::text("output-directory", "Where to write the files; not simulated."),
             Flag::text("pod-running-timeout", "How long to wait until a pod runs.")
                 .kind(Kind::Duration)
@@ -35,25 +34,25 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What `dump` still has to do.
+/// The state of a running `kubectl cluster-info dump`.
 #[derive(Clone, Debug)]
 pub struct Dump {
     format: Format,
     left: VecDeque<Part>,
 }
 
-/// A part of what is dumped.
+/// A pending section of the dump.
 #[derive(Clone, Debug)]
 enum Part {
-    /// The parts of every namespace there is.
+    /// A placeholder that expands to the sections of every namespace.
     Everywhere,
     /// All objects of a resource in a namespace.
     List(Resource, Str),
-    /// What a container has printed.
+    /// The log of a pod's container.
     Log(Key, Str),
 }
 
-/// What is listed of a namespace.
+/// The resources dumped for each namespace.
 const LISTED: [Resource; 7] = [
     Resource::EVENTS,
     Resource::REPLICATIONCONTROLLERS,
@@ -90,7 +89,7 @@ fn within(namespace: Str) -> impl Iterator<Item = Part> {
 }
 
 impl Dump {
-    /// Asks for the next part and prints it.
+    /// Fetches and prints the next section.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         match self.left.pop_front() {
             None => return Ok(Next::Exit(0)),
@@ -108,7 +107,7 @@ impl Dump {
         let (objects, revision) =
             ctx.list(Selection { namespace, ..Selection::all(resource) })??;
         let is_named = self.format == Format::Name;
-        // Of the items of a list Go knows the kind without being told.
+        // Items of a typed Go list have no `apiVersion` or `kind`.
         let item = |object: &Object| {
             let mut value = object.to_value();
             value.make_map().retain(|field, _| is_named || !matches!(field, "apiVersion" | "kind"));
@@ -129,7 +128,7 @@ impl Dump {
     }
 }
 
-/// The logs of a pod, those of its init containers first.
+/// Returns the log sections of a pod, init containers first.
 fn logs(pod: &Object) -> Vec<Part> {
     let value = pod.to_value();
     let lists = ["initContainers", "containers"];

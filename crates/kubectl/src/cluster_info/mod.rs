@@ -10,29 +10,27 @@ use orrery_api::Resource;
 use orrery_api::labels::Selector;
 use orrery_api::rpc::Selection;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "cluster-info",
     usage: "[flags]",
-    about: "Show where the control plane and the services of the cluster are",
+    about: "Show the addresses of the control plane and cluster services",
     flags: &[],
     required: &[],
     start,
 };
 
-/// What `cluster-info` has to do.
 #[derive(Clone, Debug)]
 pub struct ClusterInfo;
 
 const MARKED: &str = "kubernetes.io/cluster-service=true";
 
-/// Further words are passed over.
+/// Starts the command. Extra arguments are ignored.
 fn start(_: &Invocation, _: &Env) -> Result<Task, Error> {
     Ok(Task::from(ClusterInfo))
 }
 
 impl ClusterInfo {
-    /// Asks for the services that are marked as those of the cluster, and shows them.
+    /// Prints the URLs of the control plane and of the Services labeled as cluster services.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let server = ctx.env().globals.server.clone();
         let selection = Selection {

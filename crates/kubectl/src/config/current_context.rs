@@ -5,7 +5,6 @@ use crate::error::Error;
 use crate::script::{Env, Next};
 use crate::task::{Local, Task};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config current-context",
     usage: "[flags]",

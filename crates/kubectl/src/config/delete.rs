@@ -10,7 +10,6 @@ use crate::help;
 use crate::script::{Env, Next};
 use crate::task::{Local, Task};
 
-/// `config delete-cluster`.
 pub const CLUSTER: Command = Command {
     path: "config delete-cluster",
     usage: "NAME",
@@ -20,7 +19,6 @@ pub const CLUSTER: Command = Command {
     start: |invocation, env| start(invocation, env, Section::Clusters),
 };
 
-/// `config delete-context`.
 pub const CONTEXT: Command = Command {
     path: "config delete-context",
     about: "Delete a context from the kubeconfig",
@@ -28,7 +26,6 @@ pub const CONTEXT: Command = Command {
     ..CLUSTER
 };
 
-/// `config delete-user`.
 pub const USER: Command = Command {
     path: "config delete-user",
     about: "Delete a user from the kubeconfig",

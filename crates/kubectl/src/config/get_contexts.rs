@@ -9,14 +9,13 @@ use crate::task::{Local, Task};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config get-contexts",
     usage: "[(-o|--output=)name)]",
-    about: "Show the contexts there are",
+    about: "List the contexts in the kubeconfig",
     flags: &[&[
         Flag::text("output", "Output format: name, or nothing for a table.").short('o'),
-        Flag::switch("no-headers", "Leave the headings out."),
+        Flag::switch("no-headers", "Do not print headers."),
     ]],
     required: &[],
     start,

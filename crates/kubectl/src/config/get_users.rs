@@ -5,11 +5,10 @@ use crate::error::Error;
 use crate::script::{Env, Next};
 use crate::task::{Local, Task};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config get-users",
     usage: "[flags]",
-    about: "Show the users there are",
+    about: "List the users in the kubeconfig",
     flags: &[],
     required: &[],
     start,

@@ -1,8 +1,8 @@
-//! The kubeconfig: which clusters there are, who a person is there, and which is meant.
+//! The kubeconfig (clusters, users and contexts) and `kubectl config`.
 //!
-//! Models client-go/tools/clientcmd/api/v1 and kubectl/pkg/cmd/config. The file is kept as data;
-//! no command reads it as text. Invariant: names of clusters, contexts and users are unique, and
-//! each of the three is in their order.
+//! Models client-go/tools/clientcmd/api/v1 and kubectl/pkg/cmd/config. The default kubeconfig is
+//! kept as data, not as a text file. Invariant: clusters, contexts and users are each sorted by
+//! name, and their names are unique.
 
 pub mod current_context;
 pub mod delete;
@@ -25,32 +25,30 @@ use super::help;
 use super::task::{Local, Task};
 use orrery_api::{Fields, Str, Value};
 
-/// Where the file is, as messages name it.
+/// The path of the default kubeconfig, as shown in messages.
 pub const FILE: &str = "/home/user/.kube/config";
 
-/// Where clusters are and who asks.
+/// A parsed kubeconfig.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct KubeConfig {
-    /// Clusters: `server` and so on.
+    /// Clusters, with fields such as `server`.
     pub clusters: Vec<Entry>,
-    /// Contexts: `cluster`, `user` and `namespace`.
+    /// Contexts, with the fields `cluster`, `user` and `namespace`.
     pub contexts: Vec<Entry>,
-    /// Users: `token` and so on.
+    /// Users, with fields such as `token`.
     pub users: Vec<Entry>,
-    /// The context that is meant unless another is named.
+    /// The name of the current context.
     pub current: Str,
 }
 
-/// A cluster, a context or a user.
+/// A named cluster, context or user.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Entry {
-    /// Its name.
     pub name: Str,
-    /// What is said of it.
     pub fields: Fields,
 }
 
-/// What must stay secret, with what is shown instead.
+/// Secret fields and the placeholders printed instead of them.
 const SECRETS: [(&str, &str); 5] = [
     ("token", "REDACTED"),
     ("password", "REDACTED"),
@@ -60,14 +58,15 @@ const SECRETS: [(&str, &str); 5] = [
 ];
 
 impl Entry {
-    /// One of its fields; empty where it has none of that name.
+    /// Returns a string field, or `""` if it is missing.
     pub fn text(&self, field: &str) -> &str {
         self.fields.get(field).map_or("", Value::text)
     }
 }
 
 impl KubeConfig {
-    /// The administrator of the cluster at `server`, as the recordings have it.
+    /// Returns the admin kubeconfig for the cluster at `server`, matching the recordings of real
+    /// kubectl.
     pub fn administrator(server: &str) -> Self {
         let entry = |name: &str, fields: &[(&str, Value)]| Entry {
             name: name.into(),
@@ -84,17 +83,15 @@ impl KubeConfig {
         }
     }
 
-    /// The context called `name`.
     pub fn context(&self, name: &str) -> Option<&Entry> {
         self.contexts.iter().find(|context| context.name == name)
     }
 
-    /// The cluster called `name`.
     pub fn cluster(&self, name: &str) -> Option<&Entry> {
         self.clusters.iter().find(|cluster| cluster.name == name)
     }
 
-    /// Only what the context called `name` needs.
+    /// Returns only the context `name` with its cluster and user, as `--minify` does.
     #[must_use]
     pub fn minified(&self, name: &str) -> Self {
         let context = self.context(name);
@@ -110,7 +107,7 @@ impl KubeConfig {
         }
     }
 
-    /// As a person reads it; with what must stay secret only if it is `raw`.
+    /// Converts to the file format. Secrets are redacted unless `raw` is set.
     pub fn to_value(&self, raw: bool) -> Value {
         let entries = |all: &[Entry], key: &'static str| -> Value {
             let mut list = Vec::new();
@@ -136,7 +133,7 @@ impl KubeConfig {
     }
 }
 
-/// The entry called `name` among `all`, made if there is none; whether it was there.
+/// Finds or inserts the entry `name`. Also returns whether it already existed.
 fn entry<'a>(all: &'a mut Vec<Entry>, name: &str) -> (&'a mut Entry, bool) {
     let (at, existed) = match all.binary_search_by(|entry| entry.name.as_str().cmp(name)) {
         Ok(at) => (at, true),
@@ -148,14 +145,14 @@ fn entry<'a>(all: &'a mut Vec<Entry>, name: &str) -> (&'a mut Entry, bool) {
     (&mut all[at], existed)
 }
 
-/// The help of a command that was given other arguments than it takes, and that it was.
+/// Returns a task that prints the command's help and an `Unexpected args` error.
 fn misused(invocation: &Invocation) -> Task {
     let args = invocation.args.join(" ");
     let complaint = format!("error: Unexpected args: [{args}]\n");
     Local::print_and_refuse(help::of(invocation.command), complaint)
 }
 
-/// Reads a switch as Go does.
+/// Parses a boolean as Go does.
 fn read_bool(text: &str) -> Result<bool, Error> {
     orrery_api::parse_bool(text).map_err(Error::plain)
 }

@@ -1,7 +1,7 @@
-//! A kubeconfig that is a file: its text turned into what the commands keep.
+//! Kubeconfig loading: parses a file into a [`KubeConfig`].
 //!
-//! Models client-go/tools/clientcmd/loader.go. Certificates in it are kept as they are written: who
-//! shows them is known by the name that the file has for the user.
+//! Models client-go/tools/clientcmd/loader.go. Certificates are kept as written and are not parsed
+//! here.
 
 use std::sync::Arc;
 
@@ -12,11 +12,11 @@ use orrery_cli_runtime::files::Files;
 use orrery_manifest as manifest;
 
 impl KubeConfig {
-    /// Reads the text of a file. Whatever it does not say is empty.
+    /// Parses a kubeconfig file. Missing fields are left empty.
     ///
     /// # Errors
     ///
-    /// Why it is no kubeconfig.
+    /// Fails on invalid YAML, or on invalid base64 in a `-data` field.
     pub fn read(text: &str) -> Result<Self, String> {
         let (documents, error) = manifest::read(text);
         if let Some(error) = error {
@@ -50,7 +50,8 @@ impl KubeConfig {
     }
 }
 
-/// The kubeconfig that `--kubeconfig` names; without one that is `known`.
+/// Loads the file that `--kubeconfig` names, or returns `default_config` if the flag is unset or
+/// names the default path and no such file exists.
 pub fn named(file: &str, files: &Files, known: &Arc<KubeConfig>) -> Result<Arc<KubeConfig>, Error> {
     let is_usual = file.is_empty() || ["~/.kube/config", FILE].contains(&file);
     match files.get(file) {

@@ -7,7 +7,6 @@ use crate::script::Env;
 use crate::task::{Local, Task};
 use orrery_api::quote;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config rename-context",
     usage: "CONTEXT_NAME NEW_NAME",

@@ -1,4 +1,4 @@
-//! `kubectl config set PROPERTY VALUE`: one value of the kubeconfig.
+//! `kubectl config set PROPERTY VALUE`: sets one kubeconfig value.
 //!
 //! Models kubectl/pkg/cmd/config/{set,navigation_step_parser}.go.
 
@@ -10,7 +10,6 @@ use crate::script::Env;
 use crate::task::{Local, Task};
 use orrery_api::{Str, Value, base64, quote};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config set",
     usage: "PROPERTY_NAME PROPERTY_VALUE",
@@ -20,30 +19,27 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// A value of the kubeconfig, as `clusters.dev.server` names it.
+/// A parsed property path, such as `clusters.dev.server`.
 pub enum Property<'a> {
     /// `current-context`.
     Current,
-    /// All clusters, contexts or users.
+    /// A whole section.
     All(Section),
-    /// One of them.
+    /// A named entry of a section.
     Entry(Section, Str),
-    /// One of its fields.
+    /// One field of a named entry.
     Field(Section, Str, &'a str),
 }
 
-/// A part of the kubeconfig.
+/// A top-level list of the kubeconfig.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Section {
-    /// The clusters.
     Clusters,
-    /// The contexts.
     Contexts,
-    /// The users.
     Users,
 }
 
-/// The fields of clusters, contexts and users.
+/// The settable fields of each section.
 const FIELDS: [(Section, &[&str]); 3] = [
     (
         Section::Clusters,
@@ -76,8 +72,8 @@ const FIELDS: [(Section, &[&str]); 3] = [
 ];
 
 impl<'a> Property<'a> {
-    /// Reads a name. What comes before the last known word may hold dots itself, as the names of
-    /// clusters do.
+    /// Parses a property path. Entry names may contain dots, so the field is matched as a known
+    /// suffix.
     pub fn of(name: &'a str) -> Result<Self, Error> {
         let (first, rest) = match name.split_once('.') {
             Some((first, rest)) => (first, Some(rest)),
@@ -105,7 +101,7 @@ impl<'a> Property<'a> {
 }
 
 impl Section {
-    /// Its entries.
+    /// Returns this section's entries in `config`.
     pub fn of(self, config: &mut KubeConfig) -> &mut Vec<super::Entry> {
         match self {
             Self::Clusters => &mut config.clusters,
@@ -131,7 +127,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Local::configure(format!("Property {} set.", quote(name)), config))
 }
 
-/// What a field is set to.
+/// Parses the value for a field.
 fn value(field: &str, text: &str, is_raw: bool) -> Result<Value, Error> {
     Ok(match field {
         "insecure-skip-tls-verify" | "disable-compression" => Value::Bool(read_bool(text)?),

@@ -1,4 +1,4 @@
-//! `kubectl config set-cluster NAME`: where a cluster is. Models
+//! `kubectl config set-cluster NAME`: creates or updates a cluster entry. Models
 //! kubectl/pkg/cmd/config/set_cluster.go.
 
 use super::{KubeConfig, entry, misused};
@@ -9,7 +9,6 @@ use crate::script::Env;
 use crate::task::{Local, Task};
 use orrery_api::{Value, base64, quote};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config set-cluster",
     usage: "NAME [--server=server] [--certificate-authority=path/to/certificate/authority] \
@@ -19,9 +18,9 @@ pub const COMMAND: Command = Command {
         Flag::text("server", "The URL of its server."),
         Flag::text("tls-server-name", "The name its certificate must have."),
         Flag::switch("insecure-skip-tls-verify", "Do not check its certificate."),
-        Flag::text("certificate-authority", "The certificate of its authority."),
-        Flag::switch("embed-certs", "Put certificates themselves into the file."),
-        Flag::text("proxy-url", "The proxy before it."),
+        Flag::text("certificate-authority", "The CA certificate file."),
+        Flag::switch("embed-certs", "Embed the certificate data in the kubeconfig."),
+        Flag::text("proxy-url", "The proxy to connect through."),
     ]],
     required: &[],
     start,
@@ -62,7 +61,8 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Local::configure(format!("Cluster {} set.", quote(name)), config))
 }
 
-/// The field for the file `path`, and what it holds: where the file is, or what is in it.
+/// Returns the kubeconfig field and value for a certificate or key file: its path, or with `embed`
+/// its base64 contents.
 pub fn certificate(
     env: &Env,
     embeds: bool,

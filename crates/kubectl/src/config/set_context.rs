@@ -1,4 +1,4 @@
-//! `kubectl config set-context [NAME | --current]`: makes a context, or changes one.
+//! `kubectl config set-context [NAME | --current]`: creates or updates a context.
 //!
 //! Models kubectl/pkg/cmd/config/set_context.go.
 
@@ -10,12 +10,11 @@ use crate::script::Env;
 use crate::task::{Local, Task};
 use orrery_api::{Str, quote};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config set-context",
     usage: "[NAME | --current] [--cluster=cluster_nickname] [--user=user_nickname] \
             [--namespace=namespace]",
-    about: "Make a context, or change one",
+    about: "Create or update a context",
     flags: &[&[
         Flag::switch("current", "Change the current context."),
         Flag::text("cluster", "The cluster of the context."),

@@ -1,4 +1,4 @@
-//! `kubectl config set-credentials NAME`: who somebody is. Models
+//! `kubectl config set-credentials NAME`: creates or updates a user entry. Models
 //! kubectl/pkg/cmd/config/set_credentials.go.
 
 use super::set_cluster::certificate;
@@ -10,7 +10,6 @@ use crate::script::Env;
 use crate::task::{Local, Task};
 use orrery_api::{Fields, Value, quote};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config set-credentials",
     usage: "NAME [--client-certificate=path/to/certfile] [--client-key=path/to/keyfile] \
@@ -21,16 +20,16 @@ pub const COMMAND: Command = Command {
     about: "Set a user entry in kubeconfig",
     flags: &[&[
         Flag::text("auth-provider", "A provider of credentials."),
-        Flag::text("auth-provider-arg", "What it is told, as key=value.").kind(Kind::List),
-        Flag::text("client-certificate", "The certificate to show."),
+        Flag::text("auth-provider-arg", "Provider arguments, as key=value.").kind(Kind::List),
+        Flag::text("client-certificate", "The client certificate file."),
         Flag::text("client-key", "The key of the certificate."),
-        Flag::switch("embed-certs", "Put certificates themselves into the file."),
+        Flag::switch("embed-certs", "Embed the certificate data in the kubeconfig."),
         Flag::text("exec-api-version", "The version of the plugin's interface."),
         Flag::text("exec-arg", "Arguments of the plugin.").kind(Kind::List),
         Flag::text("exec-command", "A plugin that fetches credentials."),
         Flag::text("exec-env", "Variables of the plugin, as key=value.").kind(Kind::Repeated),
-        Flag::text("exec-interactive-mode", "Whether the plugin may ask."),
-        Flag::switch("exec-provide-cluster-info", "Tell the plugin of the cluster."),
+        Flag::text("exec-interactive-mode", "Whether the plugin may prompt for input."),
+        Flag::switch("exec-provide-cluster-info", "Pass cluster information to the plugin."),
         Flag::text("password", "The password of the user."),
         Flag::text("token", "The bearer token of the user."),
         Flag::text("username", "The name of the user."),
@@ -87,7 +86,7 @@ fn pairs(words: &[String]) -> Fields {
     pairs.map(|(key, value)| (key.into(), value.into())).collect()
 }
 
-/// A plugin that fetches credentials.
+/// Builds the `exec` credential plugin configuration from the flags.
 fn plugin(flags: &Flags) -> Value {
     let args: Value = flags.list("exec-arg").iter().map(|arg| Value::from(arg.as_str())).collect();
     let variables = pairs(flags.list("exec-env"));

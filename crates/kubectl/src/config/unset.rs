@@ -8,11 +8,10 @@ use crate::script::Env;
 use crate::task::{Local, Task};
 use orrery_api::{Str, quote};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config unset",
     usage: "PROPERTY_NAME",
-    about: "Take an individual value out of a kubeconfig file",
+    about: "Unset an individual value in a kubeconfig file",
     flags: &[],
     required: &[],
     start,

@@ -7,11 +7,10 @@ use crate::output::{self, Format};
 use crate::script::{Env, Next};
 use crate::task::{Local, Task};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "config view",
     usage: "[flags]",
-    about: "Show the configuration, without what must stay secret",
+    about: "Show the kubeconfig, with secrets redacted",
     flags: &[&[
         output::FLAGS[0].default("yaml"),
         output::FLAGS[1],
@@ -20,7 +19,7 @@ pub const COMMAND: Command = Command {
         Flag::switch("merge", "Merge the files of the configuration.").default("true"),
         Flag::switch("minify", "Show only what the current context needs."),
         Flag::switch("raw", "Show secrets as well."),
-        Flag::switch("flatten", "Put files that are named into the output."),
+        Flag::switch("flatten", "Embed referenced files in the output."),
     ]],
     required: &[],
     start,

@@ -10,7 +10,6 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Resource, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create configmap",
     usage: "NAME [--from-file=[key=]source] [--from-literal=key1=value1] \

@@ -1,7 +1,7 @@
-//! `--from-literal`, `--from-file` and `--from-env-file`: the data of config maps and secrets.
+//! `--from-literal`, `--from-file` and `--from-env-file`: the data of ConfigMaps and Secrets.
 //!
-//! Models kubectl/pkg/util/{pod_port,hash}.go's siblings ParseLiteralSource, ParseFileSource and
-//! AddFromEnvFile. Invariant: no key is given twice.
+//! Models ParseLiteralSource, ParseFileSource and AddFromEnvFile of kubectl. Invariant: duplicate
+//! keys are rejected.
 
 use super::hash;
 use crate::error::Error;
@@ -10,25 +10,24 @@ use crate::script::Env;
 use crate::set::env::variable_name;
 use orrery_api::{Fields, Str, quote};
 
-/// The flags that say what the data is.
+/// The flags shared by `create configmap` and `create secret generic`.
 pub const FLAGS: &[Flag] = &[
     hash::FLAG,
     Flag::text("from-env-file", "Files with lines key=value.").kind(Kind::List),
-    Flag::text("from-file", "Files, each a value.").kind(Kind::List),
+    Flag::text("from-file", "Files to add, one key per file.").kind(Kind::List),
     Flag::text("from-literal", "A key and its value.").kind(Kind::Repeated),
-    Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+    Flag::switch("save-config", "Save the configuration for kubectl apply."),
 ];
 
-/// What the data is for.
+/// The kind of object being built, which determines the error messages.
 #[derive(Clone, Copy, Debug)]
 pub enum Holder<'a> {
-    /// A config map of this name.
+    /// A ConfigMap with this name.
     ConfigMap(&'a str),
-    /// A secret.
     Secret,
 }
 
-/// The data that the flags give.
+/// Collects the data from the `--from-*` flags.
 pub fn read(flags: &Flags, env: &Env, holder: Holder<'_>) -> Result<Fields, Error> {
     let mixes = ["from-file", "from-literal"].iter().any(|flag| !flags.list(flag).is_empty());
     if mixes && !flags.list("from-env-file").is_empty() {
@@ -69,7 +68,7 @@ pub fn read(flags: &Flags, env: &Env, holder: Holder<'_>) -> Result<Fields, Erro
     Ok(data)
 }
 
-/// The files in the folder that is meant, if one is; folders within it are passed over.
+/// Returns the files directly inside `source`, or `None` if it is not a directory.
 fn folder(env: &Env, source: &str) -> Result<Option<Vec<(String, Str)>>, Error> {
     let (key, path) = source.split_once('=').map_or((None, source), |(key, it)| (Some(key), it));
     let files = || env.files.below(path).into_iter().filter(|(name, _)| !name.contains('/'));
@@ -80,7 +79,7 @@ fn folder(env: &Env, source: &str) -> Result<Option<Vec<(String, Str)>>, Error> 
     }
 }
 
-/// `key=path`, or a path whose last part is the key. Models ParseFileSource.
+/// Parses `key=path`, or a plain path whose base name is the key. Models ParseFileSource.
 fn file_source(source: &str) -> Result<(&str, &str), Error> {
     match source.split_once('=') {
         None => Ok((source.rsplit('/').next().unwrap_or(source), source)),
@@ -93,7 +92,6 @@ fn file_source(source: &str) -> Result<(&str, &str), Error> {
     }
 }
 
-/// The text of a file.
 pub fn file(env: &Env, path: &str) -> Result<Str, Error> {
     let text = env.files.get(path).cloned();
     let missing = || Error::plain(format!("error reading {path}: no such file or directory"));
@@ -126,7 +124,7 @@ fn add(holder: Holder<'_>, data: &mut Fields, key: &str, value: Str) -> Result<(
     Ok(())
 }
 
-/// What is wrong with a key. Models IsConfigMapKey.
+/// Returns the validation error for a key, if any. Models IsConfigMapKey.
 fn wrong_key(key: &str) -> Option<&'static str> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     match key {

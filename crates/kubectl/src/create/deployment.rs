@@ -13,7 +13,6 @@ use crate::task::Task;
 use orrery_api::{Fields, Resource, Value};
 use orrery_sim::Fingerprint;
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create deployment",
     usage: "NAME --image=image -- [COMMAND] [args...]",
@@ -26,8 +25,8 @@ pub const COMMAND: Command = Command {
         &[
             Flag::text("image", "The images of its containers.").kind(Kind::List),
             Flag::int("port", "-1", "The port its container listens on."),
-            Flag::int("replicas", "1", "How many pods there are to be.").short('r'),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+            Flag::int("replicas", "1", "The number of replicas.").short('r'),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
         ],
     ],
     required: &["image"],
@@ -85,9 +84,9 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     generator::create(invocation, env, Resource::DEPLOYMENTS, value, failure)
 }
 
-/// The name of a container, after its image: the last part of the path without tag and digest.
-/// What had to be changed for it to be a name gets an end of its own. Models
-/// sanitizeAndUniquify, whose end is drawn; here it follows from the image.
+/// Derives a container name from an image: the last path segment without tag or digest. A name that
+/// needs sanitizing gets a suffix. Models sanitizeAndUniquify, whose suffix is random; here it is a
+/// hash of the image.
 pub fn container_name(image: &str) -> String {
     let last = image.rsplit('/').next().unwrap_or(image);
     let name = last.split(['@', ':']).next().unwrap_or(last);

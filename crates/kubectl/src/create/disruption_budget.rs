@@ -12,7 +12,6 @@ use crate::{options, output};
 use orrery_api::labels::Selector;
 use orrery_api::{Fields, Resource, Str, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create poddisruptionbudget",
     usage: "NAME --selector=SELECTOR --min-available=N [--dry-run=server|client|none]",
@@ -23,10 +22,10 @@ pub const COMMAND: Command = Command {
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
         &[
-            Flag::text("max-unavailable", "How many pods may be gone, or what share of them."),
-            Flag::text("min-available", "How many pods must be there, or what share of them."),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
-            Flag::text("selector", "Which pods it is about."),
+            Flag::text("max-unavailable", "Maximum number or percentage of unavailable pods."),
+            Flag::text("min-available", "Minimum number or percentage of available pods."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
+            Flag::text("selector", "The label selector for its pods."),
         ],
     ],
     required: &[],

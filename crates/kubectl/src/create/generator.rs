@@ -1,7 +1,7 @@
-//! What the commands that make an object of words have in common.
+//! Generators: shared code of the commands that build an object from command-line arguments.
 //!
-//! Models kubectl/pkg/cmd/create CreateSubcommandOptions. Invariant: what is sent is what
-//! `--dry-run=client -o yaml` shows.
+//! Models kubectl/pkg/cmd/create CreateSubcommandOptions. Invariant: the object sent is the one
+//! that `--dry-run=client -o yaml` prints.
 
 use super::Create;
 use crate::command::Invocation;
@@ -16,31 +16,31 @@ use crate::task::Task;
 use orrery_api::rpc::FieldValidation;
 use orrery_api::{Key, Resource, Value};
 
-/// The flags they all take.
+/// The flags common to all generators.
 pub const FLAGS: Tables = &[options::DRY_RUN, options::VALIDATE, output::FLAGS, SAVES];
 const SAVES: &[Flag] = &[
-    Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+    Flag::switch("save-config", "Save the configuration for kubectl apply."),
     options::field_manager("kubectl-create"),
 ];
 
-/// `metadata` with a name.
+/// Returns `metadata` with only a name.
 pub fn named(name: &str) -> Value {
     Value::map([("name", name.into())])
 }
 
-/// The same object, saying of which kind it is.
+/// Sets the `apiVersion` and `kind` of an object.
 pub fn typed(resource: Resource, mut value: Value) -> Value {
     *value.entry("apiVersion") = resource.api_version().into();
     *value.entry("kind") = resource.info().kind.into();
     value
 }
 
-/// A list of texts.
+/// Converts strings to a list value.
 pub fn texts<T: AsRef<str>>(texts: &[T]) -> Value {
     texts.iter().map(|text| Value::from(text.as_ref())).collect()
 }
 
-/// The one name that was given. Models NameFromCommandArgs.
+/// Returns the single NAME argument. Models NameFromCommandArgs.
 pub fn name(invocation: &Invocation) -> Result<&str, Error> {
     match &invocation.args[..] {
         [name] => Ok(name),
@@ -51,7 +51,7 @@ pub fn name(invocation: &Invocation) -> Result<&str, Error> {
     }
 }
 
-/// Creates `value`; errors begin with `failure` if there is one.
+/// Returns a task that creates `value`. Errors start with `error_prefix`, if given.
 pub fn create(
     invocation: &Invocation,
     env: &Env,
@@ -62,7 +62,7 @@ pub fn create(
     create_all(invocation, env, vec![(resource, value)], failure)
 }
 
-/// The same, after `warnings`.
+/// Returns a task that prints `warnings` and then creates `object`.
 pub fn create_warning(
     invocation: &Invocation,
     env: &Env,
@@ -74,8 +74,8 @@ pub fn create_warning(
     Ok(Task::from(Create { warnings, ..create }))
 }
 
-/// Creates several objects one after another. The last of them is told of first, as `run` does
-/// with the service before its pod; after one that is refused none is created.
+/// Returns a task that creates objects in order and stops at the first failure. They are reported
+/// in reverse order, as `kubectl run` prints the Service before its pod.
 pub fn create_all(
     invocation: &Invocation,
     env: &Env,
@@ -86,7 +86,7 @@ pub fn create_all(
     Ok(Task::from(Create { held: Some(Vec::new()), ..create }))
 }
 
-/// What creates several objects, ready to go.
+/// Builds the [`Create`] task for generated objects.
 pub fn prepared(
     invocation: &Invocation,
     env: &Env,

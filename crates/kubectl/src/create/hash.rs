@@ -1,20 +1,19 @@
-//! `--append-hash`: a name that says what a config map or a secret holds.
+//! `--append-hash`: appends a content hash to the name of a ConfigMap or Secret.
 //!
-//! Models kubectl/pkg/util/hash/hash.go. The same data always gets the same name, whatever created
-//! it; pods that use another name are made anew.
+//! Models kubectl/pkg/util/hash/hash.go. The same data always yields the same name, whichever tool
+//! creates it. Changed data yields a new name, which rolls the pods that reference it.
 
 use sha2::{Digest, Sha256};
 
 use crate::flags::{Flag, Flags};
 use orrery_api::{Fields, Resource, Value};
 
-/// The flag.
 pub const FLAG: Flag = Flag::switch("append-hash", "Add a hash of its content to its name.");
 
-/// How many characters a hash has in a name.
+/// The number of hash characters in a name.
 const LENGTH: usize = 10;
 
-/// `value` with the hash in its name, if that is wanted.
+/// Appends the hash to the object's name if `--append-hash` is set.
 pub fn named(flags: &Flags, resource: Resource, mut value: Value) -> Value {
     if flags.is_on("append-hash") {
         let name = value.at_path(&["metadata", "name"]).text();
@@ -37,11 +36,11 @@ fn hash(resource: Resource, value: &Value) -> String {
     digest(&content)
 }
 
-/// The hash of `content` as it stands in names.
+/// Returns the name suffix for `content`.
 pub fn digest(content: &Value) -> String {
     let digest = Sha256::digest(content.to_json());
     let digits = digest.iter().flat_map(|byte| [byte >> 4, byte & 15]).take(LENGTH);
-    // Like the digits of hexadecimal numbers, but for those that could spell a word.
+    // These are hex digits, with 0, 1, 3, a and e replaced so that the hash cannot spell words.
     digits.map(|digit| char::from(b"gh2k456789mbcdtf"[usize::from(digit)])).collect()
 }
 

@@ -1,6 +1,7 @@
 //! `kubectl create ingress NAME --rule=host/path=service:port[,tls[=secret]]`.
 //!
-//! Models kubectl/pkg/cmd/create/create_ingress.go. Invariant: rules of one host are one rule.
+//! Models kubectl/pkg/cmd/create/create_ingress.go. Invariant: `--rule` flags with the same host
+//! are merged into one rule.
 
 use super::generator;
 use crate::command::{Command, Invocation};
@@ -11,7 +12,6 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Resource, Str, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create ingress",
     usage: "NAME --rule=host/path=service:port[,tls[=secret]]",
@@ -24,9 +24,9 @@ pub const COMMAND: Command = Command {
         &[
             Flag::text("annotation", "An annotation, as key=value.").kind(Kind::Repeated),
             Flag::text("class", "The ingress class."),
-            Flag::text("default-backend", "Where everything else goes, as service:port."),
+            Flag::text("default-backend", "The backend for unmatched requests, as service:port."),
             Flag::text("rule", "host/path=service:port[,tls[=secret]]").kind(Kind::Repeated),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
         ],
     ],
     required: &[],
@@ -78,20 +78,20 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     generator::create(invocation, env, Resource::INGRESSES, value, failure)
 }
 
-/// One rule as it is written.
+/// A parsed `--rule` flag.
 struct Rule<'a> {
     host: &'a str,
     path: &'a str,
     service: &'a str,
     port: &'a str,
-    /// Whether it is encrypted, and with what.
+    /// The TLS secret name, which may be empty; `None` without TLS.
     tls: Option<&'a str>,
 }
 
 impl<'a> Rule<'a> {
     fn parse(text: &'a str) -> Option<Self> {
         let parts: Vec<&str> = text.split(',').collect();
-        // Nobody looks whether it says `tls` there, and with a third part there is nothing.
+        // The second part need not be spelled `tls`, and a third part disables TLS.
         let tls = match parts[..] {
             [_, tls] => Some(tls.split_once('=').map_or("", |(_, secret)| secret)),
             _ => None,

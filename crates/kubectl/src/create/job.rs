@@ -11,7 +11,6 @@ use crate::task::Task;
 use crate::{options, output, resources};
 use orrery_api::{Fields, Key, Resource, Value};
 
-/// `create job`.
 pub const JOB: Command = Command {
     path: "create job",
     usage: "NAME --image=image [--from=cronjob/name] -- [COMMAND] [args...]",
@@ -24,14 +23,13 @@ pub const JOB: Command = Command {
         &[
             Flag::text("from", "A cron job whose template is used."),
             Flag::text("image", "The image of its container."),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
         ],
     ],
     required: &[],
     start: job,
 };
 
-/// `create cronjob`.
 pub const CRON_JOB: Command = Command {
     path: "create cronjob",
     usage: "NAME --image=image --schedule='0/5 * * * ?' -- [COMMAND] [args...] [flags]",
@@ -43,16 +41,16 @@ pub const CRON_JOB: Command = Command {
         output::FLAGS,
         &[
             Flag::text("image", "The image of its container."),
-            Flag::text("restart", "Whether its containers start again: OnFailure or Never."),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
-            Flag::text("schedule", "When it runs, as cron writes it."),
+            Flag::text("restart", "The restart policy: OnFailure or Never."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
+            Flag::text("schedule", "The schedule, in cron format."),
         ],
     ],
     required: &["image", "schedule"],
     start: cron_job,
 };
 
-/// A job that is made of a cron job, which has to be asked for first.
+/// The task of `kubectl create job --from`, which has to fetch the CronJob first.
 #[derive(Clone, Debug)]
 pub struct JobOf {
     invocation: Box<Invocation>,
@@ -61,7 +59,7 @@ pub struct JobOf {
     create: Option<Box<Create>>,
 }
 
-/// The name, and the words behind `--`.
+/// Returns the name and the command after `--`.
 fn words(invocation: &Invocation) -> Result<(&str, &[String]), Error> {
     let at = invocation.args_before_dash.unwrap_or(invocation.args.len());
     match invocation.args.split_at(at) {
@@ -102,7 +100,7 @@ fn job(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 const JOB_FAILURE: Option<&str> = Some("failed to create job: ");
 
 impl JobOf {
-    /// Asks for the cron job, then creates the job.
+    /// Fetches the CronJob, then creates the Job.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if let Some(create) = &mut self.create {
             return create.step(ctx);

@@ -1,7 +1,7 @@
-//! `kubectl create`: makes objects, of files or of words on the command line.
+//! `kubectl create`: creates objects from manifests or from command-line arguments.
 //!
-//! Models kubectl/pkg/cmd/create/create.go. One file a kind that can be made of words; what they
-//! have in common is in [`generator`]. Invariant: nothing that is there already is changed.
+//! Models kubectl/pkg/cmd/create/create.go. Each kind with a subcommand has its own file; shared
+//! code is in [`generator`]. Invariant: existing objects are never modified.
 
 pub mod configmap;
 pub mod data;
@@ -36,11 +36,10 @@ use super::task::Task;
 use orrery_api::rpc::{Call, FieldValidation};
 use orrery_api::{List, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create",
     usage: "-f FILENAME",
-    about: "Create objects of files",
+    about: "Create objects from manifests",
     flags: &[
         options::FILES,
         options::SELECTOR,
@@ -50,17 +49,17 @@ pub const COMMAND: Command = Command {
         options::RECORD,
         output::FLAGS,
         &[
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
             Flag::switch("edit", "Edit before creating; not part of the simulation."),
             Flag::switch("windows-line-endings", "With --edit, end lines as Windows does."),
-            Flag::text("raw", "A path to send the file to."),
+            Flag::text("raw", "An API path to POST the file to."),
         ],
     ],
     required: &[],
     start,
 };
 
-/// What `create` still has to do.
+/// The state of a running `kubectl create`.
 #[derive(Clone, Debug)]
 pub struct Create {
     targets: List<Result<Target, Error>>,
@@ -71,13 +70,14 @@ pub struct Create {
     dry_run: DryRun,
     validation: FieldValidation,
     saves: bool,
-    /// How the errors of one that is made of words begin, where no file is named.
+    /// The error prefix for generated objects, which have no source file to name.
     failure: Option<&'static str>,
-    /// What is to be warned of first.
+    /// Warnings to print before the first object.
     warnings: Vec<String>,
-    /// Whether an object has been printed, so that the next one is set apart from it.
+    /// True once an object has been printed, so that the next one needs a separator.
     printed: bool,
-    /// What was created and is told of when all is, the last first; `None` to tell at once.
+    /// Created objects to report at the end, in reverse order; `None` to report each one
+    /// immediately.
     held: Option<Vec<(Manifest, Value)>>,
 }
 
@@ -127,7 +127,8 @@ impl Create {
             let mut held = self.held.take().unwrap_or_default();
             while let Some((manifest, object)) = held.pop() {
                 self.report(ctx, &manifest, object)?;
-                // Each of them is set apart from the one before, and so is the next of any kind.
+                // This separator is in addition to the one that `report` prints before the next
+                // object.
                 if matches!(self.format, Format::Yaml(_)) && !held.is_empty() {
                     ctx.print("---\n");
                 }
@@ -156,7 +157,8 @@ impl Create {
 
     fn create(&mut self, ctx: &mut Ctx<'_>, manifest: &Manifest) -> Flow<Result<(), Error>> {
         self.count += 1;
-        // What was applied is noted if it is wished, or has been noted before.
+        // The last-applied annotation is set with `--save-config`, and refreshed if the manifest
+        // has one.
         const NOTE: [&str; 3] = ["metadata", "annotations", last_applied::LAST_APPLIED];
         let value = match self.saves || !manifest.value.at_path(&NOTE).is_null() {
             true => last_applied::annotated(&manifest.value),
@@ -194,7 +196,7 @@ impl Create {
         if std::mem::replace(&mut self.printed, true) && matches!(self.format, Format::Yaml(_)) {
             ctx.print("---\n");
         }
-        // What comes from a file has no order but that of its names.
+        // Generated objects print in Go struct order; those from files print in alphabetical order.
         ctx.print(match manifest.source.is_empty() {
             true => self.format.print_typed(&object)?,
             false => self.format.print(&[object])?,

@@ -7,7 +7,6 @@ use crate::script::Env;
 use crate::task::Task;
 use orrery_api::{Fields, Resource, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create namespace",
     usage: "NAME [--dry-run=server|client|none]",

@@ -11,7 +11,6 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Resource, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create priorityclass",
     usage: "NAME --value=VALUE --global-default=BOOL [--dry-run=server|client|none]",
@@ -23,10 +22,10 @@ pub const COMMAND: Command = Command {
         output::FLAGS,
         &[
             Flag::text("description", "When to use it."),
-            Flag::switch("global-default", "Use it for pods that name none."),
-            Flag::text("preemption-policy", "Whether its pods displace others.")
+            Flag::switch("global-default", "Use it for pods without a priority class."),
+            Flag::text("preemption-policy", "Whether its pods preempt others.")
                 .default("PreemptLowerPriority"),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
             Flag::int("value", "0", "The priority of its pods."),
         ],
     ],

@@ -9,7 +9,6 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Quantity, Resource, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create quota",
     usage: "NAME [--hard=key1=value1,key2=value2] [--scopes=Scope1,Scope2] \
@@ -21,9 +20,9 @@ pub const COMMAND: Command = Command {
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
         &[
-            Flag::text("hard", "How much there may be: pods=10,requests.cpu=4."),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
-            Flag::text("scopes", "Which objects are counted, with commas between them."),
+            Flag::text("hard", "The hard limits, such as pods=10,requests.cpu=4."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
+            Flag::text("scopes", "Comma-separated quota scopes."),
         ],
     ],
     required: &[],

@@ -1,7 +1,7 @@
 //! `kubectl create role NAME` and `kubectl create clusterrole NAME`.
 //!
-//! Models kubectl/pkg/cmd/create/{create_role,create_clusterrole}.go. Invariant: a rule names
-//! resources of one group.
+//! Models kubectl/pkg/cmd/create/{create_role,create_clusterrole}.go. Invariant: each rule covers a
+//! single API group.
 
 use super::generator;
 use crate::command::{Command, Invocation};
@@ -13,7 +13,6 @@ use crate::{options, output};
 use orrery_api::{Fields, Resource, Str, Value, quote};
 use orrery_sim::VecMap;
 
-/// `create role`.
 pub const ROLE: Command = Command {
     path: "create role",
     usage: "NAME --verb=verb --resource=resource.group/subresource [--resource-name=resourcename] \
@@ -30,7 +29,6 @@ pub const ROLE: Command = Command {
     start: role,
 };
 
-/// `create clusterrole`.
 pub const CLUSTER_ROLE: Command = Command {
     path: "create clusterrole",
     usage: "NAME --verb=verb --resource=resource.group [--resource-name=resourcename] \
@@ -43,9 +41,9 @@ pub const CLUSTER_ROLE: Command = Command {
         output::FLAGS,
         RULE,
         &[
-            Flag::text("aggregation-rule", "Labels of the roles whose rules it takes.")
+            Flag::text("aggregation-rule", "Labels of the cluster roles to aggregate.")
                 .kind(Kind::List),
-            Flag::text("non-resource-url", "Paths that are no resources.").kind(Kind::List),
+            Flag::text("non-resource-url", "Non-resource URLs to allow.").kind(Kind::List),
         ],
     ],
     required: &[],
@@ -53,13 +51,13 @@ pub const CLUSTER_ROLE: Command = Command {
 };
 
 const RULE: &[Flag] = &[
-    Flag::text("resource", "Resources the rule is about.").kind(Kind::List),
-    Flag::text("resource-name", "Names of objects the rule is about.").kind(Kind::Repeated),
-    Flag::switch("save-config", "Remember the configuration for kubectl apply."),
-    Flag::text("verb", "What may be done.").kind(Kind::List),
+    Flag::text("resource", "Resources the rule applies to.").kind(Kind::List),
+    Flag::text("resource-name", "Object names the rule applies to.").kind(Kind::Repeated),
+    Flag::switch("save-config", "Save the configuration for kubectl apply."),
+    Flag::text("verb", "The verbs to allow.").kind(Kind::List),
 ];
 
-/// Verbs there are for resources.
+/// The standard verbs for resources.
 const VERBS: [&str; 15] = [
     "*",
     "get",
@@ -77,7 +75,7 @@ const VERBS: [&str; 15] = [
     "escalate",
     "impersonate",
 ];
-/// Verbs there are for paths.
+/// The valid verbs for non-resource URLs.
 const PATH_VERBS: [&str; 8] = ["*", "get", "post", "put", "delete", "patch", "head", "options"];
 
 fn role(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
@@ -136,7 +134,7 @@ fn cluster_role(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     generator::create_warning(invocation, env, (resource, value), None, warnings)
 }
 
-/// The verbs, each once; all of them if one is `*`.
+/// Returns the `--verb` values without duplicates, or only `*` if it is among them.
 fn verbs(flags: &Flags) -> Result<Vec<String>, Error> {
     let mut verbs: Vec<String> = Vec::new();
     for verb in flags.list("verb") {
@@ -158,8 +156,8 @@ fn odd(verbs: &[String]) -> Vec<String> {
     odd.map(|verb| format!("'{verb}' is not a standard resource verb")).collect()
 }
 
-/// What some verbs are about, by group: nothing else, and users are no objects of their own.
-/// Models specialVerbs.
+/// Verbs that apply only to the listed (group, resource) pairs. Some of these, such as `users`, are
+/// not API resources. Models specialVerbs.
 const SPECIAL: [(&str, &[(&str, &str)]); 4] = {
     const RBAC: &str = "rbac.authorization.k8s.io";
     const ROLES: &[(&str, &str)] = &[(RBAC, "roles"), (RBAC, "clusterroles")];
@@ -172,7 +170,8 @@ const SPECIAL: [(&str, &[(&str, &str)]); 4] = {
     [("bind", ROLES), ("escalate", ROLES), ("impersonate", USERS), ("use", &[])]
 };
 
-/// The group and plural that `name` means, which may be `*.apps`. Models validateResource.
+/// Resolves `name`, which may be a wildcard such as `*.apps`, to a group and plural. Models
+/// validateResource.
 fn resource<'a>(env: &Env, name: &'a str, verbs: &[String]) -> Result<(&'a str, &'a str), Error> {
     let (word, group) = name.split_once('.').unwrap_or((name, ""));
     if word.is_empty() {
@@ -182,7 +181,7 @@ fn resource<'a>(env: &Env, name: &'a str, verbs: &[String]) -> Result<(&'a str, 
     if word == "*" {
         return Ok((group, word));
     }
-    // No version stands here, but the group may be cut short.
+    // The name has no version, but its group may be abbreviated to a prefix.
     let known = env.resource(word).map(Resource::info);
     let known = known.ok().filter(|info| info.group.starts_with(group));
     let (group, plural) = known.map_or((group, word), |info| (info.group, info.plural));
@@ -203,11 +202,11 @@ fn resource<'a>(env: &Env, name: &'a str, verbs: &[String]) -> Result<(&'a str, 
     Ok((group, plural))
 }
 
-/// A rule for each group that the resources are of. Models generateResourcePolicyRules.
+/// Builds one rule per API group. Models generateResourcePolicyRules.
 fn rules(flags: &Flags, env: &Env, verbs: &[String]) -> Result<Vec<Value>, Error> {
     let names = flags.list("resource-name");
     let words = flags.list("resource");
-    // `*` alone stands for all others.
+    // A bare `*` supersedes all other resources.
     let all = words.iter().position(|word| word == "*").map_or(words, |at| &words[at..=at]);
     let mut groups: VecMap<&str, Vec<String>> = VecMap::new();
     for word in all {

@@ -12,7 +12,6 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Resource, Value};
 
-/// `create rolebinding`.
 pub const ROLE_BINDING: Command = Command {
     path: "create rolebinding",
     usage: "NAME --clusterrole=NAME|--role=NAME [--user=username] [--group=groupname] \
@@ -30,7 +29,6 @@ pub const ROLE_BINDING: Command = Command {
     start: role_binding,
 };
 
-/// `create clusterrolebinding`.
 pub const CLUSTER_ROLE_BINDING: Command = Command {
     path: "create clusterrolebinding",
     usage: "NAME --clusterrole=NAME [--user=username] [--group=groupname] \
@@ -50,7 +48,7 @@ pub const CLUSTER_ROLE_BINDING: Command = Command {
 const SUBJECTS: &[Flag] = &[
     Flag::text("clusterrole", "The cluster role."),
     Flag::text("group", "Groups that get the role.").kind(Kind::Repeated),
-    Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+    Flag::switch("save-config", "Save the configuration for kubectl apply."),
     Flag::text("serviceaccount", "Service accounts, as namespace:name.").kind(Kind::Repeated),
     Flag::text("user", "Users that get the role.").kind(Kind::Repeated),
 ];
@@ -78,7 +76,7 @@ fn cluster_role_binding(invocation: &Invocation, env: &Env) -> Result<Task, Erro
 }
 
 fn binding(name: &str, (kind, role): (&str, &str), flags: &Flags) -> Result<Value, Error> {
-    // Here an account has to be named with its namespace.
+    // There is no default namespace here, so service accounts must include one.
     let subjects = subjects::named(flags, "")?;
     let role = [("apiGroup", GROUP.into()), ("kind", kind.into()), ("name", role.into())];
     let mut value =

@@ -1,6 +1,7 @@
 //! `kubectl create secret generic|docker-registry|tls NAME`.
 //!
-//! Models kubectl/pkg/cmd/create/create_secret*.go. Invariant: values are encoded, not hidden.
+//! Models kubectl/pkg/cmd/create/create_secret*.go. Invariant: values are base64-encoded, not
+//! encrypted.
 
 use super::{data, generator, hash};
 use crate::command::{Command, Invocation};
@@ -12,7 +13,6 @@ use crate::script::Env;
 use crate::task::Task;
 use orrery_api::{Fields, Resource, Value, base64};
 
-/// `create secret generic`.
 pub const GENERIC: Command = Command {
     path: "create secret generic",
     usage: "NAME [--type=string] [--from-file=[key=]source] [--from-literal=key1=value1] \
@@ -24,13 +24,12 @@ pub const GENERIC: Command = Command {
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
         data::FLAGS,
-        &[Flag::text("type", "What kind of secret it is.")],
+        &[Flag::text("type", "The type of the secret.")],
     ],
     required: &[],
     start: generic,
 };
 
-/// `create secret docker-registry`.
 pub const DOCKER_REGISTRY: Command = Command {
     path: "create secret docker-registry",
     usage: "NAME --docker-username=user --docker-password=password --docker-email=email \
@@ -43,19 +42,18 @@ pub const DOCKER_REGISTRY: Command = Command {
         output::FLAGS,
         &[
             hash::FLAG,
-            Flag::text("docker-email", "The address of the user."),
+            Flag::text("docker-email", "The email address of the user."),
             Flag::text("docker-password", "The password of the user."),
             Flag::text("docker-server", "The registry.").default("https://index.docker.io/v1/"),
             Flag::text("docker-username", "The user."),
-            Flag::text("from-file", "A file that holds it all.").kind(Kind::List),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+            Flag::text("from-file", "An existing Docker config file.").kind(Kind::List),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
         ],
     ],
     required: &[],
     start: docker_registry,
 };
 
-/// `create secret tls`.
 pub const TLS: Command = Command {
     path: "create secret tls",
     usage: "NAME --cert=path/to/cert/file --key=path/to/key/file [--dry-run=server|client|none]",
@@ -69,7 +67,7 @@ pub const TLS: Command = Command {
             hash::FLAG,
             Flag::text("cert", "The file with the certificate."),
             Flag::text("key", "The file with the key."),
-            Flag::switch("save-config", "Remember the configuration for kubectl apply."),
+            Flag::switch("save-config", "Save the configuration for kubectl apply."),
         ],
     ],
     required: &[],

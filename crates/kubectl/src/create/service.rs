@@ -11,7 +11,6 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Resource, Value, quote};
 
-/// `create service clusterip`.
 pub const CLUSTER_IP: Command = Command {
     path: "create service clusterip",
     usage: "NAME [--tcp=<port>:<targetPort>] [--dry-run=server|client|none]",
@@ -21,7 +20,6 @@ pub const CLUSTER_IP: Command = Command {
     start: |invocation, env| start(invocation, env, "ClusterIP"),
 };
 
-/// `create service nodeport`.
 pub const NODE_PORT: Command = Command {
     path: "create service nodeport",
     usage: "NAME [--tcp=port:targetPort] [--dry-run=server|client|none]",
@@ -31,7 +29,6 @@ pub const NODE_PORT: Command = Command {
     ..CLUSTER_IP
 };
 
-/// `create service loadbalancer`.
 pub const LOAD_BALANCER: Command = Command {
     path: "create service loadbalancer",
     usage: "NAME [--tcp=port:targetPort] [--dry-run=server|client|none]",
@@ -41,7 +38,6 @@ pub const LOAD_BALANCER: Command = Command {
     ..CLUSTER_IP
 };
 
-/// `create service externalname`.
 pub const EXTERNAL_NAME: Command = Command {
     path: "create service externalname",
     usage: "NAME --external-name external.name [--dry-run=server|client|none]",
@@ -57,11 +53,11 @@ const COMMON: Tables = &[
     &[options::field_manager("kubectl-create")],
     output::FLAGS,
 ];
-const SAVES: Flag = Flag::switch("save-config", "Remember the configuration for kubectl apply.");
+const SAVES: Flag = Flag::switch("save-config", "Save the configuration for kubectl apply.");
 const TCP: Flag = Flag::text("tcp", "Ports, as port or port:targetPort.").kind(Kind::List);
-const CLUSTER_IP_FLAG: Flag = Flag::text("clusterip", "Its address; None for none.");
-const EXTERNAL_NAME_FLAG: Flag = Flag::text("external-name", "The name it stands for.");
-const NODE_PORT_FLAG: Flag = Flag::int("node-port", "0", "The port of nodes.");
+const CLUSTER_IP_FLAG: Flag = Flag::text("clusterip", "The cluster IP; None for headless.");
+const EXTERNAL_NAME_FLAG: Flag = Flag::text("external-name", "The DNS name it resolves to.");
+const NODE_PORT_FLAG: Flag = Flag::int("node-port", "0", "The port to expose on each node.");
 
 fn start(invocation: &Invocation, env: &Env, kind: &'static str) -> Result<Task, Error> {
     let flags = &invocation.flags;
@@ -102,7 +98,7 @@ fn start(invocation: &Invocation, env: &Env, kind: &'static str) -> Result<Task,
     generator::create(invocation, env, Resource::SERVICES, value, Some(failure))
 }
 
-/// Whether this can be the name of a host. Models IsDNS1123Subdomain.
+/// Returns whether `name` is a valid DNS subdomain. Models IsDNS1123Subdomain.
 fn is_domain(name: &str) -> bool {
     let is_edge = |b: Option<u8>| b.is_some_and(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
     let allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
@@ -112,7 +108,7 @@ fn is_domain(name: &str) -> bool {
     name.len() <= 253 && name.split('.').all(is_label)
 }
 
-/// What is wrong with the name of a port. Models IsValidPortName.
+/// Returns the validation errors for a port name. Models IsValidPortName.
 fn wrong_port_name(name: &str) -> Vec<&'static str> {
     let allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
     let mut why = Vec::new();
@@ -134,7 +130,7 @@ fn wrong_port_name(name: &str) -> Vec<&'static str> {
     why
 }
 
-/// Reads `port` or `port:targetPort`. Models parsePorts.
+/// Parses `port` or `port:targetPort`. Models parsePorts.
 fn port(spec: &str, node_port: i64) -> Result<Value, Error> {
     let number = |text: &str| {
         text.parse::<u16>().map(i64::from).map_err(|_| {

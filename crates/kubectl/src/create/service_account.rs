@@ -7,7 +7,6 @@ use crate::script::Env;
 use crate::task::Task;
 use orrery_api::{Resource, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create serviceaccount",
     usage: "NAME [--dry-run=server|client|none]",

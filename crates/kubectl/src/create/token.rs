@@ -9,18 +9,17 @@ use crate::task::Task;
 use orrery_api::rpc::{Answer, Call};
 use orrery_api::{Key, Value};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "create token",
     usage: "SERVICE_ACCOUNT_NAME",
-    about: "Ask for a token of a service account",
+    about: "Request a service account token",
     flags: &[
         &[
-            Flag::text("audience", "Whom the token is for.").kind(Kind::List),
-            Flag::text("bound-object-kind", "What it is good as long as: Pod, Secret or Node."),
+            Flag::text("audience", "The audiences of the token.").kind(Kind::List),
+            Flag::text("bound-object-kind", "The kind to bind the token to: Pod, Secret or Node."),
             Flag::text("bound-object-name", "The name of that object."),
-            Flag::text("bound-object-uid", "The identity of that object."),
-            Flag::text("duration", "How long it is good."),
+            Flag::text("bound-object-uid", "The UID of that object."),
+            Flag::text("duration", "The lifetime of the token."),
         ],
         output::FLAGS,
     ],
@@ -28,10 +27,10 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-/// What a token can be bound to.
+/// The kinds that a token can be bound to.
 const BOUND: [&str; 3] = ["Node", "Pod", "Secret"];
 
-/// Asks for a token.
+/// The task of `kubectl create token`.
 #[derive(Clone, Debug)]
 pub struct Token {
     key: Key,
@@ -87,7 +86,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 impl Token {
-    /// Asks, and prints it.
+    /// Sends the TokenRequest and prints the token.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let call = Call::Token { key: self.key.clone(), asked: self.asked.clone() };
         let answer = ctx.ask(call, How::default())?;

@@ -1,8 +1,8 @@
-//! `kubectl debug`: adds a container to a pod that runs, or makes a pod to look around with: a copy
-//! of one, or one on a node.
+//! `kubectl debug`: adds an ephemeral container to a running pod, creates a modified copy of a pod,
+//! or creates a debug pod on a node.
 //!
-//! Models kubectl/pkg/cmd/debug/debug.go. `profile` says what the container may do. Invariant: a
-//! pod that runs is changed by nothing but its containers being more.
+//! Models kubectl/pkg/cmd/debug/debug.go. `profile` sets the container's privileges. Invariant: the
+//! only change to a running pod is an added container.
 
 mod profile;
 
@@ -19,13 +19,12 @@ use orrery_api::{Key, Object, Resource, Str, Value, names, patch, quote};
 use orrery_sim::{Duration, Fingerprint, Rng};
 use profile::{Profile, Style};
 
-/// The command.
 pub const COMMAND: Command = Command {
     path: "debug",
     usage: "(POD | TYPE[[.VERSION].GROUP]/NAME) [ -- COMMAND [args...] ]",
-    about: "Add a container to a pod or a node to look around with",
+    about: "Run a debugging container in a pod or on a node",
     flags: &[&[
-        Flag::switch("arguments-only", "What follows `--` are arguments, not a command."),
+        Flag::switch("arguments-only", "Pass what follows `--` as args, not as the command."),
         Flag::switch("attach", "Wait for the container and attach."),
         Flag::text("container", "The name of the new container.").short('c'),
         Flag::text("copy-to", "The name of a copy of the pod, which is changed instead."),
@@ -41,37 +40,37 @@ pub const COMMAND: Command = Command {
         Flag::switch("keep-liveness", "Keep the liveness probes in the copy."),
         Flag::switch("keep-readiness", "Keep the readiness probes in the copy."),
         Flag::switch("keep-startup", "Keep the startup probes in the copy."),
-        Flag::text("profile", "What the container may do.").default("general"),
-        Flag::switch("quiet", "Say less.").short('q'),
+        Flag::text("profile", "The debugging profile, which sets privileges.").default("general"),
+        Flag::switch("quiet", "Suppress informational messages.").short('q'),
         Flag::switch("replace", "Delete the pod when it has been copied."),
         Flag::switch("same-node", "Put the copy onto the same node."),
         Flag::text("set-image", "Images of the copy, as container=image.").kind(Kind::List),
-        Flag::switch("share-processes", "Let the containers of the copy see one another.")
+        Flag::switch("share-processes", "Share the process namespace in the copy.")
             .default("true"),
         Flag::switch("stdin", "Pass stdin to the container.").short('i'),
-        Flag::text("target", "The container whose processes are to be seen."),
+        Flag::text("target", "The container whose process namespace to join."),
         Flag::switch("tty", "Stdin is a terminal.").short('t'),
     ]],
     required: &[],
     start,
 };
 
-/// What `debug` still has to do.
+/// The state of a running `kubectl debug`.
 #[derive(Clone, Debug)]
 pub struct Debug {
     walk: Walk,
     invocation: Box<Invocation>,
     profile: Profile,
-    /// What follows `--`.
+    /// The arguments after `--`.
     words: Vec<String>,
     attaches: bool,
-    /// The container to attach to: its pod and its name.
+    /// The pod and container to attach to next.
     waits_for: Option<(Key, Str)>,
-    /// The container that is attached to.
+    /// The current attach session.
     to: Option<attach::Attached>,
 }
 
-/// How long a container may take to run. Upstream waits for as long as it takes.
+/// Maximum time to wait for the container to start. Upstream waits indefinitely.
 const PATIENCE: Duration = Duration::from_secs(24 * 60 * 60);
 
 fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
@@ -106,7 +105,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     }))
 }
 
-/// Models Validate.
+/// Validates the flags. Models Validate.
 fn check(invocation: &Invocation, names: &[String], words: &[String]) -> Result<(), Error> {
     let flags = &invocation.flags;
     let has = |name: &str| !flags.text(name).is_empty();
@@ -161,7 +160,7 @@ fn check(invocation: &Invocation, names: &[String], words: &[String]) -> Result<
     Ok(())
 }
 
-/// A name that nobody else has: what follows `base` depends on what it is for, and on when.
+/// Generates a name from `base`, with a suffix derived from `seed` and the current time.
 fn random(ctx: &Ctx<'_>, base: &str, about: &str) -> Str {
     let mut hash = Fingerprint::new();
     hash.str(about);
@@ -170,7 +169,7 @@ fn random(ctx: &Ctx<'_>, base: &str, about: &str) -> Str {
 }
 
 impl Debug {
-    /// Deals with the next object, then follows its container if that is wanted.
+    /// Debugs the next object, then attaches to its container if requested.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if let Some(to) = &self.to {
             return to.hear(ctx);
@@ -216,7 +215,7 @@ impl Debug {
         }
     }
 
-    /// Adds a container to a pod that runs. Models debugByEphemeralContainer.
+    /// Adds an ephemeral container to a running pod. Models debugByEphemeralContainer.
     fn in_pod(&self, ctx: &mut Ctx<'_>, pod: &Object) -> Flow<(Key, Str)> {
         let old = pod.to_value();
         let name = self.container_name(ctx, &old);
@@ -240,7 +239,7 @@ impl Debug {
         Ok((pod.key(), name))
     }
 
-    /// Makes a copy of a pod and changes that. Models debugByCopy.
+    /// Creates a modified copy of a pod. Models debugByCopy.
     fn in_copy(&self, ctx: &mut Ctx<'_>, pod: &Object) -> Flow<(Key, Str)> {
         let flags = &self.invocation.flags;
         let mut copy = profile::copy_of(pod, flags);
@@ -268,7 +267,7 @@ impl Debug {
         Ok((self.create(ctx, copy, Some(pod))?, name))
     }
 
-    /// Makes a pod on a node, which sees the node's files and processes. Models visitNode.
+    /// Creates a pod on a node, with access to the node's files and processes. Models visitNode.
     fn on_node(&self, ctx: &mut Ctx<'_>, node: &Object) -> Flow<(Key, Str)> {
         let container = match self.invocation.flags.text("container") {
             "" => "debugger",
@@ -287,7 +286,7 @@ impl Debug {
         Ok((self.create(ctx, pod, None)?, container.into()))
     }
 
-    /// Creates a pod in the place of `original`, or beside it.
+    /// Creates a pod, and deletes `original` if `--replace` is set.
     fn create(&self, ctx: &mut Ctx<'_>, pod: Value, original: Option<&Object>) -> Flow<Key> {
         let namespace: Str = match original {
             Some(original) => original.namespace().into(),
@@ -305,7 +304,7 @@ impl Debug {
         Ok(created.key())
     }
 
-    /// The new container as the flags describe it.
+    /// Builds the debug container from the flags.
     fn container(&self, name: &str) -> Value {
         let flags = &self.invocation.flags;
         let mut container = Value::map([
@@ -337,7 +336,7 @@ impl Debug {
         container
     }
 
-    /// Models computeDebugContainerName.
+    /// Returns `--container`, or a generated name. Models computeDebugContainerName.
     fn container_name(&self, ctx: &mut Ctx<'_>, pod: &Value) -> Str {
         match self.invocation.flags.text("container") {
             "" => {
@@ -350,7 +349,8 @@ impl Debug {
         }
     }
 
-    /// Waits for a container and follows what it prints. Models handleAttachPod.
+    /// Waits for the container and attaches to it, or prints its logs if it has terminated. Models
+    /// handleAttachPod.
     fn attach(&mut self, ctx: &mut Ctx<'_>, pod: &Key, container: &Str) -> Flow<Next> {
         let state = |object: &Object| {
             let pod = object.to_value();
