@@ -1,45 +1,45 @@
-//! How large the values of a schema can get.
+//! Size bounds of the values that a schema allows, for CEL cost estimation.
 //!
-//! Models SchemaDeclType of apiserver/pkg/cel/common/schemas.go: what a schema leaves open is
-//! bounded by the size of a request.
+//! Models SchemaDeclType of apiserver/pkg/cel/common/schemas.go: a size that the schema does not
+//! limit is bounded by the maximum request size.
 
 use orrery_api::{Fields, Value};
 
-/// The largest request there is, in bytes.
+/// The maximum request size, in bytes.
 const REQUEST_MAX: u64 = 3 * 1024 * 1024;
 
-/// How large a value of a schema can get.
+/// The size bounds of a schema's values.
 #[derive(Clone, Debug)]
 pub struct Bounds {
-    /// What it is.
+    /// The category of the value.
     pub kind: Kind,
-    /// How long a text is at most, or how many items there are.
+    /// The maximum length of a string, or the maximum number of items or entries.
     pub most: u64,
-    /// How many bytes it takes at least.
+    /// The minimum size when serialized as JSON, in bytes.
     least_bytes: u64,
-    /// Of the items of a list, or the values of a map.
+    /// The bounds of a list's items or a map's values.
     pub item: Option<Box<Bounds>>,
-    /// Of the fields of an object.
+    /// The bounds of an object's fields.
     pub fields: Vec<(String, Bounds)>,
 }
 
-/// What a value is, as far as that changes costs.
+/// The value categories that cost estimation distinguishes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
-    /// It has no size, or that of one character.
+    /// A fixed-size value: a number, boolean, duration or timestamp.
     Scalar,
-    /// A text, or bytes.
+    /// A string or bytes.
     Text,
-    /// A list.
     List,
     /// A map or an object.
     Map,
-    /// Anything else, or nobody knows.
+    /// Any other type, or an unknown one.
     Other,
 }
 
 impl Bounds {
-    /// Of a value of `schema`. Models SchemaDeclType.
+    /// Computes the bounds of `schema`. A resource root also gets `apiVersion`, `kind` and
+    /// `metadata`. Models SchemaDeclType.
     pub fn of(schema: &Value, is_object: bool) -> Self {
         let simple = |kind, most, least_bytes| Self {
             kind,
@@ -117,7 +117,7 @@ impl Bounds {
         Self { kind: Kind::Map, most: 0, least_bytes, item: None, fields }
     }
 
-    /// How many of it there can be in one request.
+    /// Returns the maximum number of such values that fit in one request.
     pub fn count_max(&self) -> u64 {
         REQUEST_MAX / (self.least_bytes + 1)
     }

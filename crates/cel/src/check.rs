@@ -1,7 +1,7 @@
-//! What expressions come to, found out before they are evaluated.
+//! The CEL type checker: infers the type of an expression before evaluation.
 //!
-//! Models cel-go's checker with the declarations of apiserver/pkg/cel. Only what is known to be
-//! wrong is refused: whatever a function here knows nothing of passes.
+//! Models cel-go's checker with the declarations of apiserver/pkg/cel. It rejects only definite
+//! errors: anything it cannot infer is accepted.
 
 use std::fmt;
 
@@ -10,29 +10,29 @@ use super::token::Kind;
 use super::{eval, functions};
 use orrery_api::{Fields, Value, parse_rfc3339};
 
-/// What values an expression can have.
+/// The static type of an expression.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Type<'a> {
-    /// Nobody has looked.
+    /// A type that was not inferred.
     Unknown,
-    /// Anything.
+    /// CEL's `dyn`: any type.
     Dyn,
-    /// One of the types that have a name.
+    /// A type without parameters, such as `int` or `timestamp`.
     Plain(&'static str),
-    /// A list.
+    /// A list, with its item type.
     List(Box<Type<'a>>),
-    /// A map with texts as its keys.
+    /// A map with string keys, with its value type.
     Map(Box<Type<'a>>),
-    /// An object with these fields and no others.
+    /// An object with exactly these fields.
     Object(Vec<(&'a str, Type<'a>)>),
 }
 
 use Type::{Dyn, List, Map, Object, Plain, Unknown};
 
-/// What is wrong, and where.
+/// The byte offset and message of a type error.
 type Mistake = (usize, String);
 type Checked<'a> = Result<Type<'a>, Mistake>;
-/// Variables with their types, those added last last.
+/// Declared variables with their types. Later entries shadow earlier ones.
 pub type Variables<'a> = Vec<(&'a str, Type<'a>)>;
 
 const NUMBERS: [&str; 3] = ["int", "uint", "double"];
@@ -51,7 +51,8 @@ impl fmt::Display for Type<'_> {
 }
 
 impl<'a> Type<'a> {
-    /// What a schema describes. What it does not name is not there.
+    /// Returns the type of a schema's values. Objects have only the fields that the schema
+    /// declares.
     pub fn of(schema: &'a Value) -> Self {
         let is_on = |name: &str| schema.at(name).as_bool() == Some(true);
         if is_on("x-kubernetes-int-or-string") {
@@ -75,7 +76,8 @@ impl<'a> Type<'a> {
         }
     }
 
-    /// What the schema of a whole object describes, which has a name in any case.
+    /// Returns the type of a resource root, which always has `apiVersion`, `kind`, `metadata.name`
+    /// and `metadata.generateName`.
     pub fn of_root(schema: &'a Value) -> Self {
         let text = || Plain("string");
         let metadata = Object(vec![("name", text()), ("generateName", text())]);
@@ -85,7 +87,7 @@ impl<'a> Type<'a> {
         Object(fields)
     }
 
-    /// The type that is called `name`, if it is one of the simple ones.
+    /// Returns the primitive or `dyn` type called `name`, or `Unknown` for any other name.
     pub fn named(name: &str) -> Self {
         const ALL: [&str; 6] = ["bool", "int", "uint", "double", "string", "bytes"];
         match ALL.into_iter().find(|own| *own == name) {
@@ -95,7 +97,7 @@ impl<'a> Type<'a> {
         }
     }
 
-    /// Whether it may be `name`.
+    /// Returns whether this is the type called `name`, or `Unknown`.
     pub fn may_be(&self, name: &str) -> bool {
         match self {
             Unknown => true,
@@ -108,7 +110,7 @@ impl<'a> Type<'a> {
         matches!(self, Unknown | Dyn)
     }
 
-    /// Whether a value of this type can be compared with one of the other.
+    /// Returns whether values of the two types can be compared.
     fn fits(&self, other: &Self) -> bool {
         match (self, other) {
             (Plain("null"), Plain(name)) | (Plain(name), Plain("null")) => {
@@ -127,8 +129,8 @@ fn properties(schema: &Value) -> Vec<(&str, Type<'_>)> {
     all.map(|(name, property)| (name.as_str(), Type::of(property))).collect()
 }
 
-/// What an expression comes to.
-// long: one arm for each kind of expression.
+/// Infers the type of an expression.
+// long: one arm per kind of expression.
 pub fn check<'a>(expr: &'a Expr, known: &mut Variables<'a>) -> Checked<'a> {
     match &expr.node {
         Node::Literal(kind) => Ok(Plain(match kind {
@@ -210,7 +212,7 @@ fn overload(at: usize, name: &str, types: &[Type]) -> Mistake {
     (at, format!("found no matching overload for '{name}' applied to '({types})'"))
 }
 
-/// Requires an expression to be true or false.
+/// Checks that an expression is boolean.
 fn truth<'a>(expr: &'a Expr, known: &mut Variables<'a>) -> Result<(), Mistake> {
     let found = check(expr, known)?;
     match found.is_open() || found == BOOL {
@@ -219,7 +221,7 @@ fn truth<'a>(expr: &'a Expr, known: &mut Variables<'a>) -> Result<(), Mistake> {
     }
 }
 
-/// The type that all of a literal's parts have.
+/// Returns the element type of a list or map literal, which must be homogeneous.
 fn alike<'a>(parts: impl Iterator<Item = &'a Expr>, known: &mut Variables<'a>) -> Checked<'a> {
     let mut first = None;
     for part in parts {
@@ -255,7 +257,7 @@ fn binary<'a>(at: usize, sign: &str, a: Type<'a>, b: Type<'a>) -> Checked<'a> {
         ("in", _) => true,
         ("==" | "!=", _) => a.fits(&b),
         ("<" | ">" | "<=" | ">=", _) => a.fits(&b) || is_number(&a) && is_number(&b),
-        // Moments and spans of time have sums of their own.
+        // Timestamps can be combined with durations, so the operand types may differ.
         _ => a.fits(&b) || [&a, &b].iter().any(|own| own.may_be("timestamp")),
     };
     if !is_right {
@@ -295,7 +297,7 @@ fn call<'a>(
         return result;
     }
     let types: Result<Vec<_>, _> = arguments.iter().map(|own| check(own, known)).collect();
-    // What is asked for by name is complained of where the question begins.
+    // An error inside `has()` is reported at the call, not at the field.
     let types = types.map_err(|(at, why)| (if name == "has" { expr.at } else { at }, why))?;
     if let Some(at) = wrong_literal(name, arguments) {
         return Err((at, format!("invalid {name} argument")));
@@ -319,7 +321,8 @@ fn call<'a>(
     })
 }
 
-/// Where a text is that a function could never read. Models cel/validator.go.
+/// Returns the offset of an invalid regex, duration or timestamp literal argument. Models
+/// cel/validator.go.
 fn wrong_literal(name: &str, arguments: &[Expr]) -> Option<usize> {
     let last = arguments.last()?;
     let Node::Literal(Kind::Text(text)) = &last.node else { return None };
@@ -332,7 +335,7 @@ fn wrong_literal(name: &str, arguments: &[Expr]) -> Option<usize> {
     (!is_right).then_some(last.at)
 }
 
-/// What a macro comes to that looks at the items of `owner` one by one.
+/// Infers the result type of a comprehension macro over `receiver`.
 fn over_items<'a>(
     name: &str,
     owner: Option<Type<'a>>,

@@ -1,22 +1,23 @@
-//! What an expression may cost at worst, told from its text and from the schema of what it sees.
+//! Static cost estimation: the worst-case cost of a CEL expression, from its source and the schema
+//! of its input.
 //!
-//! Models cel-go's checker/cost.go with apiserver/pkg/cel/library/cost.go. Macros cost what they
-//! are written out to.
+//! Models cel-go's checker/cost.go with apiserver/pkg/cel/library/cost.go. A macro costs as much as
+//! its expansion.
 
 use super::bounds::{Bounds, Kind};
 use super::parse::{self, Expr, Node};
 use super::token::Kind as Token;
 use super::{eval, functions};
 
-/// What going through a text costs, by its length.
+/// The cost of traversing a string, per character.
 const TRAVERSAL: f64 = 0.1;
-/// What a regular expression costs, by its length.
+/// The cost of a regular expression, per character of the pattern.
 const PATTERN: f64 = 0.25;
 const LIST: u64 = 10;
 const MAP: u64 = 30;
 const STRUCT: u64 = 40;
 
-/// How large something is, at least and at most.
+/// The minimum and maximum size of a value.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Size {
     least: u64,
@@ -48,35 +49,35 @@ impl Size {
 }
 
 fn factor(size: u64, factor: f64) -> u64 {
-    // What does not fit is the greatest there is.
+    // The cast saturates at `u64::MAX`.
     (size as f64 * factor).ceil() as u64
 }
 
-/// What `text` may cost at worst when it looks at a value within `bounds`; nothing if it cannot be
-/// read.
+/// Estimates the worst-case cost of `text` on a value within `bounds`. Returns 0 if it does not
+/// parse.
 pub fn worst(text: &str, bounds: &Bounds) -> u64 {
     let Ok(expr) = parse::parse(text) else { return 0 };
     Coster { root: bounds, locals: Vec::new() }.cost(&expr).0
 }
 
-/// Where a value lies in what is looked at.
+/// The position of a value in the schema.
 #[derive(Clone, Copy)]
 enum Place<'a> {
-    /// It was made by the expression.
+    /// A value computed by the expression, which has no field path.
     Nowhere,
-    /// Nothing is said of what lies there.
+    /// A field path that the schema does not describe.
     Lost,
     At(&'a Bounds),
 }
 
-/// What is known of a value.
+/// The static information about a value.
 #[derive(Clone, Copy)]
 struct Known<'a> {
     place: Place<'a>,
     kind: Kind,
-    /// How large it is, if that was worked out.
+    /// The size, if it was computed; otherwise it is derived from `path` or `kind`.
     size: Option<Size>,
-    /// The same of its items.
+    /// The size of the items, if it was computed.
     item: Option<Size>,
     item_kind: Kind,
 }
@@ -101,11 +102,12 @@ struct Coster<'a> {
     locals: Vec<(String, Known<'a>)>,
 }
 
-/// What an expression costs, and what it comes to.
+/// The cost of an expression and the information about its result.
 type Cost<'a> = (u64, Known<'a>);
 
 impl<'a> Coster<'a> {
-    /// What lies a step below `known`. Of what was made here upstream takes one step for none.
+    /// Returns the information about field `name` of `parent`, or about its items. For a computed
+    /// value, upstream's path has a single element, which resolves to the schema root.
     fn below(&self, known: &Known<'a>, name: Option<&str>) -> Known<'a> {
         let place = match known.place {
             Place::Nowhere => Place::At(self.root),
@@ -132,7 +134,7 @@ impl<'a> Coster<'a> {
             Node::Name(name) => self.name(name),
             Node::Field(inner, name, may_miss) => {
                 let (cost, inner) = self.cost(inner);
-                // `a.?b` is a call, whatever `a` is.
+                // `a.?b` is a function call, so it costs 1 whatever the type of `a`.
                 let own = u64::from(*may_miss || inner.kind == Kind::Map);
                 (cost.saturating_add(own), self.below(&inner, Some(name)))
             }
@@ -224,7 +226,7 @@ impl<'a> Coster<'a> {
         let all = all.fold(0, u64::saturating_add);
         let arguments: Vec<Known<'a>> = arguments.into_iter().map(|(_, known)| known).collect();
         if let (true, [a, b]) = (is_sets, &arguments[..]) {
-            // Everything is compared with everything, and back.
+            // Set functions compare every pair of items; `equivalent` does so in both directions.
             let rounds = a.size().most.saturating_mul(b.size().most);
             let times = if name == "equivalent" { 2 } else { 1 };
             let own = rounds.saturating_mul(times).saturating_add(1);
@@ -242,7 +244,7 @@ impl<'a> Coster<'a> {
         cost
     }
 
-    /// A macro that goes through the items of a list or the keys of a map.
+    /// Estimates the cost of a macro that iterates over the items of a list or the keys of a map.
     fn comprehension(
         &mut self,
         (range, target): Cost<'a>,
@@ -265,7 +267,7 @@ impl<'a> Coster<'a> {
             (costs[at], made) = self.with(variables.clone(), part);
         }
         let [first, second] = costs;
-        // The empty result to begin with, one round, and the result.
+        // These are the costs of the accumulator's initial value, one iteration, and the result.
         let (begin, round, end) = match (name, rest.len()) {
             ("all", _) => (0, first.saturating_add(3), 1),
             ("exists", _) => (0, first.saturating_add(4), 1),
@@ -321,9 +323,9 @@ fn binary<'a>(sign: &str, (a, left): Cost<'a>, (b, right): Cost<'a>) -> Cost<'a>
     }
 }
 
-/// What a function costs beside its arguments, and what it comes to. Models EstimateCallCost and
-/// functionCost.
-// long: one arm for the functions that cost alike.
+/// Estimates the cost of a call, excluding its arguments, and describes its result. Models
+/// EstimateCallCost and functionCost.
+// long: one arm per group of functions with the same cost.
 fn function<'a>(name: &str, target: Option<Known<'a>>, arguments: &[Known<'a>]) -> Cost<'a> {
     let first = arguments.first().map_or(UNKNOWN, Known::size);
     let own = target.map_or(first, |target| target.size());
@@ -400,7 +402,7 @@ fn function<'a>(name: &str, target: Option<Known<'a>>, arguments: &[Known<'a>]) 
     }
 }
 
-/// How long a text can be in which something has been replaced.
+/// Returns the size bounds of a string after `replace(from, to)`.
 fn replaced(text: Size, from: Size, to: Size) -> Size {
     let most = match from.least {
         0 => text.most.saturating_add(1).saturating_mul(to.most).saturating_add(text.most),
@@ -420,7 +422,7 @@ mod tests {
     use super::*;
     use orrery_testkit::document;
 
-    // long: one line an expression.
+    // long: one line per expression.
     #[test]
     fn costs_what_the_real_server_says() {
         let schema = document(

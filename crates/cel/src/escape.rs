@@ -1,19 +1,19 @@
-//! Names of fields that are no names in CEL, and how they are written there.
+//! CEL property name escaping, for field names that are not valid CEL identifiers.
 //!
 //! Models apiserver/pkg/cel/escaping.go.
 
 use orrery_api::formats::RESERVED_IN_CEL;
 
-/// What stands for characters that no name may have.
+/// Escape sequences and the characters they stand for.
 const PARTS: [(&str, &str); 4] =
     [("__underscores__", "__"), ("__dot__", "."), ("__dash__", "-"), ("__slash__", "/")];
-/// The field that a name stands for.
+/// Returns the field name that an escaped identifier refers to.
 pub fn unescaped(name: &str) -> String {
     let inner = name.strip_prefix("__").and_then(|rest| rest.strip_suffix("__"));
     if let Some(word) = inner.filter(|word| RESERVED_IN_CEL.contains(word)) {
         return word.to_owned();
     }
-    // Each part is looked for behind the one before, so that what it stands for is left alone.
+    // A single left-to-right pass ensures that unescaped output is not unescaped again.
     let (mut out, mut rest) = (String::new(), name);
     while let Some(at) = rest.find("__") {
         out.push_str(&rest[..at]);

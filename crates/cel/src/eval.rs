@@ -1,7 +1,7 @@
-//! Evaluation: trees become values.
+//! The CEL interpreter: evaluates a syntax tree to a value.
 //!
-//! Models cel-go's interpreter: `&&` and `||` overlook what goes wrong on one side if the other
-//! decides, and macros go through their lists item by item.
+//! Models cel-go's interpreter: `&&` and `||` ignore an error in one operand if the other
+//! determines the result, and macros iterate item by item.
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -12,10 +12,10 @@ use super::value::Val;
 use super::{Scope, functions};
 use orrery_api::{Str, Value};
 
-/// Evaluates one expression.
+/// The state of one evaluation.
 pub struct Machine<'m, 'a> {
     pub scope: &'m mut Scope<'a>,
-    /// The variables of macros, the innermost last.
+    /// The variables bound by macros, innermost last.
     pub locals: Vec<(Str, Val)>,
 }
 
@@ -23,12 +23,13 @@ type Outcome = Result<Val, String>;
 
 const OUT_OF_STEPS: &str = "operation cancelled: actual cost limit exceeded";
 
-/// What is said of operations on values of types they do not know.
+/// Returns the error for an operation on unsupported operand types.
 pub fn no_overload() -> String {
     "no such overload".into()
 }
 
-/// The names that the first arguments of a macro give to variables.
+/// Returns the variables that a macro's leading arguments bind; empty if `name` is not such a
+/// macro.
 pub fn bound<'e>(name: &str, arguments: &'e [Expr]) -> Vec<&'e Str> {
     let takes = match (name, arguments.len()) {
         ("all" | "exists" | "exists_one" | "existsOne" | "filter" | "map", 2) | ("map", 3) => 1,
@@ -44,7 +45,7 @@ pub fn bound<'e>(name: &str, arguments: &'e [Expr]) -> Vec<&'e Str> {
 }
 
 impl Machine<'_, '_> {
-    /// What an expression comes to.
+    /// Evaluates an expression.
     pub fn eval(&mut self, expr: &Expr) -> Outcome {
         self.take_steps(1)?;
         match &expr.node {
@@ -61,7 +62,8 @@ impl Machine<'_, '_> {
             Node::Unary(sign, inner) => match (*sign, self.eval(inner)?) {
                 ("!", Val::Bool(truth)) => Ok(Val::Bool(!truth)),
                 ("-", Val::Int(number)) => {
-                    // The least literal is its own negation.
+                    // The lexer reads the literal 9223372036854775808 as `i64::MIN`, already
+                    // negated.
                     let least = number == i64::MIN && matches!(inner.node, Node::Literal(_));
                     let negative = if least { Some(number) } else { number.checked_neg() };
                     negative.map(Val::Int).ok_or_else(overflow)
@@ -114,8 +116,8 @@ impl Machine<'_, '_> {
         }
     }
 
-    /// Takes steps for all there is in a value, as often as it holds it, and says how many: what
-    /// goes through values goes through all of it.
+    /// Charges steps in proportion to the deep size of a value and returns their number. Shared
+    /// parts count once per occurrence, because an operation visits each occurrence.
     fn take_size(&mut self, value: &Val) -> Result<u64, String> {
         let before = self.scope.steps_left;
         match value {
@@ -165,7 +167,8 @@ impl Machine<'_, '_> {
         })
     }
 
-    /// `&&` and `||`: `decisive` on either side is the answer, whatever the other is.
+    /// Evaluates `&&` or `||`. If either operand equals `decisive`, that is the result, even if the
+    /// other is an error.
     fn decide(&mut self, decisive: bool, a: &Expr, b: &Expr) -> Outcome {
         let first = self.eval(a);
         if first == Ok(Val::Bool(decisive)) {
@@ -219,7 +222,7 @@ impl Machine<'_, '_> {
         for value in &values {
             sizes.push(self.take_size(value)?);
         }
-        // These compare everything with everything.
+        // These functions compare every pair of items.
         if library.as_deref() == Some("sets") || name == "distinct" {
             let (a, b) = (sizes.first().copied().unwrap_or(0), sizes.last().copied().unwrap_or(0));
             self.take_steps(a.saturating_mul(b))?;
@@ -234,7 +237,7 @@ impl Machine<'_, '_> {
         outcome
     }
 
-    /// A macro that goes through the members of a list or map.
+    /// Evaluates a macro that iterates over the items of a list or the keys of a map.
     fn comprehend(&mut self, target: &Val, name: &str, arguments: &[Expr]) -> Outcome {
         let variables: Vec<Str> = bound(name, arguments).into_iter().cloned().collect();
         let members = target.members().ok_or_else(no_overload)?;
@@ -261,7 +264,7 @@ impl Machine<'_, '_> {
                 ("exists", Ok(Some(true))) => return Ok(Val::Bool(true)),
                 (_, Ok(Some(true))) => count += 1,
                 (_, Ok(_)) => {}
-                // What goes wrong with one may be decided by another.
+                // A later item may still determine the result, so the error is deferred.
                 ("all" | "exists", Err(error)) if error != OUT_OF_STEPS => failure = Some(error),
                 (_, Err(error)) => return Err(error),
             }
@@ -275,7 +278,8 @@ impl Machine<'_, '_> {
         }
     }
 
-    /// What a macro makes of one member: whether it holds, or something to gather.
+    /// Evaluates a macro's body for one member. Returns the predicate's result, or `None` for
+    /// macros that append to `results`.
     fn one_of(
         &mut self,
         name: &str,
@@ -317,7 +321,7 @@ fn literal(kind: &Kind) -> Val {
     }
 }
 
-/// About how much work a part of an object is.
+/// Returns the approximate number of steps needed to traverse `value`.
 fn size(value: &Value) -> u64 {
     match value {
         Value::Str(text) => text.len() as u64 / 10,

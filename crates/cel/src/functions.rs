@@ -1,4 +1,4 @@
-//! The functions expressions may call: conversions, sizes, lists, sets, numbers, amounts, options.
+//! CEL library functions: conversions, `size`, lists, sets, math, quantities and optionals.
 //!
 //! Models cel-go's standard library and ext, and apiserver/pkg/cel/library {lists,quantity}.
 
@@ -12,7 +12,7 @@ use orrery_api::{MicroTime, Quantity, parse_bool, parse_rfc3339};
 
 type Outcome = Result<Val, String>;
 
-/// Every function there is, whatever it is called on.
+/// The declared function names, for all receiver types.
 const KNOWN: [&str; 63] = [
     "add",
     "asApproximateFloat",
@@ -78,7 +78,7 @@ const KNOWN: [&str; 63] = [
     "type",
     "uint",
 ];
-/// Those that came later.
+/// The continuation of `FUNCTIONS`.
 const KNOWN_TOO: [&str; 10] = [
     "escapeKey",
     "upperAscii",
@@ -92,17 +92,17 @@ const KNOWN_TOO: [&str; 10] = [
     "isIP",
 ];
 
-/// Whether functions are called on this name that are not those of a value.
+/// Returns whether `name` is a function namespace, such as `math` in `math.abs(x)`.
 pub fn is_library(name: &str) -> bool {
     matches!(name, "cel" | "jsonpatch" | "math" | "optional" | "sets" | "strings")
 }
 
-/// Whether there is such a function at all.
+/// Returns whether a function called `name` is declared.
 pub fn is_known(name: &str) -> bool {
     KNOWN.contains(&name) || KNOWN_TOO.contains(&name)
 }
 
-/// What a function comes to. The first of `values` is what it is called on, if it is.
+/// Calls a function. For a method, the first of `values` is the receiver.
 pub fn call(library: Option<&str>, is_method: bool, name: &str, values: &[Val]) -> Outcome {
     match library {
         Some("math") => math(name, values),
@@ -113,7 +113,7 @@ pub fn call(library: Option<&str>, is_method: bool, name: &str, values: &[Val]) 
             _ => Err(no_overload()),
         },
         Some("strings") => strings::call(name, values),
-        // A step of a path in a patch, whose slashes part no steps.
+        // `escapeKey` escapes a JSON Pointer segment, so that its slashes are not separators.
         Some("jsonpatch") => match (name, values) {
             ("escapeKey", [Val::Text(key)]) => {
                 Ok(Val::text(key.replace('~', "~0").replace('/', "~1")))
@@ -168,7 +168,7 @@ fn conversion(from: &str, to: &str) -> String {
     format!("type conversion error from '{from}' to '{to}'")
 }
 
-/// How large a text, list or map is.
+/// Returns the length of a string, bytes, list or map.
 fn size(value: &Val) -> Outcome {
     let size = match value {
         Val::Text(text) => text.chars().count(),
@@ -178,7 +178,7 @@ fn size(value: &Val) -> Outcome {
     Ok(Val::Int(size as i64))
 }
 
-/// A value as text.
+/// Converts a value to a string, as CEL's `string()` does.
 pub fn text(value: &Val) -> Outcome {
     Ok(match value {
         Val::Text(_) => value.clone(),
@@ -223,7 +223,7 @@ fn uint(value: &Val) -> Outcome {
     }
 }
 
-/// `1h30m`, in nanoseconds. Models Go's time.ParseDuration.
+/// Parses a duration such as `1h30m` into nanoseconds. Models Go's time.ParseDuration.
 pub fn duration(text: &str) -> Option<i64> {
     let (negative, mut rest) = match text.strip_prefix('-') {
         Some(rest) => (true, rest),
@@ -274,7 +274,7 @@ fn method(name: &str, values: &[Val]) -> Outcome {
     }
 }
 
-/// The greatest or least of values that can be compared.
+/// Returns the maximum or minimum of `items`, depending on `wanted`.
 fn extreme(items: &[Val], wanted: Ordering) -> Outcome {
     let mut best = items.first().ok_or("min/max called on empty list")?;
     for item in &items[1..] {

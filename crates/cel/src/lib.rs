@@ -1,8 +1,11 @@
-//! The Common Expression Language, as far as rules about objects use it.
+//! The Common Expression Language (CEL): the subset used by validation rules and admission
+//! policies.
 //!
-//! Models cel-go with the libraries of apiserver/pkg/cel/library. Types are looked at while an
-//! expression is evaluated, not before; undeclared names are found before. Invariant: an expression
-//! takes a bounded number of steps, whatever it is and whatever it looks at.
+//! Models cel-go with the libraries of apiserver/pkg/cel/library. [`Program::compile`] rejects
+//! undeclared names but does not check types; type errors surface during evaluation, or earlier
+//! through [`type_check`].
+//!
+//! Invariant: evaluation takes a bounded number of steps for any expression and any input.
 
 mod bounds;
 mod check;
@@ -23,26 +26,27 @@ pub use check::{Type, Variables};
 pub use cost::worst;
 pub use value::Val;
 
-/// An expression that can be evaluated.
+/// A compiled expression.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Program(Expr);
 
-/// What expressions may take together: the cost limit of a policy or a schema, in our steps.
+/// The runtime cost limit of a policy or schema, in evaluator steps (not upstream's cost units),
+/// shared by all expressions evaluated in one [`Scope`].
 pub const STEPS_MAX: u64 = 1_000_000;
 
-/// The variables of an expression by name, those added last first, and what it may still take.
+/// Variable bindings and the remaining step budget. Later bindings shadow earlier ones.
 pub struct Scope<'a> {
     variables: Vec<(&'a str, Val)>,
     steps_left: u64,
 }
 
 impl<'a> Scope<'a> {
-    /// A scope with these variables.
+    /// Creates a scope with the given variables and a full step budget.
     pub fn new(variables: impl IntoIterator<Item = (&'a str, Val)>) -> Self {
         Self { variables: variables.into_iter().collect(), steps_left: STEPS_MAX }
     }
 
-    /// Gives a variable another value, or adds it.
+    /// Binds `name` to `value`, replacing an existing binding.
     pub fn set(&mut self, name: &'a str, value: Val) {
         match self.variables.iter_mut().find(|(own, _)| *own == name) {
             Some(variable) => variable.1 = value,
@@ -50,18 +54,19 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// The value of a variable.
+    /// Returns the value bound to `name`.
     pub fn get(&self, name: &str) -> Option<&Val> {
         self.variables.iter().rev().find(|(own, _)| *own == name).map(|(_, value)| value)
     }
 }
 
 impl Program {
-    /// Reads an expression that may use the variables called `known`.
+    /// Parses an expression that may reference the variables in `declared`.
     ///
     /// # Errors
     ///
-    /// What is wrong with it, as the server says it, with the place shown under the text.
+    /// Returns the syntax error or undeclared reference as the API server formats it, with a caret
+    /// under the position.
     pub fn compile(text: &str, known: &[&str]) -> Result<Self, String> {
         let expr = parse::parse(text).map_err(|mistake| shown(text, mistake))?;
         match undeclared(&expr, &mut known.to_vec()) {
@@ -70,27 +75,27 @@ impl Program {
         }
     }
 
-    /// What is wrong with the names of types in it, if it makes an object.
+    /// Returns an error message if an object initializer's type name does not match its field path.
     pub fn misnamed(&self) -> Option<String> {
         misnamed(&self.0, "Object")
     }
 
-    /// What it comes to.
+    /// Evaluates the expression.
     ///
     /// # Errors
     ///
-    /// Why it comes to nothing, in the words of cel-go.
+    /// Returns the runtime error, with cel-go's message.
     pub fn evaluate(&self, scope: &mut Scope<'_>) -> Result<Val, String> {
         let mut machine = eval::Machine { scope, locals: Vec::new() };
         machine.eval(&self.0)
     }
 }
 
-/// What is wrong with the names of the types in an expression that makes an object: each says where
-/// in the object it is. Models CheckTypeNamesMatchFieldPathNames.
+/// Checks that the type name of each object initializer equals its field path, such as
+/// `Object.spec`. Models CheckTypeNamesMatchFieldPathNames.
 fn misnamed(expr: &Expr, path: &str) -> Option<String> {
     match &expr.node {
-        // What a patch sets may be any part of an object: its own type says which.
+        // A JSONPatch value can be any part of an object, so its type name is the root path.
         Node::Struct(name, fields) if name.as_str() == "JSONPatch" => {
             fields.iter().find_map(|(_, value)| match &value.node {
                 Node::Struct(own, _) => misnamed(value, own),
@@ -113,11 +118,12 @@ fn misnamed(expr: &Expr, path: &str) -> Option<String> {
     }
 }
 
-/// The name of the type that an expression over `variables` has.
+/// Type-checks an expression over `variables` and returns the name of its type, or an empty string
+/// if the type cannot be inferred.
 ///
 /// # Errors
 ///
-/// What is wrong with it, as far as that is known before it is evaluated.
+/// Returns the formatted compile or type error.
 pub fn typed(text: &str, variables: Variables<'_>) -> Result<String, String> {
     let names: Vec<&str> = variables.iter().map(|(name, _)| *name).collect();
     let Program(expr) = Program::compile(text, &names)?;
@@ -126,7 +132,8 @@ pub fn typed(text: &str, variables: Variables<'_>) -> Result<String, String> {
     Ok(if found == Type::Unknown { String::new() } else { found.to_string() })
 }
 
-/// A mistake with the place of it under the text.
+/// Formats an error as cel-go does: line and column, the source line, and a caret under the
+/// position.
 fn shown(text: &str, (at, why): (usize, String)) -> String {
     let before = text.get(..at).unwrap_or(text);
     let line = before.matches('\n').count() + 1;
@@ -136,7 +143,7 @@ fn shown(text: &str, (at, why): (usize, String)) -> String {
     format!("ERROR: <input>:{line}:{column}: {why}\n | {shown}\n | {dots}^")
 }
 
-/// The names of types and of literals.
+/// Predeclared identifiers: type names and keyword literals.
 const BUILT_IN: [&str; 14] = [
     "true",
     "false",
@@ -154,7 +161,7 @@ const BUILT_IN: [&str; 14] = [
     "optional",
 ];
 
-/// A name that nobody has declared, and where it is.
+/// Returns the byte offset and error message of the first undeclared reference.
 fn undeclared<'e>(expr: &'e Expr, known: &mut Vec<&'e str>) -> Option<(usize, String)> {
     match &expr.node {
         Node::Literal(_) => None,

@@ -1,37 +1,35 @@
-//! Expressions as trees.
+//! The CEL parser: builds a syntax tree from tokens.
 //!
-//! Models the grammar of cel-spec/doc/langdef.md; macros are calls whose arguments the evaluator
-//! takes unevaluated.
+//! Models the grammar of cel-spec/doc/langdef.md. Macros are not expanded: they stay calls, whose
+//! arguments the evaluator receives unevaluated.
 
 use super::escape::unescaped;
 use super::token::{Kind, Token, tokens};
 use orrery_api::Str;
 
-/// An expression, and where it is, in bytes.
+/// An expression with its source position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Expr {
-    /// What it is.
     pub node: Node,
-    /// Where it begins, or where its sign is if it has one, such as the dot before a field.
+    /// The byte offset of its operator, such as the dot before a field, or else of its start.
     pub at: usize,
-    /// How many expressions lie within one another.
+    /// The height of the subtree.
     height: usize,
 }
 
-/// What an expression is.
+/// The kinds of expression.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Node {
-    /// A literal.
     Literal(Kind),
-    /// A variable.
+    /// An identifier.
     Name(Str),
-    /// `a.b`; the flag says that it may be missing (`a.?b`).
+    /// `a.b`; the flag marks optional selection (`a.?b`).
     Field(Box<Expr>, Str, bool),
-    /// `a[b]`; the flag says that it may be missing (`a[?b]`).
+    /// `a[b]`; the flag marks optional indexing (`a[?b]`).
     Index(Box<Expr>, Box<Expr>, bool),
     /// `f(…)` or `a.f(…)`.
     Call(Option<Box<Expr>>, Str, Vec<Expr>),
-    /// `a && b` and the like.
+    /// A binary operation, such as `a && b`.
     Binary(&'static str, Box<Expr>, Box<Expr>),
     /// `!a` or `-a`.
     Unary(&'static str, Box<Expr>),
@@ -41,33 +39,33 @@ pub enum Node {
     List(Vec<Expr>),
     /// `{a: b}`.
     Map(Vec<(Expr, Expr)>),
-    /// `Object.spec{a: b}`: a value of a type, with its fields.
+    /// `Object.spec{a: b}`: an object initializer, with its type name and fields.
     Struct(Str, Vec<(Str, Expr)>),
 }
 
-/// What is wrong with a text, and where.
+/// The byte offset and message of a syntax error.
 pub type Mistake = (usize, String);
 
-/// Expressions in expressions: no deeper than this.
+/// The maximum nesting depth in the source.
 const DEPTH_MAX: usize = 60;
-/// Trees no higher than this: a chain of operators or members makes one that is as high as it is
-/// long, and lies no deeper in the text.
+/// The maximum tree height. A chain of operators or selections adds one level per link without
+/// nesting in the source, so `DEPTH_MAX` does not limit it.
 const HEIGHT_MAX: usize = 500;
 
 const RECURSION: &str = "expression recursion limit exceeded";
 
-/// Binary operators, the weakest first.
+/// Binary operators by precedence, lowest first.
 const LEVELS: [&[&str]; 5] =
     [&["||"], &["&&"], &["<=", ">=", "==", "!=", "<", ">", "in"], &["+", "-"], &["*", "/", "%"]];
 
-/// Reads an expression.
+/// Parses an expression.
 pub fn parse(text: &str) -> Result<Expr, Mistake> {
     let tokens = tokens(text)?;
     let mut parser = Parser { text, tokens: &tokens, next: 0, depth: 0 };
     let expr = parser.expr()?;
     match &parser.peek().kind {
         Kind::End => Ok(expr),
-        // Without the one word too many there would be nothing wrong.
+        // A single surplus token is reported as "extraneous input".
         _ if parser.tokens.len() - parser.next == 2 => {
             let (at, why) = parser.unexpected("<EOF>");
             Err((at, why.replacen("mismatched", "extraneous", 1)))
@@ -76,7 +74,7 @@ pub fn parse(text: &str) -> Result<Expr, Mistake> {
     }
 }
 
-/// The name of a type, if an expression can be one.
+/// Returns the dotted name that `expr` spells, if it can be a type name.
 fn type_name(expr: &Expr) -> Option<String> {
     match &expr.node {
         Node::Name(name) => Some(name.to_string()),
@@ -103,7 +101,7 @@ impl Expr {
 }
 
 impl Node {
-    /// The height of the highest of its parts.
+    /// Returns the height of the tallest child.
     fn height(&self) -> usize {
         let highest = |all: &[Expr]| all.iter().map(|expr| expr.height).max().unwrap_or(0);
         match self {
@@ -242,7 +240,7 @@ impl Parser<'_> {
     }
 
     fn primary(&mut self) -> Result<Expr, Mistake> {
-        // A dot before a name means one of the outermost scope.
+        // A leading dot selects the root scope; it is skipped.
         while self.take(".") {}
         let Token { kind, mut at } = self.peek().clone();
         self.next += 1;
@@ -269,7 +267,7 @@ impl Parser<'_> {
                     "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, \
                      NUM_UINT, STRING, BYTES, IDENTIFIER}",
                 );
-                // What comes next is an expression: there is one word too many before it.
+                // The next token could start an expression, so this one is extraneous.
                 let kind = if would_do { "extraneous" } else { "mismatched" };
                 return Err((at, why.replacen("mismatched", kind, 1)));
             }
@@ -277,7 +275,7 @@ impl Parser<'_> {
         Expr::new(node, at)
     }
 
-    /// Expressions up to `end`.
+    /// Parses comma-separated expressions up to `end`.
     fn list(&mut self, end: &str) -> Result<Vec<Expr>, Mistake> {
         let mut items = Vec::new();
         while !self.take(end) {
@@ -292,7 +290,7 @@ impl Parser<'_> {
         Ok(items)
     }
 
-    /// The fields of a value of a type.
+    /// Parses the fields of an object initializer.
     fn fields(&mut self) -> Result<Vec<(Str, Expr)>, Mistake> {
         let mut fields = Vec::new();
         while !self.take("}") {

@@ -1,4 +1,4 @@
-//! The functions of texts.
+//! CEL string and regex functions.
 //!
 //! Models cel-go/ext/strings.go and apiserver/pkg/cel/library/regex.go.
 
@@ -9,7 +9,7 @@ use orrery_api::quote;
 
 type Outcome = Result<Val, String>;
 
-/// What a compiled pattern may take, in bytes, and a text that is made.
+/// The maximum size of a compiled regex, in bytes. The next constant limits result strings.
 const PATTERN_BYTES_MAX: usize = 256 * 1024;
 const TEXT_BYTES_MAX: usize = 1024 * 1024;
 
@@ -20,7 +20,7 @@ fn pattern(text: &str) -> Result<regex_lite::Regex, String> {
 
 fn bounded(text: String) -> Outcome {
     if text.len() > TEXT_BYTES_MAX {
-        Err("the text is too long".into())
+        Err("the string is too long".into())
     } else {
         Ok(Val::text(text))
     }
@@ -30,7 +30,7 @@ fn place(text: &str, at: Option<usize>) -> Val {
     Val::Int(at.map_or(-1, |at| text[..at].chars().count() as i64))
 }
 
-/// What a function of a text, the first of `values`, comes to.
+/// Calls a string function on the first of `values`.
 pub fn call(name: &str, values: &[Val]) -> Outcome {
     let Some((Val::Text(text), arguments)) = values.split_first() else {
         return Err(no_overload());
@@ -66,7 +66,7 @@ pub fn call(name: &str, values: &[Val]) -> Outcome {
         ("replace", [Val::Text(from), Val::Text(to), rest @ ..]) => {
             let grows = text.len().saturating_mul(to.len().max(1));
             if grows > TEXT_BYTES_MAX * 64 {
-                return Err("the text is too long".into());
+                return Err("the string is too long".into());
             }
             bounded(match rest {
                 [] => text.replace(from.as_str(), to),
@@ -100,7 +100,7 @@ fn substring(text: &str, from: i64, to: i64) -> Outcome {
     Ok(Val::text(text.chars().skip(from).take(length).collect::<String>()))
 }
 
-/// The texts of a list, one after another.
+/// Joins a list of strings with an optional separator.
 pub fn join(items: &[Val], arguments: &[Val]) -> Outcome {
     let between = match arguments {
         [] => "",
@@ -115,7 +115,7 @@ pub fn join(items: &[Val], arguments: &[Val]) -> Outcome {
     bounded(texts.join(between))
 }
 
-/// `"%s has %d".format([a, b])`.
+/// Implements `"%s has %d".format([a, b])`.
 fn format(text: &str, arguments: &[Val]) -> Outcome {
     let mut out = String::new();
     let mut arguments = arguments.iter();
@@ -149,7 +149,7 @@ fn format(text: &str, arguments: &[Val]) -> Outcome {
     bounded(out)
 }
 
-/// Takes the letters of a formatting clause, its verb included.
+/// Reads a formatting clause up to and including its verb.
 trait TakeClause {
     fn take_while_inclusive(self) -> String;
 }
@@ -167,7 +167,7 @@ impl<I: Iterator<Item = char>> TakeClause for I {
     }
 }
 
-/// A value as `%s` shows it.
+/// Formats a value as `%s` does.
 fn shown(value: &Val) -> String {
     match (functions::text(value), value) {
         (Ok(Val::Text(text)), _) => text.to_string(),

@@ -1,4 +1,4 @@
-//! Expressions and what they come to.
+//! Tests of CEL evaluation, error messages and limits.
 
 use super::*;
 use orrery_testkit::document;
@@ -152,7 +152,7 @@ fn what_holds_the_same_often_is_as_large() {
     check(&format!("{longer}.map(x, {longer}).flatten() == []"));
     let text = format!("'{}'", "a".repeat(50_000));
     let refused = run(&format!("{text}.replace('a', {text}, 50000) == ''"));
-    assert_eq!(refused, Err("the text is too long".into()));
+    assert_eq!(refused, Err("the string is too long".into()));
 }
 
 proptest::proptest! {

@@ -1,36 +1,35 @@
-//! The words of an expression.
+//! The CEL lexer.
 //!
 //! Models the lexical part of cel-spec/doc/langdef.md.
 
 use orrery_api::Str;
 
-/// A word, and where it begins, in bytes.
+/// A token with its source position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Token {
-    /// What it is.
     pub kind: Kind,
-    /// Where it begins.
+    /// The byte offset of its start.
     pub at: usize,
 }
 
-/// What a word is.
+/// The kinds of token.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Kind {
-    /// A name.
+    /// An identifier or keyword.
     Name(Str),
-    /// A whole number.
+    /// An integer literal.
     Int(i64),
-    /// A whole number with `u` after it.
+    /// An integer literal with a `u` suffix.
     Uint(u64),
-    /// Any other number.
+    /// A floating-point literal.
     Double(f64),
-    /// A text.
+    /// A string literal.
     Text(Str),
-    /// A text of bytes.
+    /// A bytes literal.
     Bytes(Vec<u8>),
-    /// A sign, such as `&&`.
+    /// An operator or punctuation, such as `&&`.
     Sign(&'static str),
-    /// The end.
+    /// The end of input.
     End,
 }
 
@@ -39,7 +38,7 @@ const SIGNS: [&str; 27] = [
     "(", ")", "[", "]", "{", "}", "=", "&", "|",
 ];
 
-/// The words of a text, the end included, or what is wrong and where.
+/// Splits `text` into tokens, ending with `End`. An error is a byte offset and a message.
 pub fn tokens(text: &str) -> Result<Vec<Token>, (usize, String)> {
     let mut tokens = Vec::new();
     let mut at = 0;
@@ -100,7 +99,7 @@ fn number(text: &str) -> Result<(Kind, usize), String> {
         let value = text[..length].parse().map_err(|_| "invalid uint literal")?;
         return Ok((Kind::Uint(value), length + 1));
     }
-    // The least number is written as the negation of one more than the greatest.
+    // `i64::MIN` is written as the negation of 2^63, which does not fit in an `i64`.
     let value: u64 = text[..length].parse().map_err(|_| "invalid int literal")?;
     let least = value == 1 << 63;
     let value =
@@ -108,7 +107,8 @@ fn number(text: &str) -> Result<(Kind, usize), String> {
     Ok((Kind::Int(value), length))
 }
 
-/// The letters before a quote, and the quote.
+/// Returns the prefix letters (`r`, `b`) and the opening quote if `text` starts a string or bytes
+/// literal.
 fn prefix(text: &str) -> Option<(&str, &str)> {
     let letters = text.len() - text.trim_start_matches(['r', 'R', 'b', 'B']).len();
     let quotes = ["\"\"\"", "'''", "\"", "'"];
@@ -117,7 +117,7 @@ fn prefix(text: &str) -> Option<(&str, &str)> {
 }
 
 fn quoted(text: &str) -> Result<(Kind, usize), String> {
-    let Some((letters, quote)) = prefix(text) else { return Err("not a text".into()) };
+    let Some((letters, quote)) = prefix(text) else { return Err("not a string literal".into()) };
     let letters_lower = letters.to_ascii_lowercase();
     let (is_raw, is_bytes) = (letters_lower.contains('r'), letters_lower.contains('b'));
     let start = letters.len() + quote.len();
@@ -138,10 +138,10 @@ fn quoted(text: &str) -> Result<(Kind, usize), String> {
             c => out.push(c),
         }
     }
-    Err("Syntax error: token recognition error: a text has no end".into())
+    Err("Syntax error: token recognition error: unterminated string".into())
 }
 
-/// What stands for a character after a backslash.
+/// Decodes the escape sequence after a backslash.
 fn escaped(characters: &mut std::str::CharIndices<'_>) -> Option<char> {
     let (_, c) = characters.next()?;
     Some(match c {

@@ -1,52 +1,45 @@
-//! What expressions come to.
+//! CEL runtime values.
 //!
-//! Models the types of cel-go and, of Kubernetes' own, quantities. What is of an object stays the
-//! object's: only the level that is looked at is made a value of this kind.
+//! Models the types of cel-go, plus the Kubernetes quantity type. Maps of API objects are converted
+//! lazily: only the level being accessed becomes a [`Val`].
 
 use std::cmp::Ordering;
 use std::sync::Arc;
 
 use orrery_api::{Fields, Quantity, Str, Value};
 
-/// A value.
+/// A CEL value.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Val {
-    /// `null`.
     Null,
-    /// `true` or `false`.
     Bool(bool),
-    /// A whole number.
     Int(i64),
-    /// A whole number that is not negative.
     Uint(u64),
-    /// Any other number.
     Double(f64),
-    /// Text.
+    /// A string.
     Text(Str),
-    /// Bytes.
     Bytes(Vec<u8>),
-    /// A list.
     List(Arc<Vec<Val>>),
-    /// A map with keys of text, as objects are.
+    /// A map with string keys, shared with an API object.
     Map(Value),
-    /// A map that an expression made.
+    /// A map built from key-value pairs, such as a map literal or an object initializer.
     Made(Arc<Vec<(Val, Val)>>),
-    /// The name of a type.
+    /// A type value, by name.
     Type(&'static str),
-    /// A span of time, in nanoseconds.
+    /// A duration, in nanoseconds.
     Duration(i64),
-    /// A moment, in microseconds since the epoch.
+    /// A timestamp, in microseconds since the epoch.
     Moment(i64),
-    /// An amount.
+    /// A Kubernetes resource quantity.
     Quantity(Quantity),
-    /// What could not be worked out, and is missed only where it is used.
+    /// A deferred evaluation error, raised only when the field that holds it is selected.
     Failed(Str),
-    /// Something that may be missing.
+    /// A CEL optional.
     Optional(Option<Box<Val>>),
 }
 
 impl Val {
-    /// What a field of an object holds.
+    /// Converts a value of an API object.
     pub fn of(value: &Value) -> Self {
         match value {
             Value::Null => Self::Null,
@@ -59,7 +52,7 @@ impl Val {
         }
     }
 
-    /// What it is as a part of an object; `None` for what can be in none.
+    /// Converts to a value of an API object, or returns `None` if there is no JSON equivalent.
     pub fn to_value(&self) -> Option<Value> {
         Some(match self {
             Self::Null => Value::Null,
@@ -87,17 +80,17 @@ impl Val {
         })
     }
 
-    /// A text.
+    /// Creates a string.
     pub fn text(text: impl Into<Str>) -> Self {
         Self::Text(text.into())
     }
 
-    /// A list.
+    /// Creates a list.
     pub fn list(items: impl IntoIterator<Item = Self>) -> Self {
         Self::List(Arc::new(items.into_iter().collect()))
     }
 
-    /// The name of its type.
+    /// Returns the name of the CEL type.
     pub fn type_name(&self) -> &'static str {
         match self {
             Self::Null => "null_type",
@@ -118,7 +111,7 @@ impl Val {
         }
     }
 
-    /// The value at a key of a map; `None` where there is none.
+    /// Returns the value at `key`, or `None` if the key is absent or this is not a map.
     pub fn at(&self, key: &Self) -> Option<Self> {
         match (self, key) {
             (Self::Map(value), Self::Text(key)) => value.as_map()?.get(key).map(Self::of),
@@ -130,7 +123,7 @@ impl Val {
         }
     }
 
-    /// The keys of a map, or the items of a list: what macros go through.
+    /// Returns the keys of a map or the items of a list, which macros iterate over.
     pub fn members(&self) -> Option<Vec<Self>> {
         match self {
             Self::List(items) => Some(items.to_vec()),
@@ -143,7 +136,7 @@ impl Val {
         }
     }
 
-    /// Whether two values are the same; numbers may be of different types.
+    /// Returns whether two values are equal. Numbers of different types compare by value.
     pub fn equals(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::List(a), Self::List(b)) => {
@@ -168,7 +161,7 @@ impl Val {
         }
     }
 
-    /// Which of two values is greater; `None` where they cannot be compared.
+    /// Orders two values, or returns `None` if they are not comparable.
     pub fn compare(&self, other: &Self) -> Option<Ordering> {
         match (self, other) {
             (Self::Int(a), Self::Int(b)) => Some(a.cmp(b)),
@@ -186,7 +179,7 @@ impl Val {
         }
     }
 
-    /// A number of whatever type.
+    /// Returns a number of any numeric type as an `f64`.
     pub fn number(&self) -> Option<f64> {
         match self {
             Self::Int(number) => Some(*number as f64),

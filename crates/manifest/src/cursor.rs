@@ -1,63 +1,63 @@
-//! A text and a place in it, moved forward character by character.
+//! A character cursor that tracks line and column, shared by the YAML and JSON parsers.
 
 use super::place::{Pos, Span};
 
-/// A place while reading, counted from 0.
+/// A zero-based position in the input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct Mark {
-    /// In bytes from the beginning.
+    /// The byte offset.
     pub(super) offset: usize,
-    /// In line breaks from the beginning.
+    /// The number of preceding line breaks.
     pub(super) line: u32,
-    /// In characters from the beginning of the line.
+    /// The column, in characters.
     pub(super) column: u32,
 }
 
 impl Mark {
-    /// The place for people, in a text that begins after `lines_before` lines.
+    /// Converts to a one-based position, for input that starts after `lines_before` lines.
     pub(super) fn pos(self, lines_before: u32) -> Pos {
         Pos { line: lines_before + self.line + 1, column: self.column + 1 }
     }
 
-    /// The stretch from here to `to`, in a text that begins after `lines_before` lines.
+    /// Returns the span from here to `to`, for input that starts after `lines_before` lines.
     pub(super) fn span(self, to: Self, lines_before: u32) -> Span {
         Span { from: self.pos(lines_before), to: to.pos(lines_before) }
     }
 }
 
-/// A reader of a text that knows its line and column.
+/// The input text and the current position in it.
 pub(super) struct Cursor<'a> {
     text: &'a str,
     mark: Mark,
 }
 
 impl<'a> Cursor<'a> {
-    /// At the beginning of `text`.
+    /// Creates a cursor at the start of `text`.
     pub(super) fn new(text: &'a str) -> Self {
         Self { text, mark: Mark::default() }
     }
 
-    /// Where it is.
+    /// Returns the current position.
     pub(super) fn mark(&self) -> Mark {
         self.mark
     }
 
-    /// Whether nothing is left.
+    /// Returns whether all input is consumed.
     pub(super) fn at_end(&self) -> bool {
         self.mark.offset >= self.text.len()
     }
 
-    /// The byte `ahead` of the next one; 0 beyond the end.
+    /// Returns the byte `ahead` bytes past the cursor, or 0 past the end.
     pub(super) fn byte(&self, ahead: usize) -> u8 {
         self.text.as_bytes().get(self.mark.offset + ahead).copied().unwrap_or(0)
     }
 
-    /// The text between `from` and here.
+    /// Returns the text from byte offset `from` to the cursor.
     pub(super) fn since(&self, from: usize) -> &'a str {
         &self.text[from..self.mark.offset]
     }
 
-    /// Moves over one character that is no line break.
+    /// Advances over one character, which must not be a line break.
     pub(super) fn bump(&mut self) {
         self.mark.offset += match self.byte(0) {
             0..=0x7f => 1,
@@ -69,18 +69,18 @@ impl<'a> Cursor<'a> {
         self.mark.column += 1;
     }
 
-    /// Moves over `count` characters that are no line breaks.
+    /// Advances over `count` characters, which must not be line breaks.
     pub(super) fn bump_by(&mut self, count: usize) {
         (0..count).for_each(|_| self.bump());
     }
 
-    /// Moves over one line break, if there is one, and returns what it stands for.
+    /// Advances over one line break and returns it normalized, or returns `""` if there is none.
     pub(super) fn bump_break(&mut self) -> &'static str {
         let length = self.break_len(0);
         if length == 0 {
             return "";
         }
-        // Line and paragraph separators are kept; all other breaks are one newline.
+        // Line and paragraph separators are preserved; all other breaks become `\n`.
         let meaning = match (length, self.byte(2)) {
             (3, 0xa8) => "\u{2028}",
             (3, _) => "\u{2029}",
@@ -92,7 +92,7 @@ impl<'a> Cursor<'a> {
         meaning
     }
 
-    /// How many bytes the line break `ahead` takes; 0 when there is none.
+    /// Returns the byte length of the line break at `ahead`, or 0 if there is none.
     pub(super) fn break_len(&self, ahead: usize) -> usize {
         match self.byte(ahead) {
             b'\n' => 1,
@@ -106,27 +106,27 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Whether the byte `ahead` is a space or a tab.
+    /// Returns whether the byte at `ahead` is a space or a tab.
     pub(super) fn is_blank(&self, ahead: usize) -> bool {
         matches!(self.byte(ahead), b' ' | b'\t')
     }
 
-    /// Whether a line break begins `ahead`.
+    /// Returns whether a line break starts at `ahead`.
     pub(super) fn is_break(&self, ahead: usize) -> bool {
         self.break_len(ahead) > 0
     }
 
-    /// Whether a line break begins `ahead`, or the text ends there.
+    /// Returns whether there is a line break or the end of input at `ahead`.
     pub(super) fn is_break_or_end(&self, ahead: usize) -> bool {
         self.is_break(ahead) || self.mark.offset + ahead >= self.text.len()
     }
 
-    /// Whether there is a space, a tab, a line break or the end `ahead`.
+    /// Returns whether there is a space, a tab, a line break or the end of input at `ahead`.
     pub(super) fn is_gap(&self, ahead: usize) -> bool {
         self.is_blank(ahead) || self.is_break_or_end(ahead)
     }
 
-    /// Pretends that the last line is ended, if anything stands on it.
+    /// Moves the position to a new line if the last line is unterminated.
     pub(super) fn end_last_line(&mut self) {
         if self.mark.column != 0 {
             self.mark.column = 0;

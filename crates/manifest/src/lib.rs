@@ -1,10 +1,10 @@
-//! YAML and JSON text to values and back, with the line and column of everything.
+//! Manifest parsing and printing: YAML and JSON to values and back, with source positions.
 //!
-//! Reads what kubectl reads and prints what `kubectl -o yaml` prints, and tells the editor what is
-//! wrong and what may stand where. Everything is a function of its arguments; no text makes it
-//! panic, recurse deeper than 100 levels, or take more than a bounded time.
+//! Accepts what kubectl accepts, prints what `kubectl -o yaml` prints, and provides diagnostics and
+//! completions for the editor. All functions are pure. No input causes a panic, recursion deeper
+//! than 100 levels, or unbounded running time.
 //!
-//! Models sigs.k8s.io/yaml and apimachinery/pkg/util/yaml, which kubectl reads and prints with.
+//! Models sigs.k8s.io/yaml and apimachinery/pkg/util/yaml, which kubectl uses to parse and print.
 
 mod complete;
 mod cursor;

@@ -1,10 +1,11 @@
-//! Numbers as Go prints them.
+//! Go-compatible number conversion and formatting.
 
 use orrery_api::Value;
 
-/// `number`, which is finite, as it comes back from JSON text: whole numbers that fit are `Int`.
+/// Converts a finite `number` as a JSON round trip would: integers that fit in an `i64` become
+/// `Int`.
 pub(super) fn value(number: f64) -> Value {
-    // From 2^63 on, and for all larger magnitudes, it stays a floating-point number.
+    // Numbers outside -2^63..2^63 stay floating-point.
     const LIMIT: f64 = 9_223_372_036_854_775_808.0;
     if number.fract() == 0.0 && (-LIMIT..LIMIT).contains(&number) {
         return Value::Int(number as i64);
@@ -12,9 +13,9 @@ pub(super) fn value(number: f64) -> Value {
     Value::Float(number)
 }
 
-/// `number` as Go's `strconv.FormatFloat(number, 'g', -1, bits)` prints it: the shortest digits
-/// that are read back as the same number, with an exponent below 1e-4 and from 1e6 on. `single` is
-/// for 32 bits. Infinite ones and NaN are in YAML's words.
+/// Formats `number` like Go's `strconv.FormatFloat(number, 'g', -1, bits)`: the shortest digits
+/// that round-trip, in exponent form below 1e-4 and from 1e6 up. `single` selects 32 bits.
+/// Infinities and NaN use YAML's spelling.
 pub(super) fn go_general(number: f64, single: bool) -> String {
     if number.is_nan() {
         return ".nan".into();

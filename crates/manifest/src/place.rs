@@ -1,37 +1,37 @@
-//! Where things stand in a text: lines and columns, and the places of everything in a document.
+//! Source positions: lines, columns, spans, and the span of every key and value in a document.
 
 use orrery_api::{Fields, Step, Str, Value};
 use orrery_sim::SharedSort;
 
-/// A place in a text: line and column, both counted from 1, columns in characters.
+/// A position in a text.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Pos {
-    /// The line.
+    /// The one-based line.
     pub line: u32,
-    /// The column, in characters (not bytes, not UTF-16 units).
+    /// The one-based column, in characters (not bytes or UTF-16 units).
     pub column: u32,
 }
 
-/// A stretch of text, its end not included.
+/// A half-open range of text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Span {
-    /// Where it begins.
+    /// The start, inclusive.
     pub from: Pos,
-    /// Where the text after it begins.
+    /// The end, exclusive.
     pub to: Pos,
 }
 
 impl Span {
-    /// The empty stretch at `at`.
+    /// Returns the empty span at `at`.
     pub fn at(at: Pos) -> Self {
         Self { from: at, to: at }
     }
 }
 
-/// The place of a value, and of everything in it.
+/// The spans of a value and of all keys and values nested in it.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Spot {
-    /// Where the value stands; for an alias, where the alias stands.
+    /// The span of the value; for an alias, the span of the alias itself.
     pub span: Span,
     inner: Inner,
 }
@@ -41,49 +41,46 @@ enum Inner {
     #[default]
     Leaf,
     List(Vec<Spot>),
-    /// Sorted by key, each key once.
+    /// Entries sorted by key, without duplicates.
     Map(Vec<Entry>),
 }
 
-/// The place of one entry of a map.
+/// The spans of one map entry.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Entry {
-    /// Its key.
     pub key: Str,
-    /// Where the key stands.
     pub key_span: Span,
-    /// Where the value stands.
+    /// The spans of the value.
     pub value: Spot,
 }
 
-/// A key that was given before in the same map. The last one counts, as for kubectl.
+/// A repeated key in a map. The last value wins, as in kubectl.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Duplicate {
-    /// The key.
     pub key: Str,
-    /// Where it stands again.
+    /// The span of the repeated occurrence.
     pub span: Span,
 }
 
 impl Spot {
-    /// The place of a value with nothing in it.
+    /// Creates a tree without children.
     pub fn leaf(span: Span) -> Self {
         Self { span, inner: Inner::Leaf }
     }
 
-    /// The place of a list.
+    /// Creates the tree of a list.
     pub fn list(span: Span, items: Vec<Self>) -> Self {
         Self { span, inner: Inner::List(items) }
     }
 
-    /// The place of what is at `path`: its key where it has one, itself otherwise. Of a path that
-    /// leads nowhere, the last step that leads somewhere.
+    /// Returns the span of the key at `path`, or of the value if it has no key. If the path does
+    /// not exist, uses its longest existing prefix.
     pub fn key_span(&self, path: &[Step]) -> Span {
         self.walk(path).0
     }
 
-    /// The place of the value at `path`. Of a path that leads nowhere, the last step that leads
-    /// somewhere.
+    /// Returns the span of the value at `path`. If the path does not exist, uses its longest
+    /// existing prefix.
     pub fn value_span(&self, path: &[Step]) -> Span {
         self.walk(path).1.span
     }
@@ -108,7 +105,7 @@ impl Spot {
     }
 }
 
-/// A map while it is read: the entries as they stand, in order.
+/// A map being parsed, with its entries in source order.
 #[derive(Default)]
 pub(super) struct MapBuilder {
     entries: Vec<Written>,
@@ -117,27 +114,27 @@ pub(super) struct MapBuilder {
 struct Written {
     entry: Entry,
     value: Value,
-    /// Whether it came in by a merge key: then it may be replaced without a word.
+    /// Whether the entry comes from a merge key (`<<`), so that overriding it is not a duplicate.
     merged: bool,
 }
 
 impl MapBuilder {
-    /// Adds an entry; it takes the place of earlier ones with its key.
+    /// Adds an entry, which overrides earlier ones with the same key.
     pub(super) fn push(&mut self, key: Str, key_span: Span, value: Value, spot: Spot) {
         let entry = Entry { key, key_span, value: spot };
         self.entries.push(Written { entry, value, merged: false });
     }
 
-    /// Adds an entry of another map, which stands where the merge key stands.
+    /// Adds an entry merged from another map, located at the merge key.
     pub(super) fn push_merged(&mut self, key: Str, merge_key: Span, value: Value) {
         let entry = Entry { key, key_span: merge_key, value: Spot::leaf(merge_key) };
         self.entries.push(Written { entry, value, merged: true });
     }
 
-    /// The finished map. Keys that were given twice are added to `duplicates`.
+    /// Builds the map and appends repeated keys to `duplicates`.
     pub(super) fn finish(self, span: Span, duplicates: &mut Vec<Duplicate>) -> (Value, Spot) {
         let mut written = self.entries;
-        // Stable, so that of equal keys the last one stays last.
+        // The sort is stable, so the last of equal keys stays last.
         written.shared_sort_by(|a, b| a.entry.key.cmp(&b.entry.key));
         let mut fields = Vec::with_capacity(written.len());
         let mut spots: Vec<Entry> = Vec::with_capacity(written.len());

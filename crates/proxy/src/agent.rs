@@ -1,8 +1,8 @@
-//! The process kube-proxy: what it hears of Services, and when it writes its rules.
+//! The kube-proxy process: watches Services and EndpointSlices, and schedules rule syncs.
 //!
-//! Models cmd/kube-proxy, pkg/proxy/config and pkg/proxy/runner. Rules are not kept but worked out
-//! from what was known when they were last written, and only those that a packet can meet: so a
-//! node that nobody sends anything from does nothing for a Service but remember it.
+//! Models cmd/kube-proxy, pkg/proxy/config and pkg/proxy/runner. Rules are generated lazily from
+//! the snapshot taken at the last sync, and only those that a packet can match. A node that sends
+//! no traffic therefore only caches the Services.
 
 use std::fmt;
 use std::sync::Arc;
@@ -16,42 +16,42 @@ use orrery_client::{Client, Delta, Identity, Inbound, Informer, Progress};
 use orrery_network::Flow;
 use orrery_sim::{Address, Duration, Outbox, Rng, SharedSort, Time};
 
-/// How long it takes to write rules.
+/// The time that a rule sync takes.
 const WRITING: Duration = Duration::from_millis(30);
-/// How long it waits at least between two times. Models iptables.minSyncPeriod.
+/// The minimum interval between syncs. Models iptables.minSyncPeriod.
 const PAUSE: Duration = Duration::from_secs(1);
-/// For how many destinations the rules are kept that packets to them meet.
+/// The maximum number of destinations whose rules are cached.
 const MET_MAX: usize = 16;
 
-/// Where the process puts what it wants done.
+/// The outbox for the process's requests, timers and records.
 pub type Out = Outbox<ToServer, Timer, Record>;
 
-/// What can happen to the process.
+/// An input to the process.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// It starts.
+    /// The start of the process.
     Start,
-    /// An apiserver says something.
+    /// A message from an apiserver.
     Message(ToClient),
-    /// The connection to the apiserver is gone.
+    /// The loss of the connection to the apiserver.
     Disconnected,
-    /// A timer went off.
+    /// An expired timer.
     Timer(Timer),
 }
 
-/// What it waits for.
+/// A timer of the process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Timer {
-    /// To list or watch a resource again.
+    /// A retry of the list or watch of a resource.
     Informer(Resource),
-    /// To write its rules.
+    /// The next rule sync.
     Write,
 }
 
-/// What it tells.
+/// An activity record of the process.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Record {
-    /// It has written the rules of these Services.
+    /// A completed rule sync, with the Services that changed.
     Wrote(Vec<Key>),
 }
 
@@ -66,7 +66,7 @@ impl fmt::Display for Record {
     }
 }
 
-/// kube-proxy on one node. Its clone is a checkpoint of it.
+/// kube-proxy on one node. A clone is a checkpoint.
 #[derive(Clone, Debug)]
 pub struct Agent {
     mode: Mode,
@@ -74,7 +74,7 @@ pub struct Agent {
     client: Client<Resource>,
     rng: Rng,
     informers: [Informer; 3],
-    /// What has changed since the rules were written; when that was; whether it is about to happen.
+    /// The changes since the last sync.
     changed: Vec<Delta>,
     written_at: Option<Time>,
     is_due: bool,
@@ -82,18 +82,18 @@ pub struct Agent {
     kernel: Kernel,
 }
 
-/// What the rules were written from.
+/// The snapshot of Services and EndpointSlices taken at the last sync.
 #[derive(Clone, Default, Debug)]
 struct Written {
     services: Collection,
     slices: Collection,
-    /// Nobody has asked as long as there is none.
+    /// The index, built on first use.
     directory: Option<Directory>,
     met: Vec<(Flow, Arc<Rules>)>,
 }
 
 impl Agent {
-    /// The process on `node`, a client of the apiserver at `server`.
+    /// Creates the process for `node`, as a client of the apiserver at `server`.
     pub fn new(mode: Mode, node: Node, server: Address, rng: Rng) -> Self {
         let identity = Identity {
             user: Str::new_static("system:serviceaccount:kube-system:kube-proxy"),
@@ -118,28 +118,29 @@ impl Agent {
         }
     }
 
-    /// What it knows of its node.
+    /// Returns kube-proxy's view of its node.
     pub fn node(&self) -> &Node {
         &self.node
     }
 
-    /// Whether it has written rules at all.
+    /// Returns whether the first sync has completed.
     pub fn is_ready(&self) -> bool {
         self.written_at.is_some()
     }
 
-    /// All rules as they are written.
+    /// Returns all rules as of the last sync.
     pub fn rules(&self) -> Rules {
         Rules::new(self.mode, &self.node, &self.portals())
     }
 
-    /// What it answers to a load balancer that asks whether the node has endpoints of a Service;
-    /// `None` at a port that no Service has for this.
+    /// Returns the response to a load balancer's health check, or `None` if `port` is not the
+    /// `healthCheckNodePort` of any Service.
     pub fn health(&self, port: u16) -> Option<HttpResponse> {
         health::answer(port, &self.portals())
     }
 
-    /// How many Services want traffic from outside on the nodes of their pods, and have none here.
+    /// Counts the LoadBalancer Services with `externalTrafficPolicy: Local` that have no ready
+    /// endpoint on this node.
     pub fn without_local_endpoints(&self) -> usize {
         let portals = self.portals();
         let port = |service: &Object| {
@@ -169,14 +170,14 @@ impl Agent {
         portals.collect()
     }
 
-    /// The Service that is reached at an address and port, as the rules have it.
+    /// Returns the Service at the destination of `flow`, as of the last sync.
     pub fn service_at(&mut self, flow: Flow) -> Option<&Object> {
         let node_port = self.node.owns(flow.to).then_some(flow.port);
         let key = self.written.directory().services_at(flow.to, node_port).into_iter().next()?;
         self.written.services.get(&key)
     }
 
-    /// What the node does with the first packet of a connection.
+    /// Evaluates the node's rules on the first packet of a connection.
     pub fn pass(&mut self, now: Time, flow: Flow) -> Passage {
         let rules = self.written.rules(flow, self.mode, &self.node);
         rules.pass(flow, &self.node, self.kernel.at(now))
@@ -249,7 +250,7 @@ impl Agent {
         }
     }
 
-    /// The zone of the node may decide who is meant for it.
+    /// Tracks the node's zone label, which selects endpoints by their topology hints.
     fn on_node(&mut self, deltas: &[Delta], out: &mut Out) {
         let own = deltas.iter().filter_map(|delta| delta.after.as_ref()).next_back();
         let zone = own.and_then(|node| node.meta().labels.get("topology.kubernetes.io/zone"));
@@ -260,7 +261,8 @@ impl Agent {
         }
     }
 
-    /// Writes soon, but not twice within a second, and not before it knows everything once.
+    /// Schedules a sync, at most once per second and only after the Service and EndpointSlice
+    /// informers have synced.
     fn plan(&mut self, out: &mut Out) {
         let knows_all = self.informers[..2].iter().all(Informer::is_synced);
         if !self.is_due && knows_all {
@@ -297,7 +299,8 @@ impl Written {
         directory.get_or_insert_with(|| Directory::of(services, slices))
     }
 
-    /// The rules that a packet can meet: those of every node, and of the Services where it goes.
+    /// Returns the rules that a packet can match: the base rules and those of the Services at its
+    /// destination.
     fn rules(&mut self, flow: Flow, mode: Mode, node: &Node) -> Arc<Rules> {
         let place = |flow: &Flow| (flow.to, flow.port);
         if let Some((_, rules)) = self.met.iter().find(|(met, _)| place(met) == place(&flow)) {
@@ -306,7 +309,7 @@ impl Written {
         let node_port = node.owns(flow.to).then_some(flow.port);
         let keys = self.directory().services_at(flow.to, node_port);
         let Self { services, slices, directory, met } = self;
-        let directory = directory.as_ref().expect("it was just made");
+        let directory = directory.as_ref().expect("the index was built above");
         let found = keys.iter().filter_map(|key| services.get(key));
         let portals = found.flat_map(|service| {
             Portal::all_of(service, &directory.slices_of(&service.key(), slices), node)
@@ -320,9 +323,10 @@ impl Written {
     }
 }
 
-/// For those who look on: what a node does about some Services, and whether it is up to date.
+/// Read-only queries for observers: a node's rules for given Services, and whether they are
+/// current.
 impl Agent {
-    /// The rules of these Services as they are written.
+    /// Returns the rules of `services` as of the last sync.
     pub fn rules_of(&self, services: &[Key]) -> Rules {
         let Written { services: all, slices, directory, .. } = &self.written;
         let own = || Directory::of(&Collection::default(), slices);
@@ -333,7 +337,8 @@ impl Agent {
         Rules::new(self.mode, &self.node, &portals.collect::<Vec<_>>())
     }
 
-    /// The last revision that its rules know of, if these Services and slices are others by now.
+    /// Returns the latest revision in the synced snapshot if it differs from `services` and
+    /// `slices`, or `None` if the rules are current.
     pub fn is_behind_since(&self, services: &Collection, slices: &Collection) -> Option<u64> {
         let Written { services: known, slices: those, .. } = &self.written;
         let is_same = (known.version(), those.version()) == (services.version(), slices.version());

@@ -1,7 +1,7 @@
-//! Which Service has an address or a port of the nodes, and which slices belong to it.
+//! Indexes of Services by IP address and node port, and of EndpointSlices by Service.
 //!
-//! Models the indexes of informers. Invariant: it says of the objects it has followed what a search
-//! through all of them would say.
+//! Models informer indexes. Invariant: a lookup returns the same result as a scan of all objects
+//! applied so far.
 
 use std::net::Ipv4Addr;
 
@@ -13,14 +13,14 @@ use orrery_sim::{Map, Set};
 
 const SERVICE_NAME: &str = "kubernetes.io/service-name";
 
-/// Services by where they are reached, and slices by their Service.
+/// Services by address or node port, and EndpointSlices by Service.
 #[derive(Clone, Default, Debug)]
 pub struct Directory {
     services: Map<Place, Set<Key>>,
     slices: Map<Key, Set<Key>>,
 }
 
-/// Where a Service is reached.
+/// An IP address or node port of a Service.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Place {
     Address(Ipv4Addr),
@@ -28,7 +28,7 @@ enum Place {
 }
 
 impl Directory {
-    /// That of all these objects.
+    /// Builds the index of the given objects.
     pub fn of(services: &Collection, slices: &Collection) -> Self {
         let mut directory = Self::default();
         for object in services.iter().chain(slices.iter()) {
@@ -37,7 +37,7 @@ impl Directory {
         directory
     }
 
-    /// Follows a change of a Service or slice.
+    /// Applies a change to a Service or EndpointSlice.
     pub fn follow(&mut self, delta: &Delta) {
         let key = delta.object().key();
         match delta.object().get::<EndpointSlice>() {
@@ -52,21 +52,22 @@ impl Directory {
         }
     }
 
-    /// The Services at an address, and those at a port of the node if it is one of its own.
+    /// Returns the Services at `address` and those at `node_port`, which the caller sets if the
+    /// address is the node's.
     pub fn services_at(&self, address: Ipv4Addr, node_port: Option<u16>) -> Vec<Key> {
         let places = [Some(Place::Address(address)), node_port.map(Place::NodePort)];
         let found = places.into_iter().flatten().filter_map(|place| self.services.get(&place));
         found.flat_map(|keys| keys.keys().cloned()).collect()
     }
 
-    /// The slices of a Service among `slices`.
+    /// Returns the EndpointSlices of `service` in `slices`.
     pub fn slices_of<'a>(&self, service: &Key, slices: &'a Collection) -> Vec<&'a Object> {
         let keys = self.slices.get(service).into_iter().flat_map(Set::keys);
         keys.filter_map(|key| slices.get(key)).collect()
     }
 }
 
-/// The Service that a slice belongs to.
+/// Returns the Service that an EndpointSlice belongs to, by its service-name label.
 pub fn owner(slice: &Object) -> Option<Key> {
     let name = slice.meta().labels.get(SERVICE_NAME)?;
     Some(Key::new(slice.namespace(), name))

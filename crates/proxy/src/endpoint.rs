@@ -1,4 +1,4 @@
-//! Who stands behind the port of a Service, and which of them a node may use.
+//! Service endpoints: reads them from EndpointSlices and selects those that a node may use.
 //!
 //! Models pkg/proxy/endpointslicecache.go and topology.go.
 
@@ -11,24 +11,22 @@ use orrery_api::{Object, Str, Value};
 use orrery_network::Protocol;
 use orrery_sim::VecMap;
 
-/// One address and port behind the port of a Service.
+/// One backend address and port of a Service port.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Endpoint {
-    /// Its address.
     pub ip: Ipv4Addr,
-    /// Its port.
     pub port: u16,
-    /// Whether it is on the node that asks.
+    /// Whether the endpoint is on this node.
     pub is_local: bool,
-    /// Whether it takes new connections.
+    /// The `ready` condition: the endpoint accepts new connections.
     pub is_ready: bool,
-    /// Whether it answers.
+    /// The `serving` condition: like `ready`, but regardless of termination.
     pub is_serving: bool,
-    /// Whether it is about to end.
+    /// The `terminating` condition.
     pub is_terminating: bool,
-    /// The zones it is meant for, if that is said.
+    /// The `forZones` topology hints; empty if unset.
     zones: Vec<Str>,
-    /// The nodes it is meant for, if that is said.
+    /// The `forNodes` topology hints; empty if unset.
     nodes: Vec<Str>,
 }
 
@@ -51,21 +49,21 @@ impl Endpoint {
         })
     }
 
-    /// Whether it is of use where nobody is ready.
+    /// Returns whether the endpoint is a fallback for when none is ready.
     fn is_last_resort(&self) -> bool {
         self.is_serving && self.is_terminating
     }
 }
 
-/// As rules name it.
+/// Formats as `ip:port`, as in rules.
 impl fmt::Display for Endpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}", self.ip, self.port)
     }
 }
 
-/// The endpoints of a port in `slices`, which are those of its Service, as `node` sees them; in the
-/// order of their texts.
+/// Returns the endpoints of `port` in its Service's `slices`, as seen from `node`, sorted by their
+/// `ip:port` strings.
 pub fn endpoints<'a>(
     slices: impl Iterator<Item = &'a Object>,
     port: &ServicePort,
@@ -83,7 +81,8 @@ pub fn endpoints<'a>(
             let read = |endpoint| Endpoint::read(endpoint, number, node);
             for endpoint in body.endpoints.iter().filter_map(read) {
                 let text = endpoint.to_string();
-                // An address may have a new owner while the old one is still on its way out.
+                // A new pod may reuse the IP of a terminating one; the non-terminating endpoint
+                // wins.
                 if !endpoint.is_terminating || !found.contains_key(&text) {
                     found.insert(text, endpoint);
                 }
@@ -93,21 +92,21 @@ pub fn endpoints<'a>(
     found.into_values().collect()
 }
 
-/// Which endpoints a node may use, by policy.
+/// The endpoints that a node may use, by traffic policy.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Reachable {
-    /// For traffic that may go to any node.
+    /// The endpoints for the `Cluster` traffic policy.
     pub cluster: Vec<Endpoint>,
-    /// For traffic that stays on the node.
+    /// The endpoints for the `Local` traffic policy.
     pub local: Vec<Endpoint>,
-    /// Both together.
+    /// The union of `cluster` and `local`.
     pub all: Vec<Endpoint>,
     /// Whether the port has a usable endpoint on any node.
     pub exists: bool,
 }
 
 impl Reachable {
-    /// Chooses among all endpoints of a port. Models CategorizeEndpoints.
+    /// Selects the usable endpoints of a port. Models CategorizeEndpoints.
     pub fn of(endpoints: &[Endpoint], port: &ServicePort, node: &Node) -> Self {
         let usable = |keep: &dyn Fn(&Endpoint) -> bool| {
             let ready: Vec<_> =
@@ -133,8 +132,8 @@ impl Reachable {
     }
 }
 
-/// Whether an endpoint is meant for this node: by the nodes they name if all of them do, else by
-/// the zones. Models topologyModeFromHints.
+/// Returns a filter for the topology hints: by node if all ready endpoints have node hints and one
+/// names this node, else likewise by zone, else none. Models topologyModeFromHints.
 fn hinted<'a>(endpoints: &[Endpoint], node: &'a Node) -> impl Fn(&Endpoint) -> bool + 'a {
     let is_followed = |hints: fn(&Endpoint) -> &Vec<Str>, own: &Str| {
         let mut ready = endpoints.iter().filter(|endpoint| endpoint.is_ready).peekable();

@@ -1,4 +1,4 @@
-//! What kube-proxy tells load balancers: whether a node has endpoints of a Service.
+//! The Service health check server: reports to load balancers whether a node has local endpoints.
 //!
 //! Models pkg/proxy/healthcheck.
 
@@ -8,7 +8,8 @@ use orrery_sim::VecSet;
 
 const JSON: &str = "application/json";
 
-/// The answer at the port that a Service has for this, if it is one of these.
+/// Returns the response on a Service's `healthCheckNodePort`, or `None` if none of `portals` uses
+/// `port`.
 pub fn answer(port: u16, portals: &[Portal]) -> Option<HttpResponse> {
     let own = |portal: &&Portal| portal.port.health_check_port == port;
     let service = &portals.iter().find(own)?.port.service;

@@ -1,7 +1,8 @@
-//! What a node's kernel adds to the rules: memory of clients, luck, and the verdict on a packet.
+//! The kernel state that rules depend on (session affinity lists, random numbers), and packet
+//! verdicts.
 //!
 //! Models netfilter as far as kube-proxy's rules need it. Only the first packet of a connection is
-//! looked at; those that follow go where it went.
+//! evaluated; later packets follow it.
 
 use std::net::Ipv4Addr;
 
@@ -10,42 +11,42 @@ use orrery_api::Str;
 use orrery_network::Flow;
 use orrery_sim::{Duration, Map, Rng, Time};
 
-/// How many clients are remembered. Models the size of an affinity set.
+/// The maximum number of session affinity entries. Models the size of an affinity set.
 const CLIENTS_MAX: usize = 65_535;
 
-/// What the kernel remembers from one connection to the next.
+/// The kernel state that persists across connections.
 #[derive(Clone, Debug)]
 pub struct Kernel {
-    /// Which clients were last led to an endpoint, and when, by the list that says so.
+    /// The time each client was last sent to an endpoint, keyed by affinity list and client IP.
     clients: Map<(Str, Ipv4Addr), Time>,
     rng: Rng,
     now: Time,
 }
 
 impl Kernel {
-    /// A kernel that has seen nothing yet.
+    /// Creates a kernel without affinity entries.
     pub fn new(rng: Rng) -> Self {
         Self { clients: Map::new(), rng, now: Time::default() }
     }
 
-    /// Sets its clock.
+    /// Sets the current time.
     pub fn at(&mut self, now: Time) -> &mut Self {
         self.now = now;
         self
     }
 
-    /// A number below `n`.
+    /// Returns a random number in `0..n`.
     pub(super) fn below(&mut self, n: u64) -> u64 {
         self.rng.below(n)
     }
 
-    /// Whether `client` is on `list` and has been for no longer than `seconds`.
+    /// Returns whether `client` was added to `list` or refreshed within the last `seconds`.
     pub(super) fn remembers(&self, list: &Str, client: Ipv4Addr, seconds: u32) -> bool {
         let since = self.clients.get(&(list.clone(), client));
         since.is_some_and(|since| self.now < *since + Duration::from_secs(seconds.into()))
     }
 
-    /// Puts `client` on `list`, or says that it is still there.
+    /// Adds `client` to `list`, or refreshes its timestamp.
     pub(super) fn remember(&mut self, list: &Str, client: Ipv4Addr) {
         let key = (list.clone(), client);
         if self.clients.len() < CLIENTS_MAX || self.clients.contains_key(&key) {
@@ -54,45 +55,45 @@ impl Kernel {
     }
 }
 
-/// What becomes of a packet.
+/// The final verdict on a packet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fate {
-    /// It goes on, to this address and port.
+    /// Accepted, with the destination address and port after any DNAT.
     Passed(Ipv4Addr, u16),
-    /// Its sender is told that nobody is there.
+    /// Rejected: the sender gets "connection refused".
     Refused,
-    /// It vanishes; its sender waits in vain.
+    /// Silently dropped: the sender times out.
     Dropped,
 }
 
-/// A rule that a packet met and that did something.
+/// A rule that matched a packet and had an effect.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Hit {
-    /// The table it stands in.
+    /// The table that holds the rule.
     pub table: &'static str,
-    /// The chain.
+    /// The chain that holds the rule.
     pub chain: Str,
-    /// The rule as it is printed.
+    /// The printed form of the rule.
     pub rule: Str,
 }
 
-/// The way of a packet through the rules of a node.
+/// The trace of a packet through a node's rules.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Passage {
-    /// Where it came out.
+    /// The final verdict.
     pub fate: Fate,
-    /// Whether it leaves with the address of the node instead of its sender's.
+    /// Whether the source address is replaced with the node's (SNAT).
     pub is_masqueraded: bool,
-    /// The rules that did something, in order.
+    /// The rules that had an effect, in order.
     pub hits: Vec<Hit>,
 }
 
-/// A packet between the hooks of the kernel.
+/// A packet's state between netfilter hooks.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Packet {
     pub(super) flow: Flow,
     pub(super) is_marked: bool,
-    /// Whether it was sent on to an endpoint.
+    /// Whether DNAT has redirected the packet to an endpoint.
     pub(super) is_translated: bool,
 }
 

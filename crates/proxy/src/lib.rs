@@ -1,13 +1,13 @@
-//! kube-proxy: how a node turns Services and their endpoints into rules, and what these rules do
-//! with a packet.
+//! kube-proxy: turns Services and their endpoints into node rules, and evaluates those rules on
+//! packets.
 //!
-//! Models pkg/proxy of Kubernetes, and those parts of iptables and nftables that it uses.
-//! [`ServicePort`] is what kube-proxy reads off a Service, [`Endpoint`] what it reads off slices,
-//! [`Reachable`] which of them a node may use. From these, [`iptables`] and [`nftables`] make the
-//! rules, print them as the programs of that name do, and walk them. [`Agent`] is the process on
-//! a node, with a view of its own.
+//! Models pkg/proxy of Kubernetes, and the parts of iptables and nftables that it uses.
+//! [`ServicePort`] is extracted from a Service and [`Endpoint`] from EndpointSlices; [`Reachable`]
+//! holds the endpoints that a node may use. From these, [`iptables`] and [`nftables`] generate the
+//! rules, print them as the real tools do, and evaluate them. [`Agent`] is the per-node process,
+//! with its own informer caches.
 //!
-//! Invariant: where a packet goes is decided by the rules that are printed, and by nothing else.
+//! Invariant: the printed rules alone decide where a packet goes.
 
 mod agent;
 mod directory;

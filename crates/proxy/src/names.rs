@@ -1,10 +1,10 @@
-//! How kube-proxy names chains: by hashes of what they are for.
+//! kube-proxy's chain names, which are derived from hashes of the Service port and endpoint.
 
 use sha2::{Digest, Sha256};
 
 use super::{Endpoint, ServicePort};
 
-/// `default/web:http`, which stands in every comment and hash.
+/// Returns the Service port name, such as `default/web:http`, used in rule comments and hashes.
 pub fn port(port: &ServicePort) -> String {
     match port.name.as_str() {
         "" => port.service.as_str().to_owned(),
@@ -12,13 +12,14 @@ pub fn port(port: &ServicePort) -> String {
     }
 }
 
-/// The hash of a port in chains of iptables; with an endpoint, that of the endpoint's.
+/// Returns the hash in the iptables chain names of a port, or of one of its endpoints.
 pub fn short_hash(port_name: &str, port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
     let endpoint = endpoint.map(Endpoint::to_string).unwrap_or_default();
     hash(&format!("{port_name}{}{endpoint}", port.protocol), 16)
 }
 
-/// A port in chains of nftables: `VTHUR5WX-default/edge/tcp/`; with an endpoint, that as well.
+/// Returns the nftables chain name suffix of a port, such as `VTHUR5WX-default/edge/tcp/`, or of
+/// one of its endpoints.
 pub fn long(port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
     let mut name = format!("{}/{}/{}", port.service, port.protocol, port.name);
     if let Some(endpoint) = endpoint {
@@ -27,7 +28,7 @@ pub fn long(port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
     format!("{}-{name}", hash(&name, 8))
 }
 
-/// The first `length` characters of the SHA-256 of a text in base32.
+/// Returns the first `length` characters of the base32-encoded SHA-256 of `text`.
 fn hash(text: &str, length: usize) -> String {
     const DIGITS: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     let digest = Sha256::digest(text.as_bytes());

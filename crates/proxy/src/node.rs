@@ -1,4 +1,4 @@
-//! A node as kube-proxy knows it, and the rules it holds.
+//! kube-proxy's node configuration, proxy mode and mode-independent rule set.
 
 use std::net::Ipv4Addr;
 
@@ -6,44 +6,41 @@ use super::{Endpoint, Kernel, Passage, ServicePort, endpoints, iptables, nftable
 use orrery_api::{Object, Str};
 use orrery_network::{Cidr, Flow};
 
-/// What kube-proxy knows of the node it runs on.
+/// kube-proxy's view of the node it runs on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Node {
-    /// Its name.
     pub name: Str,
-    /// Its address.
     pub ip: Ipv4Addr,
-    /// Its zone, if it is labelled with one.
+    /// The zone label; empty if unset.
     pub zone: Str,
-    /// The addresses of all pods, if kube-proxy is told.
+    /// The cluster's pod CIDR (`clusterCIDR`), if configured.
     pub pods: Option<Cidr>,
-    /// The addresses of Services.
+    /// The Service CIDR.
     pub services: Cidr,
 }
 
 impl Node {
-    /// Whether an address is one of the node itself.
+    /// Returns whether `address` is the node's IP or a loopback address.
     pub fn owns(&self, address: Ipv4Addr) -> bool {
         address == self.ip || address.is_loopback()
     }
 
-    /// Whether an address is that of a pod.
+    /// Returns whether `address` is in the pod CIDR.
     pub fn is_pod(&self, address: Ipv4Addr) -> bool {
         self.pods.is_some_and(|pods| pods.contains(address))
     }
 }
 
-/// A port of a Service and who is behind it.
+/// A Service port with its endpoints.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Portal {
-    /// The port.
     pub port: ServicePort,
     /// All endpoints, usable or not.
     pub endpoints: Vec<Endpoint>,
 }
 
 impl Portal {
-    /// The ports of a Service with the endpoints that are in its `slices`.
+    /// Returns the ports of a Service, each with its endpoints from `slices`.
     pub fn all_of(service: &Object, slices: &[&Object], node: &Node) -> Vec<Self> {
         let ports = ServicePort::all_of(service).into_iter();
         let portal = |port: ServicePort| {
@@ -54,27 +51,24 @@ impl Portal {
     }
 }
 
-/// How kube-proxy writes its rules.
+/// The proxy mode.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Mode {
-    /// For iptables; so it is unless somebody says otherwise.
+    /// The default mode.
     #[default]
     Iptables,
-    /// For nftables.
     Nftables,
 }
 
-/// The rules of a node.
+/// A node's rules in either proxy mode.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Rules {
-    /// Tables of iptables.
     Iptables(iptables::Tables),
-    /// The table of nftables.
     Nftables(nftables::Table),
 }
 
 impl Rules {
-    /// The rules for `portals`.
+    /// Generates the rules for `portals`.
     pub fn new(mode: Mode, node: &Node, portals: &[Portal]) -> Self {
         match mode {
             Mode::Iptables => Self::Iptables(iptables::Tables::new(node, portals)),
@@ -82,7 +76,7 @@ impl Rules {
         }
     }
 
-    /// What they do with the first packet of a connection.
+    /// Evaluates the rules on the first packet of a connection.
     pub fn pass(&self, flow: Flow, node: &Node, kernel: &mut Kernel) -> Passage {
         match self {
             Self::Iptables(tables) => tables.pass(flow, node, kernel),

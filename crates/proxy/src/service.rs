@@ -1,4 +1,4 @@
-//! What kube-proxy reads off a Service: one entry a port.
+//! Service ports: the information that kube-proxy extracts from a Service, one entry per port.
 //!
 //! Models pkg/proxy/serviceport.go and pkg/api/v1/service/util.go.
 
@@ -8,46 +8,44 @@ use orrery_api::types::Service;
 use orrery_api::{Key, Object, Str, Value};
 use orrery_network::{Cidr, Protocol};
 
-/// How long a client keeps its endpoint, unless the Service says otherwise.
+/// The default session affinity timeout, in seconds.
 const AFFINITY: u32 = 10_800;
-/// Labels of what kube-proxy leaves to others. Models pkg/proxy/config.
+/// Labels that make kube-proxy ignore a Service. Models pkg/proxy/config.
 const OF_OTHERS: [&str; 2] =
     ["service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless"];
 
-/// One port of a Service, with all the addresses it is reached at.
+/// One port of a Service, with all addresses that expose it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ServicePort {
-    /// Namespace and name of the Service.
+    /// The namespace and name of the Service.
     pub service: Key,
-    /// The name of the port; mostly empty where there is only one.
+    /// The port name; usually empty if the Service has a single port.
     pub name: Str,
-    /// The protocol it speaks.
     pub protocol: Protocol,
-    /// The address of the Service within the cluster.
     pub cluster_ip: Ipv4Addr,
-    /// The port at that address, and at all others but those of nodes.
+    /// The port on the cluster IP, external IPs and load balancer IPs.
     pub port: u16,
-    /// The port at every node; 0 if there is none.
+    /// The node port; 0 if there is none.
     pub node_port: u16,
-    /// Addresses from outside that somebody leads to the nodes.
+    /// `spec.externalIPs`: addresses routed to the nodes from outside the cluster.
     pub external_ips: Vec<Ipv4Addr>,
-    /// Addresses of the load balancer that arrive at nodes as they are.
+    /// The load balancer IPs that reach nodes untranslated (`ipMode: VIP`).
     pub balancer_ips: Vec<Ipv4Addr>,
-    /// Who may use these; everybody when it is empty.
+    /// `loadBalancerSourceRanges`; empty allows all sources.
     pub source_ranges: Vec<Cidr>,
-    /// For how many seconds a client stays with its endpoint, if it does.
+    /// The `ClientIP` session affinity timeout, in seconds; `None` without affinity.
     pub affinity: Option<u32>,
-    /// Where a load balancer asks whether a node has endpoints; 0 if nowhere.
+    /// `healthCheckNodePort`; 0 if there is none.
     pub health_check_port: u16,
-    /// Whether traffic from outside stays on the node that it reaches.
+    /// Whether `externalTrafficPolicy` is `Local`.
     pub external_local: bool,
-    /// Whether traffic from inside does.
+    /// Whether `internalTrafficPolicy` is `Local`.
     pub internal_local: bool,
 }
 
 impl ServicePort {
-    /// The ports of a Service that kube-proxy serves; none of a headless one, or of one that is
-    /// only another name.
+    /// Returns the ports that kube-proxy serves for a Service; none for a headless or ExternalName
+    /// Service.
     pub fn all_of(object: &Object) -> Vec<Self> {
         let Some(service) = object.get::<Service>() else { return Vec::new() };
         let spec = &service.spec;
@@ -87,23 +85,23 @@ impl ServicePort {
         spec.ports.iter().map(port).collect()
     }
 
-    /// Whether it is reached in other ways than at its address in the cluster.
+    /// Returns whether the port has a node port, load balancer IP or external IP.
     pub fn is_open_to_outside(&self) -> bool {
         self.node_port != 0 || !self.balancer_ips.is_empty() || !self.external_ips.is_empty()
     }
 
-    /// Whether some of its traffic may go to endpoints on any node. What pods and the node itself
-    /// send to an address for outside always may.
+    /// Returns whether some traffic may go to endpoints on any node. Traffic from pods or the node
+    /// to an external address always may.
     pub fn uses_cluster(&self) -> bool {
         !self.internal_local || self.is_open_to_outside()
     }
 
-    /// Whether some of its traffic stays on the node.
+    /// Returns whether some traffic is restricted to node-local endpoints.
     pub fn uses_local(&self) -> bool {
         self.internal_local || (self.external_local && self.is_open_to_outside())
     }
 
-    /// Whether only some sources may use the address of its load balancer.
+    /// Returns whether `loadBalancerSourceRanges` restricts access to a load balancer IP.
     pub fn is_guarded(&self) -> bool {
         !self.balancer_ips.is_empty() && !self.source_ranges.is_empty()
     }
@@ -114,14 +112,14 @@ fn cluster_ip(service: &Service) -> Option<Ipv4Addr> {
     all.filter_map(|ip| ip.parse().ok()).next()
 }
 
-/// Those where the load balancer leaves the destination of a packet as it is.
+/// Returns the ingress IPs for which the load balancer preserves the packet's destination.
 fn balancer_ips(service: &Service) -> Vec<Ipv4Addr> {
     let ingress = service.status.load_balancer.ingress.iter();
     let kept = ingress.filter(|one| matches!(one.at("ipMode").text(), "" | "VIP"));
     kept.filter_map(|one| one.at("ip").text().parse().ok()).collect()
 }
 
-/// A range that holds everything is as good as none.
+/// Parses `loadBalancerSourceRanges`. A list that contains `0.0.0.0/0` is treated as empty.
 fn source_ranges(ranges: &Value) -> Vec<Cidr> {
     let ranges = ranges.items().iter().filter_map(|range| Cidr::parse(range.text()));
     let ranges: Vec<Cidr> = ranges.collect();

@@ -1,7 +1,7 @@
-//! What may be written at a place of a text, for the editor: fields, values and kinds.
+//! Editor completion for manifests: field names, enum values, kinds and API versions.
 //!
-//! Works from indentation and brackets, because a text in which something is just being written
-//! can hardly be parsed. A pure function of text and place.
+//! Works from indentation and brackets, because a text being edited rarely parses. The result is a
+//! pure function of the text and the cursor position.
 
 mod outline;
 
@@ -15,45 +15,43 @@ use orrery_api::{Path, Resource, Step, Str};
 use orrery_sim::SharedSort;
 use outline::{Outline, Target};
 
-/// What may be written at a place.
+/// The completions at a cursor position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Completions {
-    /// The text that a completion takes the place of: what has been written of the word.
+    /// The typed prefix that a completion replaces.
     pub span: Span,
-    /// What may be written, in the order to be shown: what must be there first.
+    /// The candidates in display order, required fields first.
     pub items: Vec<Completion>,
 }
 
-/// One thing that may be written.
+/// A completion candidate.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Completion {
-    /// The word itself.
+    /// The text to insert.
     pub label: Str,
-    /// What it is.
     pub kind: CompletionKind,
 }
 
-/// What a [`Completion`] is.
+/// The category of a [`Completion`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum CompletionKind {
-    /// A field.
+    /// A field name.
     Field {
         /// The type of its value, as `kubectl explain` names it: `[]Container`, `string`.
         ty: String,
-        /// Whether the API requires it.
+        /// Whether the API requires the field.
         required: bool,
-        /// Whether its value stands on lines of its own.
+        /// Whether the value is an object, list or map, written on the following lines.
         nests: bool,
     },
-    /// A value that the API lists.
+    /// An enum value or a boolean.
     Value,
-    /// A kind. The API version it is in.
+    /// A kind, with its API version.
     Kind(String),
-    /// An API version.
     ApiVersion,
 }
 
-/// What may be written at `at` in `text`; nothing when nothing is known of the place.
+/// Returns the completions at `at` in `text`, or `None` if the context cannot be determined.
 pub fn complete(text: &str, at: Pos) -> Option<Completions> {
     let outline = Outline::of(text, at)?;
     let ty = Resource::of_kind(&outline.api_version, &outline.kind).map(Resource::ty);
@@ -66,7 +64,7 @@ pub fn complete(text: &str, at: Pos) -> Option<Completions> {
 
 fn keys(ty: Option<&'static Type>, path: &Path, present: &[Str]) -> Vec<Completion> {
     let Some(ty) = ty.and_then(|ty| struct_at(ty, path)) else {
-        // Without a kind, only what every manifest begins with is known.
+        // Without a type, only the top-level fields common to all manifests can be offered.
         let first = if path.0.is_empty() { &["apiVersion", "kind", "metadata"][..] } else { &[] };
         let first = first.iter().filter(|name| !present.iter().any(|p| p == *name));
         return first.map(|name| plain_field(name)).collect();
@@ -81,7 +79,8 @@ fn keys(ty: Option<&'static Type>, path: &Path, present: &[Str]) -> Vec<Completi
 }
 
 fn completion(field: &'static Field, is_root: bool) -> Completion {
-    // The API needs these two to know what it is given, although its document does not say so.
+    // The API server needs `apiVersion` and `kind`, although the schema does not mark them
+    // required.
     let required = field.required || (is_root && matches!(field.name, "apiVersion" | "kind"));
     let nests = matches!(field.ty, Ty::Object(_) | Ty::List(_) | Ty::Map(_));
     let kind = CompletionKind::Field { ty: type_label(&field.ty), required, nests };
@@ -151,7 +150,7 @@ fn field_at(ty: &'static Type, path: &Path) -> Option<&'static Field> {
     struct_at(ty, &Path(parents.to_vec()))?.field(name)
 }
 
-/// A type as `kubectl explain` names it.
+/// Returns the name of a type as `kubectl explain` prints it.
 fn type_label(ty: &Ty) -> String {
     match ty {
         Ty::Bool => "boolean".into(),

@@ -1,36 +1,35 @@
-//! Where a place lies in a text that may be broken: the path of keys that leads there.
+//! Completion context: finds the field path at the cursor in a text that may not parse.
 //!
-//! Lines are read one by one for their indentation, `-`, keys and brackets; nothing is refused.
+//! Scans line by line for indentation, `-`, keys and brackets, and never reports an error.
 
 use crate::place::{Pos, Span};
 use orrery_api::{Path, Step, Str};
 
-/// What is known of a place.
+/// The context at the cursor.
 #[derive(Debug)]
 pub(super) struct Outline {
-    /// The API version of the object there; empty when not known.
+    /// The API version of the enclosing object; empty if unknown.
     pub(super) api_version: String,
-    /// The kind of the object there; empty when not known.
+    /// The kind of the enclosing object; empty if unknown.
     pub(super) kind: String,
-    /// The path of the map that a key is written in, or of the value that is written.
+    /// The path of the enclosing map when completing a key, or of the value when completing a
+    /// value.
     pub(super) path: Path,
-    /// What is being written.
     pub(super) target: Target,
-    /// The word that is being written.
+    /// The span of the typed prefix.
     pub(super) span: Span,
 }
 
-/// What is being written at a place.
+/// The syntactic element being completed.
 #[derive(Debug)]
 pub(super) enum Target {
-    /// A key. The keys that the map has already.
+    /// A key, with the keys that the map already has.
     Key { present: Vec<Str> },
-    /// A value.
     Value,
 }
 
 impl Outline {
-    /// The outline at `at`; `None` in comments and block scalars.
+    /// Returns the context at `at`, or `None` in comments and block scalars.
     pub(super) fn of(text: &str, at: Pos) -> Option<Self> {
         let line_index = (at.line as usize).checked_sub(1)?;
         let lines: Vec<&str> = text.lines().collect();
@@ -62,7 +61,7 @@ impl Outline {
         Some(outline)
     }
 
-    /// The kind of the object: of the document, or of the item of a `List`.
+    /// Sets the kind and API version from the document, or from the enclosing item of a `List`.
     fn find_kind(&mut self, lines: &[&str], stack: &Stack, here: usize) {
         let (mut first, mut indent) = (0, 0);
         let item = stack.levels.iter().position(|level| matches!(level.step, Step::Index(_)));
@@ -82,8 +81,8 @@ impl Outline {
     }
 }
 
-/// The text of the entry `key` in column `indent`, up to where its map ends. In a document of JSON,
-/// columns mean nothing.
+/// Returns the value of `key` in the map that starts `lines` at column `indent`. Columns are
+/// ignored in a JSON document.
 fn value_of(lines: &[&str], indent: usize, key: &str) -> Option<String> {
     let is_json = lines.iter().any(|line| indent_of(line) == 0 && line.starts_with('{'));
     for (at, line) in lines.iter().enumerate() {
@@ -110,38 +109,39 @@ fn indent_of(line: &str) -> usize {
     line.len() - line.trim_start_matches(' ').len()
 }
 
-/// What is open at a place, from the outside in.
+/// The collections open at a position, outermost first.
 #[derive(Default)]
 struct Stack {
     levels: Vec<Level>,
-    /// Brackets that are open.
+    /// The open flow collections.
     flows: Vec<Flow>,
-    /// The column that lines of a block scalar are indented more than.
+    /// The key column of the current block scalar, whose lines are indented further. `open_key`
+    /// reuses it for the column of the key being typed.
     block: Option<usize>,
 }
 
 #[derive(Debug)]
 struct Level {
-    /// The column it begins in.
+    /// The column of the key or `-`.
     column: usize,
     step: Step,
-    /// The keys of the map it lies in, itself included.
+    /// The keys seen so far in the enclosing map, including this one.
     siblings: Vec<Str>,
 }
 
-/// An open bracket.
+/// An open flow collection (`{` or `[`).
 #[derive(Debug)]
 struct Flow {
     is_map: bool,
-    /// The key whose value is being written, or the number of the item.
+    /// The key whose value is being written, in a map. A list uses `index` instead.
     key: Option<Str>,
     index: usize,
     keys: Vec<Str>,
 }
 
-/// The word at the end of what has been written.
+/// The partial key or value before the cursor.
 struct Word {
-    /// In characters.
+    /// The length, in characters.
     length: u32,
     is_value: bool,
 }
@@ -156,7 +156,7 @@ impl Stack {
         Path(block.chain(flow).collect())
     }
 
-    /// Reads a whole line.
+    /// Scans a complete line.
     fn line(&mut self, line: &str) {
         if let Some(column) = self.block {
             if line.trim().is_empty() || indent_of(line) > column {
@@ -179,7 +179,8 @@ impl Stack {
         self.flow(rest);
     }
 
-    /// Closes what ends before the line, opens an item for each `-`, and returns what follows.
+    /// Opens a list item for each leading `-`, closing deeper levels, and returns the rest of the
+    /// line.
     fn indentation<'a>(&mut self, line: &'a str) -> &'a str {
         let mut rest = line.trim_start_matches(' ');
         while let Some(after) =
@@ -212,7 +213,7 @@ impl Stack {
         self.levels.push(Level { column, step: Step::Key(key), siblings });
     }
 
-    /// Closes what begins in `column` or after it, and returns the keys of the map in `column`.
+    /// Closes the levels at or beyond `column` and returns the keys of the map at `column`.
     fn close(&mut self, column: usize) -> Vec<Str> {
         let mut siblings = Vec::new();
         while let Some(level) = self.levels.pop_if(|level| level.column >= column) {
@@ -221,7 +222,7 @@ impl Stack {
         siblings
     }
 
-    /// Reads brackets and what is in them.
+    /// Scans flow collections and their contents.
     fn flow(&mut self, text: &str) {
         let mut word = String::new();
         let mut quote = None;
@@ -253,7 +254,7 @@ impl Stack {
         }
     }
 
-    /// Reads the line that is being written, up to the place.
+    /// Scans the cursor's line up to the cursor.
     fn open_line(&mut self, written: &str) -> Option<Word> {
         if let Some(column) = self.block {
             if written.trim().is_empty() && indent_of(written) <= column {
@@ -294,14 +295,15 @@ impl Stack {
         Some(Word { length: word.chars().count() as u32, is_value })
     }
 
-    /// A key is begun in `column`. Its siblings are kept in a level of their own.
+    /// Starts a key at `column`. Its sibling keys are stored in a synthetic flow map.
     fn open_key(&mut self, column: usize) {
         let siblings = self.close(column);
         self.flows.push(Flow { is_map: true, key: None, index: 0, keys: siblings });
         self.block = Some(column);
     }
 
-    /// The keys of the map in which a key is being written.
+    /// Returns the keys of the map in which a key is being typed, including those on the lines
+    /// `below`.
     fn present(&self, below: &[&str]) -> Vec<Str> {
         let mut present = self.flows.last().map_or(Vec::new(), |flow| flow.keys.clone());
         let Some(column) = self.block else { return present };
@@ -335,7 +337,7 @@ impl Flow {
     }
 }
 
-/// `key: value` in its parts; the value's leading spaces are left out.
+/// Splits `key: value`, trimming the value's leading spaces.
 fn split_key(text: &str) -> Option<(Str, &str)> {
     let first = text.chars().next()?;
     if matches!(first, '{' | '[' | '#' | '-' | '&' | '*' | '!' | '|' | '>' | '%' | '@' | '`') {

@@ -1,8 +1,9 @@
-//! What may be written at a place, on a few lines each.
+//! Tests of editor completion.
 
 use super::*;
 
-/// Completes at `^` in `text`, and prints the word's length, and the labels that begin with it.
+/// Completes at `^` in `text`, and returns the prefix length and the labels that start with the
+/// prefix.
 fn completed(text: &str) -> Option<(u32, Vec<String>)> {
     let before = text.split('^').next().unwrap();
     let line = before.matches('\n').count() as u32 + 1;
@@ -18,7 +19,7 @@ fn completed(text: &str) -> Option<(u32, Vec<String>)> {
 
 #[track_caller]
 fn check(text: &str, length: u32, labels: &[&str]) {
-    let (found_length, found) = completed(text).unwrap_or_else(|| panic!("nothing in {text}"));
+    let (found_length, found) = completed(text).unwrap_or_else(|| panic!("no completions in {text}"));
     assert_eq!(
         (found_length, found),
         (length, labels.iter().map(|l| (*l).to_owned()).collect()),

@@ -1,4 +1,4 @@
-//! What is wrong with one document that could be read.
+//! Schema diagnostics for one parsed document: kind, fields, types and enum values.
 
 use super::known::{self, Service};
 use super::suggest::nearest;
@@ -9,7 +9,7 @@ use orrery_api::decode::{Mistake, examine};
 use orrery_api::schema::{Ty, Type};
 use orrery_api::{Path, Resource, Step, Str, Value};
 
-/// Adds what is wrong with `document` to `found`.
+/// Appends the diagnostics of `document` to `diagnostics`.
 pub(super) fn check(document: &Document, found: &mut Vec<Diagnostic>) {
     for duplicate in document.duplicates.iter().take(super::DIAGNOSTICS_MAX) {
         let issue = Issue::DuplicateKey(duplicate.key.clone());
@@ -35,13 +35,14 @@ impl Diagnostic {
     }
 }
 
-/// After how many complaints nothing more is suggested: it takes the time of a key press.
+/// The number of diagnostics after which unknown fields get no suggestions, which would be too slow
+/// to compute on every keystroke.
 const HINTS_MAX: usize = 100;
 
 struct Checker<'a> {
     document: &'a Document,
     found: &'a mut Vec<Diagnostic>,
-    /// Where the object lies in the document.
+    /// The path of the object within the document.
     path: Path,
 }
 
@@ -76,7 +77,7 @@ impl Checker<'_> {
         }
     }
 
-    /// Either the kind is misspelt, or the API version is another one.
+    /// Reports an unknown kind, suggesting the right API version or else a similar kind.
     fn unknown_kind(&mut self, api_version: &str, kind: &str, kind_span: Span) {
         let issue = Issue::UnknownKind { kind: kind.into(), api_version: api_version.into() };
         if let Some((version, _)) = known::all().find(|(_, known)| *known == kind) {
@@ -116,7 +117,7 @@ impl Checker<'_> {
         self.listed_values(ty, value, &mut path);
     }
 
-    /// Looks for texts that are none of those the API lists for their field.
+    /// Reports strings that are outside their field's enum.
     fn listed_values(&mut self, ty: &'static Type, value: &Value, path: &mut Path) {
         for (key, value) in value.as_map().into_iter().flat_map(|fields| fields.iter()) {
             let Some(field) = ty.field(key) else { continue };
@@ -165,7 +166,7 @@ impl Checker<'_> {
         self.found.len() > super::DIAGNOSTICS_MAX
     }
 
-    /// The path in the document of a path in the object.
+    /// Converts a path relative to the object into a path relative to the document.
     fn whole(&self, path: &[Step]) -> Path {
         Path(self.path.0.iter().chain(path).cloned().collect())
     }
@@ -175,7 +176,7 @@ impl Checker<'_> {
     }
 }
 
-/// The type of what is at `path` in a `ty`.
+/// Returns the type at `path` within `ty`.
 pub(crate) fn type_at(ty: &'static Type, path: &[Step]) -> Option<&'static Ty> {
     let (first, rest) = path.split_first()?;
     let Step::Key(key) = first else { return None };
@@ -186,8 +187,8 @@ pub(crate) fn type_at(ty: &'static Type, path: &[Step]) -> Option<&'static Ty> {
     })
 }
 
-/// What was probably meant by an unknown field: one of nearly the same name, or one of the same
-/// name a level further in or out.
+/// Suggests a fix for an unknown field: a similarly named field, or the same field one level deeper
+/// or higher.
 fn meant(ty: &'static Type, path: &Path) -> Option<Hint> {
     let (Step::Key(name), parents) = path.0.split_last()? else { return None };
     let owner = struct_at(ty, parents)?;

@@ -1,22 +1,22 @@
-//! Kinds that Kubernetes v1.36 serves, whether they are served here or not: a manifest of one is
-//! right, even where the simulation does nothing with it.
+//! The kinds that Kubernetes v1.36 serves, and how far the simulation supports each. A manifest of
+//! such a kind is valid even if the simulation ignores it.
 
 use orrery_api::Resource;
 
-/// What becomes of the objects of a kind.
+/// The level of support for a kind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Service {
-    /// Something in the simulation reads them.
+    /// A simulated component acts on the objects.
     Simulated(Resource),
-    /// They are stored, and nothing reads them.
+    /// The objects are stored, but no component acts on them.
     Stored(Resource),
-    /// The kind is right, but not served here.
+    /// The kind is valid but not served here.
     Missing,
-    /// No such kind is known.
+    /// The kind does not exist.
     Unknown,
 }
 
-/// What becomes of the objects of `kind` in `api_version`.
+/// Returns the level of support for `kind` in `api_version`.
 pub(super) fn service(api_version: &str, kind: &str) -> Service {
     match Resource::of_kind(api_version, kind) {
         Some(resource) if is_read(resource) => Service::Simulated(resource),
@@ -26,7 +26,7 @@ pub(super) fn service(api_version: &str, kind: &str) -> Service {
     }
 }
 
-/// Whether a component of the simulation acts on objects of the kind.
+/// Returns whether a simulated component acts on objects of `resource`.
 fn is_read(resource: Resource) -> bool {
     const UNREAD: [&str; 5] = [
         "CSIStorageCapacity",
@@ -39,7 +39,7 @@ fn is_read(resource: Resource) -> bool {
         && !UNREAD.contains(&resource.info().kind)
 }
 
-/// Every known pair of API version and kind.
+/// Returns every known pair of API version and kind.
 pub(crate) fn all() -> impl Iterator<Item = (String, &'static str)> {
     let served = Resource::served().map(|r| (r.api_version(), r.info().kind));
     let others = others().filter(|(version, kind)| Resource::of_kind(version, kind).is_none());
@@ -50,8 +50,8 @@ fn others() -> impl Iterator<Item = (&'static str, &'static str)> {
     KINDS.iter().flat_map(|(version, kinds)| kinds.iter().map(|kind| (*version, *kind)))
 }
 
-/// Kinds that are questions to the server rather than objects. From the discovery documents of a
-/// v1.36 API server.
+/// Kinds that are requests to the server rather than stored objects. From the discovery documents
+/// of a v1.36 API server.
 const KINDS: &[(&str, &[&str])] = &[
     ("v1", &["Binding"]),
     ("authentication.k8s.io/v1", &["SelfSubjectReview", "TokenReview"]),

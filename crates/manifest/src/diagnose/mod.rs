@@ -1,8 +1,8 @@
-//! What is wrong with a text of manifests, for the editor: every complaint with its place.
+//! Editor diagnostics for manifests: syntax and schema problems with their spans.
 //!
-//! Complaints are data. [`fmt::Display`] writes them in English and, where Kubernetes has words for
-//! them, in its words; the page may say what is ours in another language. A pure function of the
-//! text, fast enough for every key that is pressed.
+//! Diagnostics are structured data. [`fmt::Display`] prints them in English, using the Kubernetes
+//! message where one exists; the page may translate Orrery's own messages. The result is a pure
+//! function of the text, and fast enough to compute on every keystroke.
 
 mod document;
 mod known;
@@ -23,109 +23,106 @@ use orrery_sim::SharedSort;
 pub(super) use document::type_at;
 pub(super) use known::all as all_kinds;
 
-/// A complaint about a text.
+/// A problem found in a text.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Diagnostic {
-    /// The text it is about.
+    /// The affected text.
     pub span: Span,
-    /// How bad it is.
     pub severity: Severity,
-    /// What is wrong.
     pub issue: Issue,
-    /// What may help.
+    /// A suggested fix.
     pub hint: Option<Hint>,
 }
 
-/// How bad a complaint is.
+/// The severity of a diagnostic.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Severity {
-    /// Kubernetes refuses it.
+    /// Kubernetes rejects the manifest.
     Error,
-    /// Kubernetes takes it, but hardly as it was meant, or nothing comes of it here.
+    /// Kubernetes accepts the manifest, but it is probably unintended or has no effect in the
+    /// simulation.
     Warning,
-    /// It may be refused later.
+    /// Validation may reject the manifest later.
     Hint,
 }
 
-/// What is wrong.
+/// The problem that a diagnostic reports.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Issue {
-    /// The text is no YAML or JSON. In the words of the parser that kubectl uses.
+    /// Invalid YAML or JSON, with the message of kubectl's parser.
     Syntax(String),
-    /// The document has ended; kubectl reads nothing from here on.
+    /// Text after the end of the document, which kubectl ignores.
     NotRead,
-    /// A key is given again; the earlier value is lost.
+    /// A repeated key, which overrides the earlier value.
     DuplicateKey(Str),
-    /// The document is no object but a list, a text or a number.
+    /// A document that is a list or a scalar instead of an object.
     NotAnObject,
-    /// There is no `apiVersion`.
+    /// A missing `apiVersion`.
     NoApiVersion,
-    /// There is no `kind`.
+    /// A missing `kind`.
     NoKind,
-    /// There is no such kind.
+    /// A kind that does not exist in the given API version.
     UnknownKind {
-        /// The kind.
         kind: Str,
-        /// The API version it was looked for in.
         api_version: Str,
     },
-    /// The kind exists in Kubernetes, but not here.
+    /// A kind that exists in Kubernetes but is not served here.
     NotServed(Str),
-    /// The kind is stored, but nothing here acts on it.
+    /// A kind that is stored, but that no simulated component acts on.
     NotSimulated(Str),
-    /// The type has no such field. The path to it.
+    /// A field that the type does not have, with its path.
     UnknownField(Path),
-    /// The value does not fit its field. In the words of the API server.
+    /// A value that cannot be decoded into its field, with the API server's message.
     WrongType(Str),
-    /// The value is none of those the API lists.
+    /// A value outside the field's enum.
     UnknownValue {
-        /// What was given.
+        /// The given value.
         value: Str,
-        /// What is listed.
+        /// The supported values.
         allowed: &'static [&'static str],
     },
 }
 
-/// What may help.
+/// A suggested fix.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Hint {
-    /// A name that was probably meant.
+    /// A similar valid name.
     DidYouMean(Str),
-    /// The field belongs elsewhere. The path it should have.
+    /// The correct path of a misplaced field.
     BelongsAt(Path),
-    /// Indent with spaces, not with tabs.
+    /// Indentation with spaces instead of tabs.
     SpacesNotTabs,
-    /// Put the value in quotes, so that it is text.
+    /// Quoting the value to make it a string.
     Quote,
-    /// This is a template, to be filled in by another program first.
+    /// Rendering the template with another program first.
     Template,
 }
 
-/// How many complaints are made at most; who has more begins at the top.
+/// The maximum number of diagnostics reported; the earliest ones are kept.
 const DIAGNOSTICS_MAX: usize = 500;
 
-/// How many documents may have gone from before one that is still there; what has moved further is
-/// read again.
+/// The number of cached documents searched for a match. A document that moved up further is parsed
+/// again.
 const GONE_MAX: usize = 8;
 
-/// Finds what is wrong with a text that is being written: what did not change since it was last
-/// looked at is not read again.
+/// An incremental checker for a text being edited. Documents unchanged since the previous call are
+/// not parsed again.
 #[derive(Clone, Debug, Default)]
 pub struct Diagnoser {
-    /// The documents of the last text, in order.
+    /// The documents of the previous text, in order.
     known: VecDeque<Known>,
 }
 
-/// A document and what is wrong with it.
+/// The source of a document with its diagnostics.
 #[derive(Clone, Debug)]
 struct Known {
     lines: String,
-    /// The lines are counted from the document's own first.
+    /// The diagnostics, with lines relative to the start of the document.
     found: Vec<Diagnostic>,
 }
 
 impl Diagnoser {
-    /// All that is wrong with `text`, in the order of the text.
+    /// Returns the diagnostics of `text` in source order.
     pub fn diagnose(&mut self, text: &str) -> Vec<Diagnostic> {
         let mut before = std::mem::take(&mut self.known);
         let mut found = Vec::new();
@@ -149,7 +146,8 @@ impl Diagnoser {
     }
 }
 
-/// Takes the document that consists of `lines`, and those before it, out of `before`.
+/// Removes and returns the cached document whose source is `lines`, discarding the entries before
+/// it.
 fn take_known(before: &mut VecDeque<Known>, lines: &str) -> Option<Known> {
     let gone = before.iter().take(GONE_MAX).position(|known| known.lines == lines)?;
     before.drain(..gone);
@@ -164,13 +162,13 @@ impl Known {
     }
 }
 
-/// All that is wrong with `text`, in the order of the text.
+/// Returns the diagnostics of `text` in source order.
 pub fn diagnose(text: &str) -> Vec<Diagnostic> {
     Diagnoser::default().diagnose(text)
 }
 
 impl Diagnostic {
-    /// The same complaint so many lines further down.
+    /// Returns a copy moved down by `lines` lines.
     fn lower(&self, lines: u32) -> Self {
         let lower = |at: Pos| Pos { line: at.line + lines, ..at };
         let span = Span { from: lower(self.span.from), to: lower(self.span.to) };
@@ -205,7 +203,7 @@ fn syntax(text: &str, error: SyntaxError) -> Diagnostic {
     Diagnostic { span, severity: Severity::Error, issue: Issue::Syntax(error.problem), hint }
 }
 
-/// Whether a value with a colon in it is what cannot be read: `image: nginx: 1.27`.
+/// Returns whether the error is caused by an unquoted colon in a value, as in `image: nginx: 1.27`.
 fn is_second_value(problem: &str, line: &str) -> bool {
     problem.starts_with("mapping values are not allowed") && line.matches(": ").count() > 1
 }

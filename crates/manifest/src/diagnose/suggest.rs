@@ -1,9 +1,10 @@
-//! The word that was probably meant.
+//! "Did you mean" suggestions by edit distance.
 
-/// The one of `known` that is nearest to `word`, if it is near enough to be meant: at most one
-/// mistake in three letters, letters swapped counting as one.
+/// Returns the candidate closest to `input`, if it is within one edit per three letters. A
+/// transposition counts as one edit.
 pub(super) fn nearest<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    /// No name in the API is longer; comparing takes the product of both lengths.
+    /// No API name is longer, and the distance takes time proportional to the product of both
+    /// lengths.
     const CHARS_MAX: usize = 64;
     let chars: Vec<char> = word.chars().take(CHARS_MAX + 1).collect();
     if chars.is_empty() || chars.len() > CHARS_MAX {
@@ -16,8 +17,8 @@ pub(super) fn nearest<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> O
     (best > 0 && best <= allowed(name)).then_some(name)
 }
 
-/// Twice the number of letters to add, leave out, change or swap; one for a letter in the other
-/// case.
+/// Returns the edit distance, where an insertion, deletion, substitution or transposition costs 2
+/// and a change of case costs 1.
 fn distance(word: &[char], name: &str) -> usize {
     let name: Vec<char> = name.chars().collect();
     let mut before = vec![0; name.len() + 1];

@@ -1,8 +1,8 @@
-//! What is complained of, on a few lines each.
+//! Tests of editor diagnostics.
 
 use super::*;
 
-/// Diagnoses `text` and prints a line for each complaint: `line:from-to severity message (hint)`.
+/// Asserts the diagnostics of `text`, each formatted as `line:from-to severity message (hint)`.
 #[track_caller]
 fn check(text: &str, expected: &[&str]) {
     let found: Vec<_> = diagnose(text)

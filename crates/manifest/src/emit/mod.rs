@@ -1,7 +1,7 @@
-//! Values as YAML text, exactly as `kubectl -o yaml` prints them.
+//! The YAML emitter: prints values exactly as `kubectl -o yaml` does.
 //!
-//! Two columns per level, lists in the column of their key, keys in a natural order, long texts
-//! folded at 80 columns, quotes only where they are needed. Models gopkg.in/yaml.v2 encode.go and
+//! It indents by two columns, aligns lists with their key, sorts keys in natural order, folds long
+//! strings at 80 columns, and quotes only where needed. Models gopkg.in/yaml.v2 encode.go and
 //! emitterc.go, which sigs.k8s.io/yaml calls.
 
 mod order;
@@ -13,7 +13,7 @@ use order::sorted;
 use orrery_api::{Fields, Str, Value};
 use style::Style;
 
-/// `value` as a YAML document, its last line ended.
+/// Formats `value` as a YAML document with a trailing newline.
 pub fn to_yaml(value: &Value) -> String {
     let mut emitter = Emitter { line_is_fresh: true, after_space: true, ..Emitter::default() };
     emitter.value(value, Within::Nothing);
@@ -21,34 +21,34 @@ pub fn to_yaml(value: &Value) -> String {
     emitter.out
 }
 
-/// Columns per level.
+/// Columns per indentation level.
 const INDENT: usize = 2;
 
-/// The longest key that is written before a colon; longer ones are written after a `?`.
+/// The maximum length of a simple key, in bytes. Longer keys use the explicit `?` form.
 const KEY_BYTES_MAX: usize = 128;
 
-/// Text on its way out, and what the next thing to write must know of it.
+/// The output buffer and layout state.
 #[derive(Default)]
 struct Emitter {
     out: String,
-    /// Characters in the last line.
+    /// The number of characters on the current line.
     column: usize,
-    /// The column of the innermost collection; none outside all.
+    /// The column of the innermost collection; `None` at the top level.
     indent: Option<usize>,
-    /// Whether the last thing written was space, or asks for none after it.
+    /// Whether the last output was whitespace, so that no separating space is needed.
     after_space: bool,
-    /// Whether the line holds nothing but indentation and `-`, `?` or `:`.
+    /// Whether the line holds only indentation and `-`, `?` or `:`.
     line_is_fresh: bool,
 }
 
-/// Where a value stands.
+/// The context in which a value is emitted.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Within {
     Nothing,
     List,
-    /// A key before its colon.
+    /// A simple key.
     Key,
-    /// A value of a map, or a key after a `?`.
+    /// A map value, or an explicit key after `?`.
     Map,
 }
 
@@ -68,7 +68,7 @@ impl Emitter {
     }
 
     fn list(&mut self, items: &[Value], within: Within) {
-        // The list of a key stands in the key's column.
+        // A list that is a map value is aligned with its key.
         let indent = match self.indent {
             Some(indent) if within == Within::Map && !self.line_is_fresh => indent,
             Some(indent) => indent + INDENT,
@@ -101,13 +101,13 @@ impl Emitter {
         self.indent = outer;
     }
 
-    /// A number, a boolean or `null`.
+    /// Writes a number, a boolean or `null`.
     fn plain_word(&mut self, word: &str) {
         self.indicator(word, true);
     }
 
     fn text(&mut self, text: &str, is_key: bool) {
-        // What a text continues with on other lines is indented more than what it belongs to.
+        // Continuation lines of a string are indented deeper than its parent.
         let outer = self.indent;
         self.indent = Some(outer.map_or(INDENT, |indent| indent + INDENT));
         match style::of(text, is_key) {
@@ -119,7 +119,7 @@ impl Emitter {
         self.indent = outer;
     }
 
-    /// Begins a line at the indentation, unless one has just begun.
+    /// Starts a new indented line, unless the output is already at the start of one.
     fn new_line(&mut self) {
         let indent = self.indent.unwrap_or(0);
         let past = self.column > indent || (self.column == indent && !self.after_space);
@@ -133,14 +133,14 @@ impl Emitter {
         self.line_is_fresh = true;
     }
 
-    /// Writes `-`, `?` or `:` where a line begins.
+    /// Writes `-`, `?` or `:`, which count as indentation.
     fn mark(&mut self, mark: &str) {
         let fresh = self.line_is_fresh;
         self.indicator(mark, true);
         self.line_is_fresh = fresh;
     }
 
-    /// Writes `text`, after a space if need be.
+    /// Writes `text`, preceded by a space if `spaced` is set and there is none yet.
     fn indicator(&mut self, text: &str, spaced: bool) {
         if spaced && !self.after_space {
             self.put(' ');
@@ -160,13 +160,13 @@ fn is_simple_key(key: &Str) -> bool {
     key.len() <= KEY_BYTES_MAX && !key.contains(is_break)
 }
 
-/// Line breaks of YAML 1.1.
+/// Returns whether `c` is a YAML 1.1 line break.
 fn is_break(c: char) -> bool {
     matches!(c, '\r' | '\n' | '\u{85}' | '\u{2028}' | '\u{2029}')
 }
 
-/// A number as it comes out of JSON text: in digits while JSON writes digits and they fit into 64
-/// bits, and as Go's `%g` writes it otherwise.
+/// Formats a float as it prints after a JSON round trip: plain digits for integers that fit in 64
+/// bits, and Go's `%g` otherwise.
 fn float(number: f64) -> String {
     const UINT_LIMIT: f64 = 18_446_744_073_709_551_616.0;
     let is_whole = number.fract() == 0.0 && (-UINT_LIMIT / 2.0..UINT_LIMIT).contains(&number);

@@ -1,16 +1,16 @@
-//! The order of keys: numbers in them count as numbers, and letters come last. Models
-//! gopkg.in/yaml.v2 sorter.go.
+//! Natural key order: digit runs compare as numbers, and letters sort after other characters.
+//! Models gopkg.in/yaml.v2 sorter.go.
 
 use orrery_api::{Fields, Str, Value};
 
-/// The entries of a map in the order they are printed.
+/// Returns the entries of a map in output order.
 pub(super) fn sorted(fields: &Fields) -> Vec<(&Str, &Value)> {
     let entries: Vec<_> = fields.iter().collect();
     merge_sort(entries)
 }
 
-/// Sorts by [`less`], which is no total order (`a2` < `a10` < `a1b` < `a2`): the sorts of the
-/// standard library may panic on such.
+/// Sorts by [`less`], which is not a total order (`a2` < `a10` < `a1b` < `a2`), so the standard
+/// library's sorts could panic.
 fn merge_sort<'a>(mut entries: Vec<(&'a Str, &'a Value)>) -> Vec<(&'a Str, &'a Value)> {
     if entries.len() < 2 || entries.windows(2).all(|pair| !less(pair[1].0, pair[0].0)) {
         return entries;
@@ -40,7 +40,7 @@ fn less(a: &str, b: &str) -> bool {
         (false, false) => {}
         (_, is_letter) => return is_letter,
     }
-    // A zero right after other digits continues a number.
+    // A zero that follows a nonzero digit continues a number and is not a leading zero.
     let digits = a[..common].chars().rev().take_while(char::is_ascii_digit);
     let continues = (first_a == '0' || first_b == '0') && digits.into_iter().any(|c| c != '0');
     let (number_a, length_a) = leading_number(rest_a, continues);
@@ -48,7 +48,7 @@ fn less(a: &str, b: &str) -> bool {
     (number_a, length_a, first_a) < (number_b, length_b, first_b)
 }
 
-/// The number `text` begins with, and how many digits it has.
+/// Returns the number at the start of `text` and its digit count.
 fn leading_number(text: &str, continues: bool) -> (i64, usize) {
     let digits = text.bytes().take_while(u8::is_ascii_digit);
     let number = digits.clone().fold(i64::from(continues), |number, digit| {

@@ -1,4 +1,5 @@
-//! Texts in each style, folded where lines get long. Models gopkg.in/yaml.v2 emitterc.go.
+//! Writes strings in each YAML scalar style, folding long lines. Models gopkg.in/yaml.v2
+//! emitterc.go.
 
 use std::fmt::Write;
 
@@ -24,8 +25,8 @@ impl Emitter {
         self.indicator("'", false);
     }
 
-    /// The characters of a plain or single-quoted text. The first and the last space of a quoted
-    /// text are never folded.
+    /// Writes the content of a plain or single-quoted scalar. A quoted scalar is never folded at a
+    /// leading or trailing space.
     fn words(&mut self, text: &str, folds: bool, quoted: bool) {
         let (mut after_space, mut after_break) = (false, false);
         for (at, c) in text.char_indices() {

@@ -1,20 +1,20 @@
-//! Which quotes a text needs. Models gopkg.in/yaml.v2 encode.go stringv and emitterc.go
-//! yaml_emitter_analyze_scalar.
+//! Scalar style selection: decides how a string is quoted. Models gopkg.in/yaml.v2 encode.go
+//! stringv and emitterc.go yaml_emitter_analyze_scalar.
 
 use super::is_break;
 use crate::yaml::{Scalar, plain};
 
-/// How a text is written.
+/// A YAML scalar style.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Style {
     Plain,
     SingleQuoted,
     DoubleQuoted,
-    /// A block after `|`.
+    /// A literal block scalar (`|`).
     Literal,
 }
 
-/// The style of `text`, as a key before its colon or elsewhere.
+/// Selects the style for `text`. `is_key` is set for a simple key.
 pub(super) fn of(text: &str, is_key: bool) -> Style {
     let shape = Shape::of(text);
     if text.contains('\n') {
@@ -34,7 +34,7 @@ pub(super) fn of(text: &str, is_key: bool) -> Style {
     }
 }
 
-/// Which styles keep a text as it is.
+/// The styles that can represent a string unchanged.
 struct Shape {
     plain_allowed: bool,
     single_quoted_allowed: bool,
@@ -71,7 +71,7 @@ impl Shape {
     }
 }
 
-/// Whether something in `text` would mean something else without quotes.
+/// Returns whether `text` contains characters that would be YAML syntax if unquoted.
 fn has_indicators(text: &str) -> bool {
     if text.starts_with("---") || text.starts_with("...") {
         return true;
@@ -98,12 +98,14 @@ fn has_indicators(text: &str) -> bool {
     false
 }
 
-/// What libyaml counts as printable: nothing beyond U+FFFD, such as emoji.
+/// Returns whether libyaml treats `c` as printable, which excludes everything above U+FFFD, such as
+/// emoji.
 pub(super) fn is_printable(c: char) -> bool {
     matches!(c, '\n' | ' '..='~' | '\u{a0}'..='\u{fffd}') && c != '\u{feff}'
 }
 
-/// Numbers in base 60 are text here, but older readers take them for numbers: `1:30`.
+/// Returns whether `text` is a base-60 number such as `1:30`. This parser reads it as a string, but
+/// older ones read a number.
 fn is_base_60(text: &str) -> bool {
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
     let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));

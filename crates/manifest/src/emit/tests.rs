@@ -1,4 +1,4 @@
-//! What kubectl prints, on a few lines each.
+//! Tests that the emitter matches kubectl's YAML output.
 
 use super::*;
 use crate::read;
@@ -21,7 +21,7 @@ fn prints_scalars() {
     check(Value::List(Default::default()), "[]\n");
 }
 
-/// Texts that need no quotes.
+/// Strings that need no quotes.
 #[rustfmt::skip]
 const PLAIN: &[&str] = &[
     "hi", "BAR!", "<foo>", "a:b", "nginx:1.27", "你好", "a,b", "1.2.3.4", "50cent", "-b_c", "a b",
@@ -30,7 +30,7 @@ const PLAIN: &[&str] = &[
     "?x", "-x", "é", "\u{a0}", "a*b", "a&b", "a\u{2603}", "<<x", "12Gi", "100m", "_1", "~x",
 ];
 
-/// Texts that would be something else in a block without quotes.
+/// Strings that would be YAML syntax if unquoted.
 #[rustfmt::skip]
 const SINGLE: &[&str] = &[
     "-", "- x", "b: c", "a:", "Hello #comment", "'x", "x: 'y'", "[a", "{a", "*a", "&a", "!a", "|",
@@ -38,7 +38,7 @@ const SINGLE: &[&str] = &[
     "\"x\"", "[Datastore] volumes/x", "]", "}", "{}a",
 ];
 
-/// Texts that would be no text without quotes.
+/// Strings that would resolve to another type if unquoted.
 #[rustfmt::skip]
 const DOUBLE: &[&str] = &[
     "", "true", "false", "yes", "Yes", "YES", "no", "on", "On", "off", "y", "Y", "n", "N", "null",
@@ -114,7 +114,7 @@ fn folds_long_texts() {
     let written = to_yaml(&Value::map([("a", text.into())]));
     assert_eq!(written.lines().next(), Some(format!("a: {}", &first[..79]).as_str()));
     assert_eq!(read(&written).0[0].value.at("a").text(), text);
-    // go-yaml's own test of it.
+    // This case comes from go-yaml's tests.
     let alphabet = "abcdefghijklmnopqrstuvwxyz ABCDEFGHIJKLMNOPQRSTUVWXYZ 1234567890 ";
     check(
         Value::map([("a", alphabet.repeat(2).into())]),

@@ -1,7 +1,7 @@
-//! JSON text, as Go's `encoding/json` reads it, with its complaints.
+//! A JSON parser with the behavior and error messages of Go's `encoding/json`.
 //!
-//! Numbers that are whole and fit are `Int`, all others `Float`. Nesting is bounded, so that
-//! recursion is. Models Go's encoding/json scanner.go and decode.go.
+//! Integral numbers that fit in an `i64` become `Int`, all others `Float`. The nesting limit bounds
+//! recursion. Models Go's encoding/json scanner.go and decode.go.
 
 use std::fmt;
 
@@ -10,16 +10,16 @@ use super::number;
 use super::place::{Duplicate, MapBuilder, Pos, Spot};
 use orrery_api::{Str, Value, quote};
 
-/// Why a text is no JSON.
+/// A JSON syntax error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct JsonError {
-    /// In Go's words, such as `invalid character 'x' looking for beginning of value`.
+    /// Go's message, such as `invalid character 'x' looking for beginning of value`.
     pub message: String,
-    /// How many bytes had been read when it was noticed, the wrong one included.
+    /// The number of bytes read, including the offending one.
     pub offset: usize,
-    /// Whether it is that the text ends too early.
+    /// Whether the input ended prematurely.
     pub is_end: bool,
-    /// Where it was noticed.
+    /// The position of the error.
     pub at: Pos,
 }
 
@@ -31,14 +31,14 @@ impl fmt::Display for JsonError {
 
 type Result<T> = std::result::Result<T, JsonError>;
 
-/// How deep values may nest; Go stops at 10,000.
+/// The maximum nesting depth. Go's limit is 10,000.
 const DEPTH_MAX: usize = 100;
 
-/// Reads a text that is one JSON value.
+/// Parses a text that holds exactly one JSON value.
 ///
 /// # Errors
 ///
-/// Go's complaint when it is none.
+/// Returns Go's error for invalid input.
 pub fn parse_json(text: &str) -> Result<Value> {
     let mut reader = Reader::new(text);
     let (value, _) = reader.value("looking for beginning of value", 0)?;
@@ -49,10 +49,10 @@ pub fn parse_json(text: &str) -> Result<Value> {
     Ok(value)
 }
 
-/// Reads values from a text, one after another.
+/// A parser for a stream of JSON values.
 pub(super) struct Reader<'a> {
     cursor: Cursor<'a>,
-    /// Keys that were given twice, in all values so far.
+    /// The repeated keys of all values parsed so far.
     pub(super) duplicates: Vec<Duplicate>,
 }
 
@@ -61,17 +61,17 @@ impl<'a> Reader<'a> {
         Self { cursor: Cursor::new(text), duplicates: Vec::new() }
     }
 
-    /// Where the reader is.
+    /// Returns the current position.
     pub(super) fn mark(&self) -> Mark {
         self.cursor.mark()
     }
 
-    /// Whether the text has been read to its end.
+    /// Returns whether all input is consumed.
     pub(super) fn at_end(&self) -> bool {
         self.cursor.at_end()
     }
 
-    /// Skips what may stand between values.
+    /// Skips whitespace.
     pub(super) fn skip_space(&mut self) {
         loop {
             match self.cursor.byte(0) {
@@ -82,7 +82,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads the next value. `expected` is how Go says what it was looking for.
+    /// Parses the next value. `expected` is the context phrase for Go's error message.
     pub(super) fn value(&mut self, expected: &str, depth: usize) -> Result<(Value, Spot)> {
         self.skip_space();
         let from = self.cursor.mark();
@@ -157,7 +157,7 @@ impl<'a> Reader<'a> {
         Ok(from)
     }
 
-    /// Whether the closing bracket comes next; a comma is taken.
+    /// Returns whether the closing bracket is next; otherwise consumes a comma.
     fn ends(&mut self, closing: u8, expected: &str) -> Result<bool> {
         self.skip_space();
         match self.cursor.byte(0) {
@@ -186,7 +186,7 @@ impl<'a> Reader<'a> {
         if self.cursor.byte(0) == b'-' {
             self.cursor.bump();
         }
-        // A leading zero stands alone.
+        // No digits may follow a leading zero.
         if self.cursor.byte(0) == b'0' {
             self.cursor.bump();
         } else {
@@ -236,7 +236,7 @@ impl<'a> Reader<'a> {
         loop {
             let run = self.cursor.mark().offset;
             while !matches!(self.cursor.byte(0), b'"' | b'\\' | 0..=0x1f) {
-                // The two other separators of lines are plain characters here.
+                // U+2028 and U+2029 are ordinary characters in JSON, not line breaks.
                 self.cursor.bump();
             }
             text.push_str(self.cursor.since(run));
@@ -267,7 +267,7 @@ impl<'a> Reader<'a> {
         Ok(meaning)
     }
 
-    /// `\u1234`, or two of them for a character beyond; half of a pair stands for no character.
+    /// Parses `\u1234` or a surrogate pair. An unpaired surrogate becomes U+FFFD.
     fn unicode_escape(&mut self) -> Result<char> {
         let high = self.hex()?;
         let is_pair = (0xd800..0xdc00).contains(&high)
@@ -281,7 +281,7 @@ impl<'a> Reader<'a> {
         Ok(char::from_u32(high).unwrap_or(char::REPLACEMENT_CHARACTER))
     }
 
-    /// The four digits after the `u` that comes next.
+    /// Consumes a `u` and four hex digits.
     fn hex(&mut self) -> Result<u32> {
         self.cursor.bump();
         let mut code = 0;
@@ -295,14 +295,14 @@ impl<'a> Reader<'a> {
         Ok(code)
     }
 
-    /// The four digits of the escape that comes next, left where they are.
+    /// Returns the code of the next `\u` escape without consuming it.
     fn hex_ahead(&self) -> Option<u32> {
         (2..6).try_fold(0, |code, ahead| {
             Some(code << 4 | char::from(self.cursor.byte(ahead)).to_digit(16)?)
         })
     }
 
-    /// Refuses the next character: `expected` says what was looked for instead.
+    /// Fails on the next character. `expected` is the context phrase for Go's error message.
     pub(super) fn refuse<T>(&self, expected: &str) -> Result<T> {
         if self.at_end() {
             let mut error = self.error("unexpected end of JSON input".into());

@@ -1,4 +1,4 @@
-//! What Go's encoding/json reads and refuses, on a few lines each.
+//! Tests that the JSON parser accepts and rejects the same input as Go's encoding/json.
 
 use super::*;
 

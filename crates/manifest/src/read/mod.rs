@@ -1,67 +1,69 @@
-//! A text of one or more manifests, cut into documents as kubectl cuts it.
+//! Multi-document input: splits a text into manifests as kubectl does.
 //!
-//! A text that begins with `{` is read as JSON objects one after another, and as YAML where that
-//! fails; all else is YAML, cut at lines that begin with `---`. Models
-//! apimachinery/pkg/util/yaml decoder.go YAMLOrJSONDecoder.
+//! A text that starts with `{` is parsed as a stream of JSON objects, falling back to YAML. Any
+//! other text is YAML, split at lines that start with `---`. Models apimachinery/pkg/util/yaml
+//! decoder.go YAMLOrJSONDecoder.
 
 use super::json::{JsonError, Reader};
 use super::place::{Duplicate, Pos, Span, Spot};
 use super::yaml::{self, Words};
 use orrery_api::{Path, Value};
 
-/// The most bytes a text may have: what the API server takes in one request.
+/// The maximum input size in bytes, equal to the API server's request limit.
 pub const BYTES_MAX: usize = 3 * 1024 * 1024;
 
-/// One manifest of a text. Documents without content are no manifests.
+/// One parsed manifest. Empty documents are skipped.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Document {
-    /// What it says.
+    /// The parsed content.
     pub value: Value,
-    /// Where everything in it stands.
+    /// The source spans of all keys and values.
     pub spot: Spot,
-    /// Keys that are given more than once.
+    /// The keys that occur more than once.
     pub duplicates: Vec<Duplicate>,
-    /// Where text begins that is not read, because the document has ended before it.
+    /// The start of any ignored text after the end of the document.
     pub rest: Option<Pos>,
 }
 
 impl Document {
-    /// Whether nothing is in it.
+    /// Returns whether the document is null and has no trailing text.
     pub(super) fn is_empty(&self) -> bool {
         self.value.is_null() && self.rest.is_none()
     }
 
-    /// Where the key at `path` stands, or the item of a list; of a path that leads nowhere, the
-    /// last step that leads somewhere.
+    /// Returns the span of the key or list item at `path`. If the path does not exist, uses its
+    /// longest existing prefix.
     pub fn key_span(&self, path: &Path) -> Span {
         self.spot.key_span(&path.0)
     }
 
-    /// Where the value at `path` stands; of a path that leads nowhere, the last that there is.
+    /// Returns the span of the value at `path`. If the path does not exist, uses its longest
+    /// existing prefix.
     pub fn value_span(&self, path: &Path) -> Span {
         self.spot.value_span(&path.0)
     }
 }
 
-/// Why a text cannot be read.
+/// A YAML or JSON syntax error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SyntaxError {
-    /// Where in the text it was noticed.
+    /// The location of the error in the whole text.
     pub at: Span,
-    /// What kubectl prints after `error: error parsing FILE: `. A line in it is counted from the
-    /// beginning of the document, as kubectl does.
+    /// The message that kubectl prints after `error: error parsing FILE: `. As in kubectl, its line
+    /// number is relative to the document.
     pub message: String,
-    /// The same without what goes before it: where the page marks the place, this is enough.
+    /// The message without its prefix and line number, for the editor, which highlights the
+    /// location.
     pub problem: String,
 }
 
-/// Reads the manifests of `text`. The first error ends reading, as it does for kubectl; the
-/// documents before it are there.
+/// Parses the manifests in `text`. Like kubectl, stops at the first error; the documents before it
+/// are returned too.
 pub fn read(text: &str) -> (Vec<Document>, Option<SyntaxError>) {
     collect(Documents::new(text))
 }
 
-/// The same as kustomize reads them: `yes`, `on` and `y` are text without quotes, too.
+/// Parses like [`read`], but as kustomize does: unquoted `yes`, `on`, `y` and the like are strings.
 pub fn read_with_words(text: &str) -> (Vec<Document>, Option<SyntaxError>) {
     collect(Documents { words: Words::Text, ..Documents::new(text) })
 }
@@ -77,33 +79,32 @@ fn collect(all: Documents<'_>) -> (Vec<Document>, Option<SyntaxError>) {
     (documents, None)
 }
 
-/// A stretch of a text that holds at most one manifest.
+/// A part of the input that holds at most one manifest.
 pub(super) enum Piece<'a> {
-    /// What was read on the way, or why nothing could be.
+    /// The result for a document that had to be parsed during splitting.
     Read(Result<Document, SyntaxError>),
-    /// Lines of YAML that are still to be read, and how many lines lie before them. What they say
-    /// depends on nothing else.
+    /// Unparsed YAML and the number of lines before it. It can be parsed independently of the rest.
     Lines(&'a str, u32),
 }
 
-/// The documents of a text one after another, also those after one that cannot be read.
+/// An iterator over the documents of a text, which continues after a document with an error.
 pub(super) struct Documents<'a> {
     text: &'a str,
     mode: Mode<'a>,
-    /// How many lines lie before `text`.
+    /// The number of lines before `text`.
     lines_before: u32,
     words: Words,
 }
 
 enum Mode<'a> {
-    /// Refused as a whole.
+    /// The input exceeds `BYTES_MAX`.
     TooLong,
-    /// Objects of JSON; `count` have been read.
+    /// A stream of JSON objects, of which `count` have been parsed.
     Json {
         reader: Reader<'a>,
         count: usize,
     },
-    /// Lines of YAML. An error of JSON is told if what comes next is no YAML either.
+    /// YAML documents. `json_error` is reported if the next one is not valid YAML either.
     Yaml {
         instead_of: Option<SyntaxError>,
     },
@@ -122,7 +123,7 @@ impl<'a> Documents<'a> {
         Self { text, mode, lines_before: 0, words: Words::Booleans }
     }
 
-    /// What comes next, not yet read where it can be read by itself.
+    /// Returns the next chunk, unparsed if it can be parsed independently.
     pub(super) fn next_piece(&mut self) -> Option<Piece<'a>> {
         match self.mode {
             Mode::TooLong => {
@@ -160,7 +161,8 @@ impl<'a> Documents<'a> {
             true => "unexpected EOF".to_owned(),
             false => format!("json: offset {}: {}", error.offset, error.message),
         };
-        // YAML goes on where the last object ended: on the next line, if nothing stands between.
+        // YAML parsing resumes after the last JSON object, on the next line if only whitespace
+        // follows.
         let rest = &self.text[end.offset..];
         let space = rest.len() - rest.trim_start().len();
         let skipped = rest[..space].find('\n').map_or(space, |at| at + 1);
@@ -187,8 +189,8 @@ impl<'a> Documents<'a> {
         Some(piece)
     }
 
-    /// Takes the lines up to the next separator. A separator before which nothing stands belongs
-    /// to what follows it.
+    /// Takes the lines up to the next separator. A leading separator belongs to the document after
+    /// it.
     fn take_chunk(&mut self) -> Result<&'a str, SyntaxError> {
         let (text, mut end) = (self.text, 0);
         for line in text.split_inclusive('\n') {

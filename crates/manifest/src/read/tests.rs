@@ -1,8 +1,8 @@
-//! How texts are cut into documents, and where things in them stand.
+//! Tests of document splitting and source spans.
 
 use super::*;
 
-/// Reads `text` and prints what it gives: documents as JSON, and the error.
+/// Asserts the result of parsing `text`: each document as JSON, then the error.
 #[track_caller]
 fn check(text: &str, expected: &[&str]) {
     let (documents, error) = read(text);
@@ -71,7 +71,7 @@ fn reads_json_objects_one_after_another() {
     check("{\"a\": 1}\n---\n{\"b\": 2}\n---\nc: 3\n", &[r#"{"a":1}"#, r#"{"b":2}"#, r#"{"c":3}"#]);
     check("{a: 1}\n---\nb: 2\n", &[r#"{"a":1}"#, r#"{"b":2}"#]);
     check("{\"a\": 1, # one\n}\n", &[r#"{"a":1}"#]);
-    // When neither will do, what is wrong as JSON is told.
+    // If the text is neither JSON nor YAML, the JSON error is reported.
     check(
         "{\"a\": 1,\n \"b\" 2}\n",
         &["2:6 json: offset 15: invalid character '2' after object key"],
@@ -82,7 +82,7 @@ fn reads_json_objects_one_after_another() {
         "{{.x}}\n",
         &["1:2 json: offset 2: invalid character '{' looking for beginning of object key string"],
     );
-    // A stream of two objects is JSON for good.
+    // After two JSON objects there is no fallback to YAML.
     check("{} {} x", &["{}", "{}", "1:7 invalid character 'x' looking for beginning of value"]);
     check("{}\nx: 1\n", &["{}", r#"{"x":1}"#]);
 }
@@ -103,7 +103,7 @@ fn knows_the_place_of_everything() {
     assert_eq!(place(0, "metadata.labels[한글]"), [(4, 22, 24), (4, 26, 27)]);
     assert_eq!(place(0, "spec[0].args[1]"), [(7, 15, 16), (7, 15, 16)]);
     assert_eq!(place(0, "spec[1].image"), [(8, 3, 8), (8, 13, 14)]);
-    // Of a path that leads nowhere, the last step that leads somewhere.
+    // A missing path resolves to its longest existing prefix.
     assert_eq!(place(0, "metadata.nope.x"), [(2, 1, 9), (3, 3, 1)]);
     assert_eq!(place(1, "kind"), [(11, 1, 5), (11, 7, 8)]);
     let duplicates: Vec<_> =

@@ -1,8 +1,8 @@
-//! From tokens to values with their places: the grammar, anchors, merge keys and limits.
+//! The YAML composer: builds values and spans from tokens, handling anchors, merge keys and limits.
 //!
-//! A value is finished bottom-up; an alias shares what its anchor stands for, and what would be
-//! gained by expanding it is counted, so that no text grows without bound. Models
-//! gopkg.in/yaml.v2 parserc.go and decode.go, and sigs.k8s.io/yaml convertToJSONableObject.
+//! Values are built bottom-up. An alias shares its anchor's value, but its expanded size is
+//! counted, so no input can expand without bound. Models gopkg.in/yaml.v2 parserc.go and decode.go,
+//! and sigs.k8s.io/yaml convertToJSONableObject.
 
 use super::Words;
 use super::node::{Anchor, ListNode, MapNode, Node, check_depth};
@@ -14,18 +14,18 @@ use crate::place::{Duplicate, Pos, Spot};
 use orrery_api::{Str, Value};
 use orrery_sim::VecMap;
 
-/// A document of YAML text.
+/// A parsed YAML document.
 #[derive(Debug, Default)]
 pub(super) struct Composed {
     pub(super) value: Value,
     pub(super) spot: Spot,
     pub(super) duplicates: Vec<Duplicate>,
-    /// Where there is more after the end of the document. It is not read.
+    /// The start of any ignored text after the end of the document.
     pub(super) rest: Option<Mark>,
 }
 
-/// Reads the first document of `text`, which begins after `lines_before` lines. Like upstream,
-/// what follows the document is not looked at.
+/// Parses the first document of `text`, which starts after `lines_before` lines. Like upstream,
+/// ignores the text after the document.
 pub(super) fn compose(text: &str, lines_before: u32, words: Words) -> Result<Composed> {
     let mut composer = Composer {
         scanner: Scanner::new(text),
@@ -52,16 +52,16 @@ pub(super) struct Composer<'a> {
     words: Words,
     anchors: VecMap<Str, Anchor>,
     pub(super) duplicates: Vec<Duplicate>,
-    /// The first thing the decoder would refuse. Upstream decodes only what has been parsed to
-    /// its end, so a syntax error after it comes first.
+    /// The first decoding error. It is deferred because upstream decodes only after parsing
+    /// succeeds, so a later syntax error takes precedence.
     refusal: Option<Problem>,
-    /// How many nodes the decoder would visit, all aliases expanded.
+    /// The number of nodes the decoder would visit with all aliases expanded.
     pub(super) visited: u64,
-    /// How many of them come from aliases.
+    /// The number of those nodes that come from aliases.
     aliased: u64,
 }
 
-/// What stands before a node.
+/// The anchor and tag that precede a node.
 #[derive(Default)]
 struct Properties {
     anchor: Option<Str>,
@@ -90,12 +90,13 @@ impl Composer<'_> {
             }
             _ => self.node(Place::BLOCK, 0)?,
         };
-        // Upstream looks for an end marker, and so meets what cannot be scanned.
+        // Upstream peeks for an end marker here, which surfaces scanner errors.
         self.scanner.peek()?;
         Ok(node)
     }
 
-    /// The reader of kubectl cuts off the document that directives belong to.
+    /// Returns the error for directives. kubectl's reader splits at the `---` after them, so their
+    /// document is always missing.
     fn refuse_directives(&mut self) -> Result<Problem> {
         while self.scanner.peek()?.kind == Kind::Directive {
             self.scanner.take()?;
@@ -118,7 +119,7 @@ impl Composer<'_> {
         Ok(node)
     }
 
-    /// An anchor and a tag, in either order.
+    /// Parses an optional anchor and tag, in either order.
     fn properties(&mut self) -> Result<Properties> {
         let mut properties = Properties::default();
         loop {
@@ -169,7 +170,7 @@ impl Composer<'_> {
 
     fn alias(&mut self, depth: usize) -> Result<Node> {
         let Token { kind: Kind::Alias(name), from, to } = self.scanner.take()? else {
-            unreachable!("the caller has seen an alias");
+            unreachable!("the caller peeked an alias");
         };
         self.visited += 1;
         match self.anchors.get(&name) {
@@ -191,8 +192,9 @@ impl Composer<'_> {
         }
     }
 
-    /// Of a small document, 99 of 100 nodes may come from aliases, of a large one ever fewer.
-    /// Models gopkg.in/yaml.v2 decode.go allowedAliasRatio, in whole hundredths.
+    /// Rejects excessive aliasing: 99% of the nodes of a small document may come from aliases, and
+    /// a decreasing share of a larger one. Models gopkg.in/yaml.v2 decode.go allowedAliasRatio, in
+    /// integer percent.
     fn check_aliases(&self, at: Mark) -> Result<()> {
         const SMALL: u64 = 400_000;
         const LARGE: u64 = 4_000_000;
@@ -207,7 +209,7 @@ impl Composer<'_> {
 
     fn scalar(&mut self, properties: &Properties) -> Result<Node> {
         let Token { kind: Kind::Scalar(text, style), from, to } = self.scanner.take()? else {
-            unreachable!("the caller has seen a scalar");
+            unreachable!("the caller peeked a scalar");
         };
         let tag = properties.tag.as_ref().map(|(tag, _)| tag);
         self.make_scalar(text, style, tag, from, to)
@@ -249,14 +251,14 @@ impl Composer<'_> {
         Ok(Node { value, spot, key, merges, height: 0, weight: 1 })
     }
 
-    /// An absent value.
+    /// Returns a null node for an omitted value.
     fn nothing_at(&mut self, at: Mark) -> Node {
         self.visited += 1;
         let spot = Spot::leaf(at.span(at, self.lines_before));
         Node { value: Value::Null, spot, key: None, merges: false, height: 0, weight: 1 }
     }
 
-    /// `- a`, indented more than what is around it.
+    /// Parses a block sequence (`- a`) that is indented deeper than its parent.
     fn block_list(&mut self, depth: usize, from: Mark) -> Result<Node> {
         let mut list = ListNode::begin(self, depth, from)?;
         let opening = self.scanner.take()?.from;
@@ -280,7 +282,7 @@ impl Composer<'_> {
         }
     }
 
-    /// `- a` in the column of the key it belongs to.
+    /// Parses a block sequence (`- a`) at the same indentation as its key.
     fn bare_list(&mut self, depth: usize) -> Result<Node> {
         let from = self.scanner.peek()?.from;
         let mut list = ListNode::begin(self, depth, from)?;
@@ -323,7 +325,7 @@ impl Composer<'_> {
         }
     }
 
-    /// The value of an entry, `:` included; nothing when there is none.
+    /// Parses the `:` and value of a map entry. Returns null if the value is omitted.
     fn value(&mut self, place: Place, depth: usize, ends: fn(&Kind) -> bool) -> Result<Node> {
         let next = self.scanner.peek()?;
         if next.kind != Kind::Value {
@@ -364,14 +366,14 @@ impl Composer<'_> {
         self.scanner.take().map(|_| ())
     }
 
-    /// `a: b` as an item of `[…]`.
+    /// Parses a single-pair map `a: b` inside `[…]`.
     fn flow_pair(&mut self, depth: usize) -> Result<Node> {
         let ends = |kind: &Kind| matches!(kind, Kind::FlowEntry | Kind::FlowListEnd);
         let from = self.scanner.take()?.from;
         let mut map = MapNode::begin(self, depth, from)?;
         let next = self.scanner.peek()?;
         let key = if ends(&next.kind) || next.kind == Kind::Value {
-            // Upstream swallows the token that ends the key.
+            // Upstream consumes the token that ends the key.
             let at = self.scanner.take()?.to;
             self.nothing_at(at)
         } else {
@@ -425,7 +427,8 @@ impl Composer<'_> {
         }
     }
 
-    /// What the conversion to JSON would refuse; it runs after everything has been decoded.
+    /// Records an error of the JSON conversion, which runs after decoding, so any decoding error
+    /// takes precedence.
     pub(super) fn refuse_in_json(&mut self, complaint: String, at: Mark) {
         self.refusal.get_or_insert_with(|| Problem::conversion(complaint, at));
     }
@@ -436,11 +439,11 @@ impl Composer<'_> {
     }
 }
 
-/// What may stand where a node is expected.
+/// The collection styles allowed where a node is expected.
 #[derive(Clone, Copy)]
 struct Place {
     block: bool,
-    /// A list in the column of its key.
+    /// Whether a list may be at the same indentation as its key.
     bare_list: bool,
 }
 

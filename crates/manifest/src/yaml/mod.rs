@@ -1,10 +1,9 @@
-//! YAML text, as kubectl reads it: YAML 1.1 by the rules of libyaml.
+//! The YAML parser: YAML 1.1 by the rules of libyaml, as kubectl reads it.
 //!
-//! Own code, because no parser at hand reads what kubectl reads: those of YAML 1.2 refuse a closing
-//! bracket at the indentation of its key and take tabs where libyaml does not, and go-yaml's
-//! complaints with its lines are what a person sees. Bounded: nesting, aliases and keys have
-//! limits, and nothing recurses deeper than the nesting. Models gopkg.in/yaml.v2, which
-//! sigs.k8s.io/yaml calls.
+//! No available crate accepts the same input as kubectl: YAML 1.2 parsers reject a closing bracket
+//! at the indentation of its key and accept tabs where libyaml does not. Users should also see
+//! go-yaml's error messages and line numbers. Nesting, aliases and keys are limited, and recursion
+//! is no deeper than the nesting. Models gopkg.in/yaml.v2, which sigs.k8s.io/yaml calls.
 
 mod compose;
 mod node;
@@ -26,16 +25,16 @@ use super::place::Span;
 use super::read::{Document, SyntaxError};
 use token::Problem;
 
-/// What `yes`, `no`, `on`, `off`, `y` and `n` are without quotes.
+/// The interpretation of unquoted `yes`, `no`, `on`, `off`, `y` and `n`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Words {
-    /// Booleans, as YAML 1.1 has it.
+    /// Booleans, as in YAML 1.1.
     Booleans,
-    /// Text, as YAML 1.2 has it.
+    /// Strings, as in YAML 1.2.
     Text,
 }
 
-/// Reads the first document of `text`, which begins after `lines_before` lines.
+/// Parses the first document of `text`, which starts after `lines_before` lines.
 pub(super) fn read(text: &str, lines_before: u32, words: Words) -> Result<Document, SyntaxError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let refuse = |problem: Problem| {
@@ -44,7 +43,7 @@ pub(super) fn read(text: &str, lines_before: u32, words: Words) -> Result<Docume
         SyntaxError { at, message, problem: problem.text }
     };
     check_characters(text).map_err(refuse)?;
-    // The reader of kubectl ends the last line where the text does not.
+    // kubectl's reader appends a final newline if it is missing.
     let ended = match text.ends_with('\n') {
         true => Cow::Borrowed(text),
         false => Cow::Owned([text, "\n"].concat()),
@@ -58,7 +57,7 @@ pub(super) fn read(text: &str, lines_before: u32, words: Words) -> Result<Docume
     })
 }
 
-/// `mark`, or the end of `text` when it lies on the line that was added to it.
+/// Returns `mark`, or the end of `text` if `mark` lies after the appended newline.
 fn within(text: &str, mark: Mark) -> Mark {
     let lines = text.matches('\n').count() as u32;
     if mark.column > 0 || mark.line <= lines {
@@ -68,7 +67,7 @@ fn within(text: &str, mark: Mark) -> Mark {
     Mark { offset: text.len(), line: lines, column: last.chars().count() as u32 }
 }
 
-/// Refuses characters that YAML does not allow. Models gopkg.in/yaml.v2 readerc.go.
+/// Rejects characters that YAML does not allow. Models gopkg.in/yaml.v2 readerc.go.
 fn check_characters(text: &str) -> scan::Result<()> {
     let is_refused = |c: char| {
         let allowed = matches!(c, '\t' | '\n' | '\r' | ' '..='~' | '\u{85}' | '\u{a0}'..);

@@ -1,4 +1,4 @@
-//! Nodes while they are composed: a value with its place, and what limits must know of it.
+//! YAML nodes under composition: a value with its spans and the counters needed to enforce limits.
 
 use super::compose::Composer;
 use super::resolve;
@@ -10,7 +10,7 @@ use orrery_api::{Str, Value};
 
 #[derive(Clone)]
 pub(super) enum Anchor {
-    /// Its value is being read.
+    /// The anchored node is still being parsed.
     Open,
     Done(Node),
 }
@@ -19,17 +19,17 @@ pub(super) enum Anchor {
 pub(super) struct Node {
     pub(super) value: Value,
     pub(super) spot: Spot,
-    /// What the value is as a key; `None` for a collection.
+    /// The value as a map key; `None` for a collection or null.
     pub(super) key: Option<Str>,
-    /// Whether it is the plain or tagged `<<`.
+    /// Whether the node is the merge key `<<`, plain or tagged.
     pub(super) merges: bool,
-    /// How deep collections nest in it.
+    /// The nesting depth of collections within the node.
     pub(super) height: usize,
-    /// How many nodes the decoder would visit for it.
+    /// The number of nodes the decoder would visit for it.
     pub(super) weight: u64,
 }
 
-/// A list while it is read.
+/// A list being parsed.
 pub(super) struct ListNode {
     pub(super) items: Vec<Value>,
     spots: Vec<Spot>,
@@ -57,7 +57,7 @@ impl ListNode {
     }
 }
 
-/// A map while it is read.
+/// A map being parsed.
 pub(super) struct MapNode {
     map: MapBuilder,
     from: Mark,
@@ -92,8 +92,8 @@ impl MapNode {
         }
     }
 
-    /// Adds the entries of one map, or of several of which earlier ones count more. Their places
-    /// are that of the `<<`. As in go-yaml 2, entries that were there before are replaced too.
+    /// Merges one map, or a list of maps in which earlier ones take precedence. The entries get the
+    /// span of the `<<`. As in go-yaml v2, they also override earlier explicit entries.
     fn merge(&mut self, composer: &mut Composer, value: &Value, key: &Spot, at: Mark) {
         let sources = match value {
             Value::List(items) => items.iter().rev().collect::<Vec<_>>(),
@@ -118,7 +118,7 @@ impl MapNode {
     }
 }
 
-/// Refuses collections that nest too deep.
+/// Rejects collections that are nested too deeply.
 pub(super) fn check_depth(depth: usize, at: Mark) -> Result<()> {
     if depth <= DEPTH_MAX {
         return Ok(());

@@ -1,11 +1,11 @@
-//! Anchors, aliases, tags and directives. Models gopkg.in/yaml.v2 scannerc.go.
+//! Scans YAML anchors, aliases, tags and directives. Models gopkg.in/yaml.v2 scannerc.go.
 
 use super::scan::{Result, Scanner};
 use super::token::{Kind, Problem, Tag, Token};
 use crate::cursor::Mark;
 
 impl<'a> Scanner<'a> {
-    /// An anchor `&a`, an alias `*a` or a tag `!a`.
+    /// Scans an anchor `&a`, an alias `*a` or a tag `!a`.
     pub(super) fn scan_property(&mut self) -> Result<Token> {
         let from = self.cursor.mark();
         let kind = match self.cursor.byte(0) {
@@ -48,7 +48,7 @@ impl<'a> Scanner<'a> {
         Ok(tag)
     }
 
-    /// `!handle!suffix`, `!!suffix`, `!suffix` or a lone `!`.
+    /// Scans `!handle!suffix`, `!!suffix`, `!suffix` or a lone `!`.
     fn scan_short_tag(&mut self, from: Mark) -> Result<Tag> {
         let start = self.cursor.mark().offset;
         self.cursor.bump();
@@ -65,7 +65,7 @@ impl<'a> Scanner<'a> {
         Ok(Tag { handle, suffix })
     }
 
-    /// What follows a handle. `head` is what was already read, its `!` included.
+    /// Scans the suffix of a tag. `head` is the part already consumed, including its `!`.
     fn scan_uri(&mut self, head: &str, from: Mark) -> Result<String> {
         let mut bytes = head.bytes().skip(1).collect::<Vec<_>>();
         let mut length = head.len();
@@ -95,8 +95,8 @@ impl<'a> Scanner<'a> {
         Ok((high << 4 | low) as u8)
     }
 
-    /// A directive such as `%YAML 1.1`. No document of kubectl can have one, because its reader
-    /// cuts the text at the `---` that would follow; so only the name is looked at.
+    /// Scans a directive such as `%YAML 1.1`. Only the name is checked: kubectl's reader splits the
+    /// text at the following `---`, so no valid document has a directive.
     pub(super) fn scan_directive(&mut self) -> Result<Token> {
         let from = self.cursor.mark();
         self.cursor.bump();

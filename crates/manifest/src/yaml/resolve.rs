@@ -1,28 +1,29 @@
-//! What a plain scalar means: numbers, booleans, nothing, or text. YAML 1.1 as kubectl reads it.
+//! YAML 1.1 scalar resolution, as in kubectl: decides whether a plain scalar is a number, boolean,
+//! null or string.
 //!
-//! `yes`, `on` and `y` are true, `010` is 8, `1_000` is 1000; dates are text, and so are base-60
-//! numbers. Models gopkg.in/yaml.v2 resolve.go.
+//! `yes`, `on` and `y` are true, `010` is 8, and `1_000` is 1000; dates and base-60 numbers are
+//! strings. Models gopkg.in/yaml.v2 resolve.go.
 
 use super::Words;
 use crate::number;
 use orrery_api::{Str, Value, quote};
 
-/// A scalar by its meaning.
+/// A resolved scalar.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum Scalar {
     Null,
     Bool(bool),
     Int(i64),
-    /// A whole number beyond `i64`.
+    /// An integer above `i64::MAX`.
     Uint(u64),
-    /// Any other number, infinite ones and NaN included.
+    /// Any other number, including infinities and NaN.
     Float(f64),
     Text(Str),
-    /// Text that YAML 1.1 takes for a moment, and go-yaml hands on as text.
+    /// A YAML 1.1 timestamp, which go-yaml passes on as a string.
     Timestamp(Str),
 }
 
-/// The meaning of an untagged plain scalar.
+/// Resolves an untagged plain scalar.
 pub(crate) fn plain(text: Str) -> Scalar {
     match text.as_bytes().first() {
         None => Scalar::Null,
@@ -31,7 +32,7 @@ pub(crate) fn plain(text: Str) -> Scalar {
     }
 }
 
-/// The same where some words are text.
+/// Resolves like [`plain`], except that in YAML 1.2 only `true` and `false` are booleans.
 pub(super) fn plain_with(text: Str, words: Words) -> Scalar {
     match plain(text.clone()) {
         Scalar::Bool(_)
@@ -45,7 +46,7 @@ pub(super) fn plain_with(text: Str, words: Words) -> Scalar {
     }
 }
 
-/// The meaning of `text` under a tag in short form such as `!!int`, or a complaint.
+/// Resolves `text` under a short-form tag such as `!!int`, or returns an error message.
 pub(super) fn tagged(tag: &str, text: Str) -> Result<Scalar, String> {
     let scalar = match tag {
         "!!bool" | "!!int" | "!!float" | "!!null" => resolve(text.clone()),
@@ -61,7 +62,7 @@ pub(super) fn tagged(tag: &str, text: Str) -> Result<Scalar, String> {
     }
 }
 
-/// `!!int` for `tag:yaml.org,2002:int`.
+/// Shortens a tag such as `tag:yaml.org,2002:int` to `!!int`.
 pub(super) fn short_tag(tag: &str) -> String {
     match tag.strip_prefix("tag:yaml.org,2002:") {
         Some(name) => format!("!!{name}"),
@@ -81,7 +82,7 @@ impl Scalar {
         }
     }
 
-    /// The name of a number that JSON does not have.
+    /// Returns Go's name for a NaN or infinity, which JSON cannot represent.
     pub(super) fn unsupported(&self) -> Option<&'static str> {
         match self {
             Self::Float(number) if number.is_nan() => Some("NaN"),
@@ -92,21 +93,21 @@ impl Scalar {
         }
     }
 
-    /// The scalar as the key of an object; `null` can be none.
+    /// Converts the scalar to a map key, or returns `None` for null.
     pub(super) fn key(&self) -> Option<Str> {
         Some(match self {
             Self::Null => return None,
             Self::Bool(truth) => Str::new(if *truth { "true" } else { "false" }),
             Self::Int(number) => number.to_string().into(),
             Self::Uint(number) => number.to_string().into(),
-            // Upstream writes floating-point keys with the precision of 32 bits.
+            // Upstream formats floating-point keys with 32-bit precision.
             Self::Float(number) => number::go_general(f64::from(*number as f32), true).into(),
             Self::Text(text) | Self::Timestamp(text) => text.clone(),
         })
     }
 }
 
-/// The value after the way through JSON text: whole numbers are `Int` however they were written.
+/// Converts as a JSON round trip would: integral numbers become `Int` however they were written.
 impl From<Scalar> for Value {
     fn from(scalar: Scalar) -> Self {
         match scalar {
@@ -164,8 +165,8 @@ fn special_float(text: &str) -> Option<f64> {
     })
 }
 
-/// A whole number as Go's strconv reads it with base 0: `0x`, `0b`, `0o`, and a leading zero for
-/// base 8.
+/// Parses an integer as Go's strconv does with base 0: `0x`, `0b`, `0o`, and a leading zero for
+/// octal.
 fn integer(text: &str) -> Option<Scalar> {
     let (sign, digits) = match text.as_bytes().first()? {
         b'-' => (-1, &text[1..]),
@@ -189,7 +190,7 @@ fn integer(text: &str) -> Option<Scalar> {
     small.or_else(|| (!signed).then(|| u64::try_from(number).ok().map(Scalar::Uint))?)
 }
 
-/// A floating-point number with digits and at most one point and one exponent.
+/// Parses a decimal float with at most one point and one exponent.
 fn float(text: &str) -> Option<f64> {
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
     let (mantissa, exponent) = match unsigned.split_once(['e', 'E']) {
@@ -206,12 +207,12 @@ fn float(text: &str) -> Option<f64> {
     if !fits || !exponent_fits || (whole.is_empty() && fraction.is_empty()) {
         return None;
     }
-    // What is out of range is no number for Go.
+    // Go fails to parse an out-of-range float, so it stays a string.
     text.parse::<f64>().ok().filter(|number| number.is_finite())
 }
 
-/// Whether `text` is a date or a moment: `2026-1-2`, `2026-01-02T15:04:05Z`, `2026-01-02 15:04:05`.
-/// Models gopkg.in/yaml.v2 resolve.go parseTimestamp with Go's time.Parse.
+/// Returns whether `text` is a date or timestamp: `2026-1-2`, `2026-01-02T15:04:05Z`,
+/// `2026-01-02 15:04:05`. Models gopkg.in/yaml.v2 resolve.go parseTimestamp with Go's time.Parse.
 fn is_timestamp(text: &str) -> bool {
     let mut rest = text;
     let Some(year) = take_number(&mut rest, 4, 4) else { return false };
@@ -238,7 +239,7 @@ fn is_timestamp(text: &str) -> bool {
     }
 }
 
-/// Takes `15:4:5.25` off `text` and returns what is left.
+/// Strips a time of day such as `15:4:5.25` from `text` and returns the remainder.
 fn take_clock(text: &str) -> Option<&str> {
     let mut rest = text;
     let hour = take_number(&mut rest, 1, 2)?;
@@ -273,7 +274,7 @@ fn take(rest: &mut &str, prefix: &str) -> Option<()> {
     Some(())
 }
 
-/// Takes a number of `least` to `most` digits.
+/// Consumes a number of `min_digits` to `max_digits` digits.
 fn take_number(rest: &mut &str, least: usize, most: usize) -> Option<u32> {
     let digits = rest.bytes().take(most).take_while(u8::is_ascii_digit).count();
     if digits < least {
@@ -290,9 +291,9 @@ fn decode_binary(text: &str) -> Result<Scalar, String> {
     Ok(Scalar::Text(String::from_utf8_lossy(&bytes).into()))
 }
 
-/// How Go's `%#v` shows a decoded tree, cut where it gets long.
+/// Formats a decoded value like Go's `%#v`, truncating long output.
 pub(super) fn go_syntax(value: &Value) -> String {
-    /// Enough to recognise a forgotten template; upstream prints any length.
+    /// This is enough to recognize an unrendered template; upstream has no limit.
     const BYTES_MAX: usize = 1000;
     let mut out = String::new();
     write_go_syntax(value, &mut out, BYTES_MAX);

@@ -1,12 +1,12 @@
-//! Scalars: plain, quoted and block. Models gopkg.in/yaml.v2 scannerc.go.
+//! Scans plain, quoted and block YAML scalars. Models gopkg.in/yaml.v2 scannerc.go.
 
 use super::scan::{Result, Scanner};
 use super::token::{Kind, Problem, Style, Token};
 use crate::cursor::{Cursor, Mark};
 use orrery_api::Str;
 
-/// Spaces or line breaks between two words of a scalar: spaces are kept, one line break becomes a
-/// space, more become one fewer.
+/// Pending whitespace inside a scalar, for line folding: spaces are kept, one line break becomes a
+/// space, and of several breaks the first is dropped.
 #[derive(Default)]
 struct Gap {
     spaces: String,
@@ -27,7 +27,7 @@ impl Gap {
         }
     }
 
-    /// A space or tab; those that begin a line are indentation.
+    /// Consumes a space or tab. Those at the start of a line are indentation and are dropped.
     fn add_blank(&mut self, cursor: &mut Cursor) {
         if !self.broken {
             self.spaces.push(char::from(cursor.byte(0)));
@@ -142,7 +142,7 @@ impl Scanner<'_> {
         Ok(Token { kind, from, to: self.cursor.mark() })
     }
 
-    /// Up to the next gap, the closing quote or an escaped line break.
+    /// Scans up to the next whitespace, closing quote or escaped line break.
     fn scan_quoted_word(
         &mut self,
         quote: u8,
@@ -193,7 +193,7 @@ impl Scanner<'_> {
         let mut code = 0u32;
         for ahead in 0..digits {
             let digit = char::from(self.cursor.byte(ahead)).to_digit(16);
-            // The words, spelling included, are upstream's.
+            // The misspelling is upstream's.
             let complaint = "did not find expected hexdecimal number";
             let digit = digit.ok_or_else(|| Problem::scanner(complaint, at, from))?;
             code = code << 4 | digit;
@@ -241,7 +241,7 @@ impl Scanner<'_> {
         Ok(Token { kind, from, to: block.end })
     }
 
-    /// `|` or `>` with its hints, up to the first line of the content.
+    /// Scans `|` or `>` with its chomping and indentation indicators, up to the first content line.
     fn scan_block_header(&mut self, from: Mark) -> Result<(Chomping, i64)> {
         self.cursor.bump();
         let (mut chomping, mut increment) = (None, 0);
@@ -274,8 +274,8 @@ impl Scanner<'_> {
         Ok((chomping.unwrap_or(Chomping::Clip), increment))
     }
 
-    /// Indentation and empty lines. The first line that is not empty sets the indentation when
-    /// no hint did.
+    /// Scans indentation and empty lines. Without an indentation indicator, the first non-empty
+    /// line sets the indentation.
     fn scan_block_breaks(&mut self, block: &mut Block, from: Mark) -> Result<String> {
         let (mut breaks, mut widest) = (String::new(), 0);
         block.end = self.cursor.mark();
@@ -303,22 +303,22 @@ impl Scanner<'_> {
     }
 }
 
-/// A block scalar while it is read.
+/// A block scalar being scanned.
 struct Block {
-    /// The column of its content; 0 while not known.
+    /// The column of the content; 0 until it is known.
     indent: i64,
     text: String,
     end: Mark,
 }
 
-/// What becomes of the line breaks at the end of a block scalar.
+/// The treatment of trailing line breaks in a block scalar.
 #[derive(PartialEq, Eq)]
 enum Chomping {
-    /// One is kept.
+    /// Keeps one.
     Clip,
-    /// None is kept.
+    /// Keeps none.
     Strip,
-    /// All are kept.
+    /// Keeps all.
     Keep,
 }
 

@@ -1,46 +1,47 @@
-//! From characters to tokens: indentation becomes brackets, and `:` makes keys of what stood
-//! before it.
+//! The YAML scanner: turns characters into tokens. Indentation becomes block start and end tokens,
+//! and a `:` marks the preceding tokens as a key.
 //!
-//! Follows the rules of libyaml, which kubectl reads with (as go-yaml): YAML 1.1, tabs no
-//! indentation, a simple key on one line and at most 1024 characters long. The parsers of YAML 1.2
-//! that exist differ from it in what they accept, such as a closing bracket at the indentation of
-//! its key. Models gopkg.in/yaml.v2 scannerc.go.
+//! Follows libyaml, whose port go-yaml kubectl uses: YAML 1.1, no tabs in indentation, and simple
+//! keys of one line and at most 1024 characters. Existing YAML 1.2 parsers differ in what they
+//! accept, such as a closing bracket at the indentation of its key. Models gopkg.in/yaml.v2
+//! scannerc.go.
 
 use std::collections::VecDeque;
 
 use super::token::{Kind, Problem, Token};
 use crate::cursor::{Cursor, Mark};
 
-/// How deep collections may nest. Real manifests stay below 40; go-yaml stops at 10,000.
+/// The maximum nesting depth of collections. Real manifests stay below 40; go-yaml's limit is
+/// 10,000.
 pub(super) const DEPTH_MAX: usize = 100;
 
-/// How long a key may be, in characters, its `:` included.
+/// The maximum length of a simple key, in characters, including its `:`.
 const KEY_CHARS_MAX: u32 = 1024;
 
 pub(super) type Result<T> = std::result::Result<T, Problem>;
 
-/// Makes tokens of a text, a few ahead of what is asked for.
+/// A tokenizer that scans a few tokens ahead of its consumer.
 pub(super) struct Scanner<'a> {
     pub(super) cursor: Cursor<'a>,
-    /// Made but not taken yet.
+    /// The tokens scanned but not yet consumed.
     tokens: VecDeque<Token>,
-    /// How many have been taken.
+    /// The number of tokens consumed.
     taken: usize,
-    /// What may turn out to be a key, one for the block level and each flow level.
+    /// The possible simple keys: one for the block level and one per flow level.
     keys: Vec<Option<SimpleKey>>,
-    /// Whether a key may begin here.
+    /// Whether a simple key may start here.
     pub(super) key_allowed: bool,
-    /// The column of the innermost block collection; -1 outside all.
+    /// The column of the innermost block collection; -1 at the top level.
     pub(super) indent: i64,
     outer_indents: Vec<i64>,
 }
 
-/// What may turn out to be a key once its `:` is seen.
+/// A possible simple key, confirmed when its `:` is scanned.
 #[derive(Clone, Copy)]
 struct SimpleKey {
-    /// The number of its first token.
+    /// The index of its first token in the stream.
     token: usize,
-    /// Whether nothing but a key can stand there.
+    /// Whether only a key is valid at this position.
     required: bool,
     at: Mark,
 }
@@ -58,20 +59,20 @@ impl<'a> Scanner<'a> {
         }
     }
 
-    /// The next token, left where it is.
+    /// Returns the next token without consuming it.
     pub(super) fn peek(&mut self) -> Result<&Token> {
         self.fill()?;
-        Ok(self.tokens.front().expect("filling leaves a token"))
+        Ok(self.tokens.front().expect("fill() queues a token"))
     }
 
-    /// Takes the next token.
+    /// Consumes the next token.
     pub(super) fn take(&mut self) -> Result<Token> {
         self.fill()?;
         self.taken += 1;
-        Ok(self.tokens.pop_front().expect("filling leaves a token"))
+        Ok(self.tokens.pop_front().expect("fill() queues a token"))
     }
 
-    /// Where the text goes on after a document, its end marker not counted.
+    /// Returns the start of any text after the document and its end marker.
     pub(super) fn rest(&mut self) -> Option<Mark> {
         if self.peek().ok()?.kind == Kind::DocumentEnd {
             self.take().ok()?;
@@ -83,12 +84,12 @@ impl<'a> Scanner<'a> {
         }
     }
 
-    /// Whether brackets are open.
+    /// Returns whether the scanner is inside a flow collection.
     pub(super) fn in_flow(&self) -> bool {
         self.keys.len() > 1
     }
 
-    /// Makes tokens until the next one is certain: not before something that may be a key.
+    /// Scans until the next token is final, that is, until no key token can be inserted before it.
     fn fill(&mut self) -> Result<()> {
         loop {
             if !self.tokens.is_empty() {
@@ -144,13 +145,13 @@ impl<'a> Scanner<'a> {
         Err(Problem::scanner("found character that cannot start any token", at, at))
     }
 
-    /// Whether `---` or `...` stands here, alone on its line or before a gap.
+    /// Returns whether `---` or `...` is next, followed by whitespace or the end of input.
     pub(super) fn is_marker(&self, mark: u8) -> bool {
         (0..3).all(|ahead| self.cursor.byte(ahead) == mark) && self.cursor.is_gap(3)
     }
 
-    /// Skips spaces, comments and line breaks. Tabs count as space only where no indentation can
-    /// be meant.
+    /// Skips spaces, comments and line breaks. Tabs are skipped only where they cannot be
+    /// indentation.
     fn skip_to_token(&mut self) {
         loop {
             if self.cursor.mark().column == 0 && self.is_byte_order_mark() {
@@ -184,7 +185,7 @@ impl<'a> Scanner<'a> {
         self.tokens.push_back(Token { kind, from, to });
     }
 
-    /// Takes `length` characters as a token.
+    /// Consumes `length` characters as one token.
     fn push_indicator(&mut self, kind: Kind, length: usize) {
         let from = self.cursor.mark();
         self.cursor.bump_by(length);
@@ -266,7 +267,7 @@ impl<'a> Scanner<'a> {
         Ok(())
     }
 
-    /// At a `:`. What was saved as a possible key is one now.
+    /// Scans a `:`, which confirms the saved simple key.
     fn fetch_value(&mut self) -> Result<()> {
         if let Some(key) = self.keys.last_mut().and_then(Option::take) {
             let token = Token { kind: Kind::Key, from: key.at, to: key.at };
@@ -284,7 +285,7 @@ impl<'a> Scanner<'a> {
         Ok(())
     }
 
-    /// Scans what may be a key, or belong to one.
+    /// Scans a token that may start a simple key.
     fn fetch_key_part(&mut self, scan: fn(&mut Self) -> Result<Token>) -> Result<()> {
         self.save_key()?;
         self.key_allowed = false;
@@ -314,8 +315,8 @@ impl<'a> Scanner<'a> {
         Err(Problem::scanner(&format!("exceeded max depth of {DEPTH_MAX}"), at, at))
     }
 
-    /// Begins a block collection at `at` if it is indented more than the one around it. `place` is
-    /// where its token goes among those that wait; at the end when there is none.
+    /// Starts a block collection at `at` if it is indented deeper than the enclosing one.
+    /// `queue_index` is the position of its token in the queue; `None` appends.
     fn open_block(&mut self, at: Mark, place: Option<usize>, kind: Kind) -> Result<()> {
         let column = i64::from(at.column);
         if self.in_flow() || self.indent >= column {
@@ -329,7 +330,7 @@ impl<'a> Scanner<'a> {
         Ok(())
     }
 
-    /// Ends the block collections that are indented more than `column`.
+    /// Ends the block collections that are indented deeper than `column`.
     fn close_blocks(&mut self, column: i64) {
         while !self.in_flow() && self.indent > column {
             let at = self.cursor.mark();
@@ -338,7 +339,7 @@ impl<'a> Scanner<'a> {
         }
     }
 
-    /// What begins here may be a key, if keys are allowed here.
+    /// Saves the current position as a possible simple key, if one is allowed here.
     fn save_key(&mut self) -> Result<()> {
         if !self.key_allowed {
             return Ok(());
@@ -347,17 +348,17 @@ impl<'a> Scanner<'a> {
         let required = !self.in_flow() && self.indent == i64::from(at.column);
         self.drop_key()?;
         let key = SimpleKey { token: self.taken + self.tokens.len(), required, at };
-        *self.keys.last_mut().expect("the block level is never left") = Some(key);
+        *self.keys.last_mut().expect("the block level is never popped") = Some(key);
         Ok(())
     }
 
-    /// What was saved as a possible key at this level is none.
+    /// Discards the possible simple key of the current level.
     fn drop_key(&mut self) -> Result<()> {
         let dropped = self.keys.last_mut().and_then(Option::take);
         dropped.map_or(Ok(()), |key| self.check_not_required(key))
     }
 
-    /// Keys are on one line and not too long; what is past that is no key.
+    /// Discards possible simple keys that span lines or exceed the length limit.
     fn drop_stale_keys(&mut self) -> Result<()> {
         let now = self.cursor.mark();
         for level in 0..self.keys.len() {

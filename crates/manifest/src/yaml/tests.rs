@@ -1,9 +1,9 @@
-//! What go-yaml reads and refuses, on a few lines each.
+//! Tests that the YAML parser accepts and rejects the same input as go-yaml.
 
 use super::super::read;
 use orrery_api::Value;
 
-/// The value of a text that is one document.
+/// Parses a single-document text.
 #[track_caller]
 fn value(text: &str) -> Value {
     let (documents, error) = read::read(text);
@@ -166,10 +166,11 @@ fn reads_texts_of_several_lines() {
     }
 }
 
-/// Texts that are no YAML, with what kubectl says after `yaml: `, and where.
+/// Invalid YAML, with the message that kubectl prints after `yaml: ` and the error's line and
+/// column.
 #[rustfmt::skip]
 const BAD: &[(&str, &str, (u32, u32))] = &[
-    // From go-yaml's own tests.
+    // Cases from go-yaml's tests.
     ("v: !!float 'error'", "cannot decode !!str `error` as a !!float", (1, 12)),
     ("v: [A,", "line 1: did not find expected node content", (1, 7)),
     ("v:\n- [A,", "line 2: did not find expected node content", (2, 6)),
@@ -207,7 +208,7 @@ const BAD: &[(&str, &str, (u32, u32))] = &[
     ("a: |\n\tx\n", "line 2: found a tab character where an indentation space is expected", (2, 1)),
     ("a: |\n  x\n\ty\n", "line 3: found a tab character where an indentation space is expected", (3, 1)),
     ("a: b\n\t\nc: d\n", "line 2: found a tab character that violates indentation", (2, 1)),
-    // One value too many.
+    // Extra tokens after a value.
     ("a: b: c\n", "mapping values are not allowed in this context", (1, 5)),
     ("image: nginx: 1.2\n", "mapping values are not allowed in this context", (1, 13)),
     ("a: - b\n", "block sequence entries are not allowed in this context", (1, 4)),
@@ -228,7 +229,7 @@ const BAD: &[(&str, &str, (u32, u32))] = &[
     ("a: \"\\uD800\"\n", "found invalid Unicode character escape code", (1, 7)),
     ("a: \"\\U00110000\"\n", "found invalid Unicode character escape code", (1, 7)),
     ("a: 'x\n...\n", "line 2: found unexpected document indicator", (2, 1)),
-    // Brackets.
+    // Flow collections.
     ("a: [b\n", "line 1: did not find expected ',' or ']'", (2, 1)),
     ("a: {b: c\n", "line 1: did not find expected ',' or '}'", (2, 1)),
     ("a: ]\n", "did not find expected node content", (1, 4)),
@@ -241,7 +242,7 @@ const BAD: &[(&str, &str, (u32, u32))] = &[
     ("a: {,}\n", "did not find expected node content", (1, 5)),
     ("a: {b: [}\n", "did not find expected node content", (1, 9)),
     ("a: (b]\nc: [d)\n", "line 2: did not find expected ',' or ']'", (3, 1)),
-    // Characters with a meaning.
+    // Indicator and control characters.
     ("a: @x\n", "found character that cannot start any token", (1, 4)),
     ("a: `x\n", "found character that cannot start any token", (1, 4)),
     ("a: %x\n", "found character that cannot start any token", (1, 4)),
@@ -263,7 +264,7 @@ const BAD: &[(&str, &str, (u32, u32))] = &[
     ("a: b\nc: \u{1}\n", "control characters are not allowed", (2, 4)),
     ("a: \u{7f}\n", "control characters are not allowed", (1, 4)),
     ("...\n", "did not find expected node content", (1, 1)),
-    // What cannot become an object.
+    // Decoding errors.
     ("? {a: b}\n: c\n", "invalid map key: map[interface {}]interface {}{\"a\":\"b\"}", (1, 3)),
     ("image: {{ .Values.image }}\n",
         "invalid map key: map[interface {}]interface {}{\".Values.image\":interface {}(nil)}", (1, 9)),
@@ -278,7 +279,7 @@ const BAD: &[(&str, &str, (u32, u32))] = &[
 #[test]
 fn refuses_in_the_words_of_go_yaml() {
     for (text, said, (line, column)) in BAD {
-        let error = read::read(text).1.unwrap_or_else(|| panic!("{text:?} is read"));
+        let error = read::read(text).1.unwrap_or_else(|| panic!("{text:?} was accepted"));
         let at = (error.at.from.line, error.at.from.column);
         let said = format!("error converting YAML to JSON: yaml: {said}");
         assert_eq!((error.message, at), (said, (*line, *column)), "{text:?}");

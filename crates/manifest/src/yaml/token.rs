@@ -1,9 +1,9 @@
-//! What the scanner makes of a text, and how its complaints read.
+//! YAML tokens and errors.
 
 use crate::cursor::Mark;
 use orrery_api::Str;
 
-/// A token and where it stands.
+/// A token with its source range.
 #[derive(Debug)]
 pub(super) struct Token {
     pub(super) kind: Kind,
@@ -11,8 +11,8 @@ pub(super) struct Token {
     pub(super) to: Mark,
 }
 
-/// What a token is. Block collections have no brackets of their own: the scanner makes their
-/// beginnings and ends of the indentation.
+/// The kinds of token. Block collections have no brackets, so the scanner derives their start and
+/// end tokens from indentation.
 #[derive(PartialEq, Debug)]
 pub(super) enum Kind {
     StreamEnd,
@@ -36,39 +36,38 @@ pub(super) enum Kind {
     Scalar(Str, Style),
 }
 
-/// How a scalar is written; only plain ones are taken for numbers, booleans or nothing.
+/// The style of a scalar. Only plain scalars resolve to numbers, booleans or null.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Style {
     Plain,
     Quoted,
 }
 
-/// A tag as written: `!handle!suffix`, or the whole of it as suffix.
+/// A tag as written: `!handle!suffix`, or a verbatim tag with an empty handle.
 #[derive(PartialEq, Debug)]
 pub(super) struct Tag {
     pub(super) handle: String,
     pub(super) suffix: String,
 }
 
-/// Why a text is no YAML.
+/// A YAML error.
 #[derive(Debug)]
 pub(super) struct Problem {
-    /// In the words of go-yaml.
+    /// go-yaml's message.
     pub(super) text: String,
-    /// Where it was noticed.
+    /// The position of the error.
     pub(super) at: Mark,
-    /// Where what it is about begins.
+    /// The start of the construct being parsed.
     pub(super) context: Mark,
-    /// Who noticed it.
     pub(super) by: By,
 }
 
-/// Who noticed a problem; this decides how go-yaml counts lines.
+/// The stage that raised an error, which determines the line number that go-yaml reports.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum By {
-    /// The reader of characters or the decoder of the finished tree: they tell no line.
+    /// The character reader or the tree decoder, which report no line.
     Decoder,
-    /// The conversion to JSON, which is not go-yaml's.
+    /// The conversion to JSON, which is outside go-yaml.
     Conversion,
     Scanner,
     Parser,
@@ -91,8 +90,8 @@ impl Problem {
         Self { text: text.into(), at, context, by: By::Parser }
     }
 
-    /// The complaint as go-yaml prints it. Its line is that of the problem, or of the context when
-    /// the problem is on the first line; its parser is one line short, and it prints no line 0.
+    /// Formats the error as go-yaml does. It reports the line of the error, or of the context if
+    /// the error is on the first line; parser errors are one line too low, and line 0 is omitted.
     /// Models gopkg.in/yaml.v2 decode.go parser.fail.
     pub(super) fn sentence(&self) -> String {
         let line = match self.by {

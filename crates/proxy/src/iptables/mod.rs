@@ -1,7 +1,7 @@
-//! The rules of a node in iptables mode.
+//! The iptables proxy mode: generates a node's tables.
 //!
-//! Models pkg/proxy/iptables/proxier.go and the tables that iptables-nft shows of it. The order of
-//! Services within a chain, which is chance in the real one, is that of their names.
+//! Models pkg/proxy/iptables/proxier.go and the tables as iptables-nft shows them. Services are
+//! ordered by name within a chain; upstream's order is random.
 
 mod node;
 mod print;
@@ -16,7 +16,7 @@ use orrery_api::Str;
 use orrery_network::Cidr;
 use orrery_sim::VecMap;
 
-/// From so many endpoints on, rules have no comments where each has its own.
+/// The total number of endpoints above which per-endpoint rules have no comments.
 const COMMENTED_MAX: usize = 1000;
 const SERVICES: &str = "KUBE-SERVICES";
 const EXTERNAL: &str = "KUBE-EXTERNAL-SERVICES";
@@ -28,23 +28,22 @@ const LOCALNET: &str = "KUBE-FIREWALL";
 const POSTROUTING: &str = "KUBE-POSTROUTING";
 const CANARY: &str = "KUBE-PROXY-CANARY";
 
-/// The tables that kube-proxy writes to.
+/// The tables that kube-proxy writes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Tables {
-    /// Where packets go.
+    /// The `nat` table, which redirects packets.
     pub nat: Table,
-    /// Which of them may.
+    /// The `filter` table, which accepts, rejects or drops them.
     pub filter: Table,
 }
 
-/// Chains of rules.
+/// An iptables table.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Table {
-    /// Its name.
     pub name: &'static str,
-    /// The chains that the kernel begins with.
+    /// The names of the built-in chains.
     built_in: &'static [&'static str],
-    /// All chains, those included.
+    /// All chains, including the built-in ones.
     chains: VecMap<Str, Vec<Rule>>,
 }
 
@@ -63,14 +62,14 @@ impl Table {
 }
 
 impl Tables {
-    /// Tables that nobody has written to.
+    /// Returns empty tables with only the built-in chains.
     pub fn bare() -> Self {
         let nat = Table::new("nat", &["PREROUTING", "INPUT", "OUTPUT", "POSTROUTING"], &[]);
         let filter = Table::new("filter", &["INPUT", "FORWARD", "OUTPUT"], &[]);
         Self { nat, filter }
     }
 
-    /// The rules for `portals`.
+    /// Generates the rules for `portals`.
     pub fn new(node: &Node, portals: &[Portal]) -> Self {
         let nat = Table::new(
             "nat",

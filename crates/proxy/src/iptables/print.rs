@@ -1,18 +1,18 @@
-//! Tables as `iptables-save` and `iptables -L -n` print them.
+//! Prints tables in the formats of `iptables-save`, `iptables -S` and `iptables -L -n`.
 
 use std::fmt::{self, Write as _};
 
 use super::{Listed, Rule, Table, Target};
 
 impl Table {
-    /// All chains in the order in which they are printed: the kernel's own, then by name.
+    /// Returns all chains in output order: built-in chains first, then the others by name.
     pub fn chains(&self) -> impl Iterator<Item = (&str, &[Rule])> {
         let own = self.chains.iter().filter(|(name, _)| !self.is_built_in(name));
         let own = own.map(|(name, rules)| (name.as_str(), rules.as_slice()));
         self.built_in.iter().map(|name| (*name, self.rules(name))).chain(own)
     }
 
-    /// The rules of a chain.
+    /// Returns the rules of a chain.
     pub fn rules(&self, chain: &str) -> &[Rule] {
         self.chains.get(chain).map_or(&[], Vec::as_slice)
     }
@@ -21,8 +21,8 @@ impl Table {
         self.built_in.contains(&chain)
     }
 
-    /// What `iptables -t TABLE -L CHAIN -n` prints; of all chains when none is named. `None` if
-    /// there is no such chain.
+    /// Returns the output of `iptables -t TABLE -L [CHAIN] -n`, or `None` if the chain does not
+    /// exist.
     pub fn list(&self, chain: Option<&str>) -> Option<String> {
         let mut text = String::new();
         for (name, rules) in self.chains().filter(|(name, _)| chain.is_none_or(|it| it == *name)) {
@@ -38,7 +38,7 @@ impl Table {
         (!text.is_empty()).then_some(text)
     }
 
-    /// What `iptables -S [CHAIN]` prints; `None` if there is no such chain.
+    /// Returns the output of `iptables -S [CHAIN]`, or `None` if the chain does not exist.
     pub fn written(&self, chain: Option<&str>) -> Option<String> {
         let all = || self.chains().filter(|(name, _)| chain.is_none_or(|it| it == *name));
         let head = |(name, _): (&str, &[Rule])| match self.is_built_in(name) {
@@ -58,7 +58,7 @@ impl Table {
     }
 }
 
-/// As `iptables-save` prints it, without the lines that say when that was.
+/// Formats as `iptables-save` does, without the timestamp lines.
 impl fmt::Display for Table {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "*{}", self.name)?;

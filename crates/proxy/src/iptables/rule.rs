@@ -1,4 +1,4 @@
-//! One rule of iptables: what it looks at, and what it does.
+//! iptables rules: matches and targets.
 //!
 //! Models the matches and targets of iptables 1.8.9 that kube-proxy uses, as `iptables-save` and
 //! `iptables -L -n` print them.
@@ -9,25 +9,25 @@ use std::sync::OnceLock;
 use orrery_api::Str;
 use orrery_network::{Cidr, Protocol};
 
-/// A rule of a chain.
+/// A rule in a chain.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Rule {
-    /// From where; the second says that it is anywhere else.
+    /// The source range (`-s`); the flag negates the match.
     pub from: Option<(Cidr, bool)>,
-    /// To where.
+    /// The destination range (`-d`).
     pub to: Option<Cidr>,
-    /// Over what.
+    /// The protocol (`-p`).
     pub protocol: Option<Protocol>,
-    /// What else has to be so, in the order in which it is looked at.
+    /// The match extensions (`-m`), in evaluation order.
     pub matches: Vec<Match>,
-    /// What happens then.
+    /// The target (`-j`).
     pub target: Target,
-    /// Its text, once somebody has asked for it.
+    /// The printed form, cached on first use.
     pub printed: Printed,
 }
 
-/// The text of a rule, which is made once for all packets that meet it. It follows from the rule,
-/// so that rules are equal whether they have been printed or not.
+/// The cached text of a rule, shared by all packets that match it. It is derived from the rule, so
+/// equality ignores it.
 #[derive(Clone, Debug, Default)]
 pub struct Printed(OnceLock<Str>);
 
@@ -37,109 +37,109 @@ impl PartialEq for Printed {
     }
 }
 
-/// Something a rule looks at.
+/// An iptables match extension.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Match {
-    /// Nothing: words for people.
+    /// `-m comment`: always matches.
     Comment(Str),
-    /// What the connection is to the kernel.
+    /// `-m conntrack --ctstate`: the connection tracking state.
     State {
-        /// Its states, with commas between them.
+        /// The comma-separated states.
         states: &'static str,
-        /// Whether it must have none of them.
+        /// Whether the match is negated.
         is_not: bool,
     },
-    /// The header of the protocol, and maybe the port it says.
+    /// `-m tcp`, `-m udp` and so on, with an optional destination port.
     Header(Protocol, Option<u16>),
-    /// Whether the address that it comes from, or goes to, is one of the node.
+    /// `-m addrtype`: the source or destination address is local to the node.
     Local(Side),
-    /// Whether it is marked to be masqueraded, or is not.
+    /// `-m mark`: the masquerade mark is set (`true`) or clear (`false`).
     Marked(bool),
-    /// Luck: so many chances in 2³¹.
+    /// `-m statistic --mode random`: the probability, in units of 2⁻³¹.
     Chance(u32),
-    /// Whether its sender is on the list of this name, for at most so many seconds.
+    /// `-m recent --rcheck`: the source was recorded in the named list within the given seconds.
     Known(Str, u32),
-    /// Always; and puts the sender on that list.
+    /// `-m recent --set`: always matches, and records the source in the named list.
     Learn(Str),
-    /// Always; and counts.
+    /// `-m nfacct`: always matches; names a packet counter.
     Counted(&'static str),
 }
 
-/// An end of a packet's way.
+/// The address of a packet that a match tests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Side {
-    /// Where it comes from.
+    /// The source.
     From,
-    /// Where it goes.
+    /// The destination.
     To,
 }
 
-/// What a rule does.
+/// The target of a rule.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub enum Target {
-    /// Nothing.
+    /// No target.
     #[default]
     None,
-    /// Goes on in another chain, and comes back if nothing is decided there.
+    /// A jump to another chain, which returns if that chain reaches no verdict.
     Chain(Str),
-    /// Lets the packet pass this table.
+    /// `ACCEPT`: the packet passes this table.
     Accept,
-    /// Has it vanish.
+    /// `DROP`.
     Drop,
-    /// Tells its sender that nobody is there.
+    /// `REJECT`, with ICMP port unreachable.
     Reject,
-    /// Goes back to where this chain was called.
+    /// `RETURN` to the calling chain.
     Return,
-    /// Marks it to be masqueraded.
+    /// `MARK`: sets the masquerade mark.
     Mark,
-    /// Takes that mark away.
+    /// `MARK`: clears the masquerade mark.
     Unmark,
-    /// Gives it the address of the node as its sender.
+    /// `MASQUERADE`: replaces the source address with the node's.
     Masquerade,
-    /// Sends it to an endpoint.
+    /// `DNAT` to an endpoint.
     Send(super::Endpoint),
 }
 
 impl Rule {
-    /// As it stands in its chain.
+    /// Returns the rule's `-A CHAIN …` line.
     pub fn line(&self, chain: &str) -> Str {
         self.printed.0.get_or_init(|| format!("-A {chain}{self}").into()).clone()
     }
 
-    /// A rule for everything, with a comment.
+    /// Creates a commented rule that matches all packets.
     pub fn saying(comment: impl Into<Str>, target: Target) -> Self {
         Self { matches: vec![Match::Comment(comment.into())], target, ..Self::default() }
     }
 
-    /// The same, to a chain.
+    /// Creates a commented rule that jumps to `chain`.
     pub fn going(comment: impl Into<Str>, chain: &str) -> Self {
         Self::saying(comment, Target::Chain(chain.into()))
     }
 
-    /// The same for packets from a range.
+    /// Restricts the rule to a source range.
     pub fn from(self, range: Cidr) -> Self {
         Self { from: Some((range, false)), ..self }
     }
 
-    /// The same for packets to a range.
+    /// Restricts the rule to a destination range.
     pub fn to(self, range: impl Into<Cidr>) -> Self {
         Self { to: Some(range.into()), ..self }
     }
 
-    /// The same for packets to a port.
+    /// Restricts the rule to a protocol and destination port.
     pub fn at(mut self, protocol: Protocol, port: u16) -> Self {
         self.protocol = Some(protocol);
         self.with(Match::Header(protocol, Some(port)))
     }
 
-    /// The same with one more match.
+    /// Appends a match.
     pub fn with(mut self, one: Match) -> Self {
         self.matches.push(one);
         self
     }
 }
 
-/// As `iptables-save` prints it, after the name of its chain.
+/// Formats as `iptables-save` does, after the chain name.
 impl fmt::Display for Rule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some((range, is_not)) = self.from {
@@ -189,12 +189,12 @@ impl Match {
                 write!(f, " -m recent --rcheck --seconds {seconds} --reap --name {list} {CLIENT}")
             }
             Self::Learn(list) => write!(f, " -m recent --set --name {list} {CLIENT}"),
-            // Two spaces, as the program prints them.
+            // iptables prints two spaces here.
             Self::Counted(name) => write!(f, " -m nfacct --nfacct-name  {name}"),
         }
     }
 
-    /// As `iptables -L` prints it.
+    /// Formats as `iptables -L` does.
     fn list(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let not = |is_not: &bool| if *is_not { "! " } else { "" };
         const CLIENT: &str = "side: source mask: 255.255.255.255";
@@ -224,7 +224,7 @@ impl fmt::Display for Side {
 }
 
 impl Target {
-    /// What stands in the first column of `iptables -L`.
+    /// Returns the `target` column of `iptables -L`.
     fn name(&self) -> &str {
         match self {
             Self::None => "",
@@ -240,12 +240,12 @@ impl Target {
     }
 }
 
-/// Chances in 2³¹ as a share of 1.
+/// Formats a probability given in units of 2⁻³¹ as a decimal fraction.
 fn share(chances: u32) -> String {
     format!("{:.11}", f64::from(chances) / f64::from(1_u32 << 31))
 }
 
-/// A rule as `iptables -L -n` prints it.
+/// A rule formatted as `iptables -L -n` prints it.
 pub struct Listed<'a>(pub &'a Rule);
 
 impl fmt::Display for Listed<'_> {

@@ -1,7 +1,7 @@
-//! The rules that one port of a Service adds to the tables.
+//! The iptables rules of one Service port.
 //!
-//! Models syncProxyRules of pkg/proxy/iptables/proxier.go, from "Build rules for each
-//! service-port" on.
+//! Models syncProxyRules of pkg/proxy/iptables/proxier.go, from "Build rules for each service-port"
+//! on.
 
 use std::net::Ipv4Addr;
 
@@ -13,7 +13,7 @@ use crate::{Reachable, ServicePort, names};
 use orrery_api::Str;
 use orrery_network::{Cidr, Protocol};
 
-/// Writes the rules of one port; `is_commented` says whether each endpoint is named in words too.
+/// Writes the rules of one port. `is_commented` enables comments on per-endpoint rules.
 pub(super) fn write(tables: &mut Tables, node: &Node, portal: &Portal, is_commented: bool) {
     let port = &portal.port;
     let name = names::port(port);
@@ -41,8 +41,8 @@ struct Writer<'a> {
     port: &'a ServicePort,
     reachable: Reachable,
     name: String,
-    /// The chains for endpoints anywhere, for those on this node, for what comes from outside, and
-    /// for what is not let in from everywhere.
+    /// The KUBE-SVC chain, for endpoints on any node. The next three are KUBE-SVL (node-local
+    /// endpoints), KUBE-EXT (external traffic) and KUBE-FW (source ranges).
     cluster: Str,
     local: Str,
     external: Str,
@@ -59,7 +59,8 @@ impl Writer<'_> {
         self.reachable.exists && self.port.is_guarded()
     }
 
-    /// Whether traffic that has to stay on the node finds nobody there.
+    /// Returns whether there are no usable endpoints, counting only local ones if `local_policy` is
+    /// set.
     fn is_deserted(&self, stays: bool) -> bool {
         !self.reachable.exists || (stays && self.reachable.local.is_empty())
     }
@@ -68,12 +69,12 @@ impl Writer<'_> {
         if self.port.internal_local { &self.local } else { &self.cluster }
     }
 
-    /// A rule for what goes to the port at one of its addresses.
+    /// Returns a rule that matches this port at `address`.
     fn portal(&self, comment: String, address: Ipv4Addr, target: Target) -> Rule {
         Rule::saying(comment, target).to(address).at(self.port.protocol, self.port.port)
     }
 
-    /// Who is asked for the port is led to its chains.
+    /// Writes the rules that send traffic for the port's IPs and node port to its chains.
     fn capture(&self, tables: &mut Tables) {
         let (port, nat) = (self.port, &mut tables.nat);
         let to = |chain: &Str| Target::Chain(chain.clone());
@@ -100,7 +101,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Who asks for a port without endpoints is told, or waits.
+    /// Writes the filter rules: reject or drop traffic without endpoints, drop disallowed sources,
+    /// and accept health checks.
     fn refuse(&self, tables: &mut Tables) {
         let (port, filter) = (self.port, &mut tables.filter);
         let (target, why) = match self.reachable.exists {
@@ -134,7 +136,8 @@ impl Writer<'_> {
         }
     }
 
-    /// What comes from outside the cluster, or is meant to look so.
+    /// Writes the masquerade rule for off-cluster traffic to the cluster IP, and the external and
+    /// firewall chains.
     fn lead(&self, tables: &mut Tables) {
         let (port, nat) = (self.port, &mut tables.nat);
         if !self.is_deserted(port.internal_local)
@@ -170,11 +173,12 @@ impl Writer<'_> {
         }
     }
 
-    /// Only some sources may use the address of the load balancer.
+    /// Writes the firewall chain, which admits only `loadBalancerSourceRanges` to the load balancer
+    /// IPs.
     fn guard(&self, tables: &mut Tables) {
         let mut allowed = self.port.source_ranges.clone();
         if allowed.iter().any(|range| range.contains(self.node.ip)) {
-            // The node itself uses the balancer's address as its own.
+            // The node's own requests to a load balancer IP use that IP as their source.
             allowed.extend(self.port.balancer_ips.iter().map(|ip| Cidr::from(*ip)));
         }
         for range in allowed {
@@ -185,7 +189,7 @@ impl Writer<'_> {
         tables.nat.add(&self.guard, Rule::saying(why, Target::None));
     }
 
-    /// The choice among endpoints, and the last step to each of them.
+    /// Writes the load-balancing rules and each endpoint's DNAT chain.
     fn spread(&self, tables: &mut Tables) {
         self.choose(&self.cluster, &self.reachable.cluster, tables);
         self.choose(&self.local, &self.reachable.local, tables);
@@ -238,7 +242,7 @@ impl Writer<'_> {
     }
 }
 
-/// One of `n`, as chances in 2³¹: kube-proxy writes ten decimals, and iptables rounds them.
+/// Returns 1/`n` in units of 2⁻³¹. kube-proxy writes ten decimals, which iptables then rounds.
 fn chances(n: usize) -> u32 {
     let written = (1e10 / n as f64).round() / 1e10;
     (written * f64::from(1_u32 << 31)).round() as u32

@@ -1,7 +1,8 @@
-//! The way of a packet through the tables.
+//! Packet traversal of the iptables chains.
 //!
-//! Models netfilter: what a node sends itself passes OUTPUT, what it passes on PREROUTING and
-//! FORWARD, and what is for itself PREROUTING and INPUT; in each, `nat` comes before `filter`.
+//! Models netfilter: locally generated packets pass OUTPUT, forwarded packets PREROUTING and
+//! FORWARD, and packets for the node PREROUTING and INPUT. In each hook, `nat` runs before
+//! `filter`.
 
 use super::{Match, Rule, Side, Table, Tables, Target};
 use crate::kernel::Packet;
@@ -9,13 +10,13 @@ use crate::{Fate, Hit, Kernel, Node, Passage};
 use orrery_api::Str;
 use orrery_network::Flow;
 
-/// How many chains may call each other. Ours are four deep.
+/// The maximum depth of chain jumps. The generated chains are four deep.
 const DEPTH_MAX: usize = 16;
 
-/// What a chain comes to.
+/// The result of traversing a chain.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Verdict {
-    /// Nothing is decided.
+    /// No verdict: traversal continues in the calling chain.
     Open,
     Accepted,
     Refused,
@@ -31,7 +32,7 @@ struct Walk<'a> {
 }
 
 impl Tables {
-    /// What the rules do with the first packet of a connection.
+    /// Evaluates the rules on the first packet of a connection.
     pub fn pass(&self, flow: Flow, node: &Node, kernel: &mut Kernel) -> Passage {
         let (packet, hits) = (Packet::new(flow), Vec::new());
         let mut walk = Walk { node, kernel, packet, is_masqueraded: false, hits };
@@ -101,7 +102,7 @@ impl Walk<'_> {
         }
         let verdict = self.chain(table, chain, depth + 1);
         if self.hits.len() == calls && verdict == Verdict::Open {
-            // The chain had nothing to say: that it was asked is not worth telling.
+            // No rule in the chain had an effect, so the jump is omitted from the trace.
             self.hits.pop();
         }
         verdict

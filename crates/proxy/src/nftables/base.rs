@@ -1,9 +1,9 @@
-//! The chains that every node has, whatever Services there are. Models setupNFTables.
+//! The nftables chains that every node has, regardless of Services. Models setupNFTables.
 
 use super::rule::Map;
 use super::{Head, Node, Rule};
 
-/// These chains in the order in which they are printed.
+/// Returns the chains in output order.
 pub(super) fn chains(node: &Node) -> Vec<(&'static str, Head, Vec<Rule>)> {
     let hook = |kind, name, rules| (name, Head::Hook(kind), rules);
     let own = |name, rules| (name, Head::None, rules);

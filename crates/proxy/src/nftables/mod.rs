@@ -1,6 +1,6 @@
-//! The rules of a node in nftables mode: one table of sets, maps and chains.
+//! The nftables proxy mode: generates a node's table of sets, maps and chains.
 //!
-//! Models pkg/proxy/nftables/proxier.go, and what nft 1.0.6 prints of its table.
+//! Models pkg/proxy/nftables/proxier.go, and the table as nft 1.0.6 prints it.
 
 mod base;
 mod print;
@@ -17,52 +17,52 @@ use orrery_api::Str;
 use orrery_network::Protocol;
 use orrery_sim::{SharedSort, VecMap};
 
-/// What maps look for: an address, a protocol and a port.
+/// A verdict map keyed by destination address, protocol and port.
 type Portals = VecMap<(Ipv4Addr, Protocol, u16), Entry>;
 
-/// The table `kube-proxy`.
+/// The `kube-proxy` table.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Table {
-    /// Endpoints on this node, which may ask themselves.
+    /// The `hairpin-connections` set: local endpoints, which may be routed to themselves.
     hairpins: VecMap<(Ipv4Addr, Protocol, u16), ()>,
-    /// The addresses of all Services.
+    /// The `cluster-ips` set.
     cluster_ips: Vec<Ipv4Addr>,
-    /// The addresses of the node at which node ports are open.
+    /// The `nodeport-ips` set: the node addresses that accept NodePort traffic.
     node_ips: Vec<Ipv4Addr>,
-    /// Ports without endpoints.
+    /// The `no-endpoint-services` map.
     deserted: Portals,
     deserted_node_ports: VecMap<(Protocol, u16), Entry>,
-    /// Addresses of load balancers that not everybody may use.
+    /// The `firewall-ips` map: load balancer IPs with source ranges.
     guarded: Portals,
-    /// Where packets to a port go.
+    /// The `service-ips` map, which dispatches to the chain of each port.
     services: Portals,
     node_ports: VecMap<(Protocol, u16), Entry>,
-    /// The clients of endpoints, by the name of the set, with how many seconds they are kept.
+    /// The session affinity sets by name, with their timeouts in seconds.
     clients: VecMap<Str, u32>,
-    /// The chains that every node has, in order.
+    /// The base and helper chains that every node has, in output order.
     base: Vec<(&'static str, Head, Vec<Rule>)>,
-    /// Those of ports and their endpoints.
+    /// The chains of Service ports and endpoints.
     chains: VecMap<Str, Vec<Rule>>,
 }
 
-/// What a map says of one key, and in which words.
+/// The verdict and comment of a map element.
 #[derive(Clone, PartialEq, Debug)]
 struct Entry {
     verdict: Verdict,
     comment: Str,
 }
 
-/// What a chain opens with.
+/// The first line of a chain's definition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Head {
     None,
-    /// Where the kernel calls it.
+    /// The hook specification of a base chain.
     Hook(&'static str),
     Comment(&'static str),
 }
 
 impl Table {
-    /// The rules for `portals`.
+    /// Generates the rules for `portals`.
     pub fn new(node: &Node, portals: &[Portal]) -> Self {
         let mut table = Self {
             hairpins: VecMap::new(),

@@ -1,4 +1,4 @@
-//! The table as `nft list table ip kube-proxy` prints it.
+//! Prints the table in the format of `nft list table ip kube-proxy`.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -83,7 +83,7 @@ fn element(key: String, entry: &Entry) -> String {
     }
 }
 
-/// A set or map with its elements, so many a line.
+/// Writes a set or map, with `per_line` elements on each line.
 fn container(
     f: &mut Formatter<'_>,
     name: &str,
@@ -99,7 +99,7 @@ fn container(
     f.write_str("\t}\n\n")
 }
 
-/// `1d2h3m4s`, without what is 0.
+/// Formats a timeout such as `1d2h3m4s`, omitting zero units.
 fn lifetime(seconds: u32) -> String {
     let units = [(86_400, u32::MAX, 'd'), (3600, 24, 'h'), (60, 60, 'm'), (1, 60, 's')];
     let parts = units.map(|(size, most, unit)| (seconds / size % most, unit));

@@ -1,4 +1,4 @@
-//! One rule of nftables: every kind that kube-proxy writes.
+//! nftables rules: one variant for each form that kube-proxy writes.
 
 use std::fmt;
 
@@ -7,61 +7,59 @@ use orrery_api::Str;
 use orrery_network::{Cidr, Protocol};
 use orrery_sim::SharedSort;
 
-/// Where a packet goes on.
+/// The verdict of a map element.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Verdict {
-    /// In another chain, for good.
+    /// `goto`: continues in another chain without returning.
     Goto(Str),
-    /// Nowhere.
     Drop,
 }
 
-/// A rule of a chain.
+/// A rule in a chain.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Rule {
-    /// Calls a chain; the second says that only new connections pass it.
+    /// Jumps to a chain; the flag restricts the rule to new connections.
     Jump(&'static str, bool),
-    /// Looks a map up by the address, protocol and port that a packet goes to.
+    /// Looks up the destination address, protocol and port in a verdict map.
     Look(Map),
-    /// The same by protocol and port, at the addresses of the node.
+    /// Looks up the protocol and port in a verdict map, if the destination is a node IP.
     LookAtNode(Map),
-    /// Marks what comes to a cluster IP from outside this range.
+    /// Marks traffic to a cluster IP for masquerading if its source is outside this pod CIDR.
     MarkStrangers(Cidr),
-    /// Masquerades what is marked.
+    /// Masquerades marked packets.
     Masquerade,
-    /// Masquerades what an endpoint sends to itself.
+    /// Masquerades traffic that an endpoint sends to itself through a Service.
     MasqueradeHairpins,
-    /// Refuses what goes to any other port of a cluster IP.
+    /// Rejects traffic to an invalid port of a cluster IP.
     RefuseClusterIps,
-    /// Drops what goes to an address in this range that no Service has.
+    /// Drops traffic to unallocated addresses in this Service CIDR.
     DropUnallocated(Cidr),
-    /// Refuses.
     Reject,
-    /// Sends to one of these, by chance.
+    /// DNATs to one of these endpoints at random.
     Spread(Protocol, Vec<Endpoint>),
-    /// Goes on in one of these chains, by chance.
+    /// Goes to one of these chains at random.
     Choose(Vec<Str>),
-    /// Sends to one endpoint.
+    /// DNATs to one endpoint.
     Send(Protocol, Endpoint),
-    /// Goes on in a chain if the sender is in a set.
+    /// Goes to the chain (second) if the source is in the affinity set (first).
     IfKnown(Str, Str),
-    /// Puts the sender into a set.
+    /// Adds the source to an affinity set.
     Learn(Str),
-    /// Marks.
+    /// Marks the packet for masquerading.
     Mark,
-    /// Marks what the node itself sends.
+    /// Marks locally generated traffic for masquerading.
     MarkLocal,
-    /// Goes on in a chain; with what pods send, with what the node itself sends, with all.
+    /// Goes to a chain if the source is in this pod CIDR.
     GotoFromPods(Cidr, Str),
-    /// As above.
+    /// Goes to a chain if the source is the node itself.
     GotoFromLocal(Str),
-    /// As above.
+    /// Goes to a chain unconditionally.
     Goto(Str),
-    /// Drops what comes from anywhere else.
+    /// Drops traffic from outside these source ranges.
     DropUnlessFrom(Vec<Cidr>),
 }
 
-/// A map from destinations to verdicts.
+/// The name of a verdict map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Map {
     /// `service-ips`.
@@ -77,7 +75,7 @@ pub enum Map {
 }
 
 impl Map {
-    /// Its name in the table.
+    /// Returns the map's name in the table.
     pub fn name(self) -> &'static str {
         match self {
             Self::Services => "service-ips",
@@ -165,14 +163,14 @@ impl fmt::Display for Rule {
     }
 }
 
-/// `0 : a, 1 : b }`
+/// Writes numbered map elements and the closing brace: `0 : a, 1 : b }`.
 fn numbered(f: &mut fmt::Formatter<'_>, items: impl Iterator<Item = String>) -> fmt::Result {
     let items: Vec<String> = items.enumerate().map(|(n, item)| format!("{n} : {item}")).collect();
     write!(f, "{} }}", items.join(", "))
 }
 
-/// Ranges as nft prints a set that was written with them: sorted, joined where they touch, and
-/// without braces if only one was written.
+/// Formats ranges as nft prints an anonymous set: sorted, merged where they overlap or touch, and
+/// without braces if only one was given.
 fn sources(ranges: &[Cidr]) -> String {
     if let [one] = ranges {
         return if one.is_one() { one.address().to_string() } else { one.to_string() };

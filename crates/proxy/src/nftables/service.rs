@@ -1,7 +1,7 @@
-//! What one port of a Service adds to the table.
+//! The nftables chains and map elements of one Service port.
 //!
-//! Models syncProxyRules of pkg/proxy/nftables/proxier.go, from "Build rules for each
-//! service-port" on.
+//! Models syncProxyRules of pkg/proxy/nftables/proxier.go, from "Build rules for each service-port"
+//! on.
 
 use std::net::Ipv4Addr;
 
@@ -10,7 +10,7 @@ use crate::{Reachable, ServicePort, names};
 use orrery_api::Str;
 use orrery_network::Cidr;
 
-/// Writes what one port adds.
+/// Writes the chains and map elements of one port.
 pub(super) fn write(table: &mut Table, node: &Node, portal: &Portal) {
     let port = &portal.port;
     let base = names::long(port, None);
@@ -147,7 +147,8 @@ impl Writer<'_> {
         }
     }
 
-    /// A client stays with its endpoint; another is led to any.
+    /// Returns the session affinity rules: a known client keeps its endpoint, and others get a
+    /// random one.
     fn choose(&self, endpoints: &[Endpoint]) -> Vec<Rule> {
         let known = endpoints.iter().map(|endpoint| {
             let [chain, set] = self.chain_and_set(endpoint);

@@ -1,7 +1,7 @@
-//! The way of a packet through the table.
+//! Packet traversal of the nftables chains.
 //!
-//! Models netfilter with kube-proxy's hooks: before an address is translated, while it is, after
-//! that, and on the way out.
+//! Models netfilter with kube-proxy's hooks: filtering before DNAT, DNAT, filtering after DNAT, and
+//! postrouting.
 
 use std::net::Ipv4Addr;
 
@@ -12,20 +12,20 @@ use crate::{Fate, Hit, Kernel, Node, Passage};
 use orrery_api::Str;
 use orrery_network::Flow;
 
-/// How many chains may call each other. Ours are four deep.
+/// The maximum depth of chain jumps. The generated chains are four deep.
 const DEPTH_MAX: usize = 16;
 
-/// What a chain comes to.
+/// The result of traversing a chain.
 enum Outcome {
-    /// The packet comes back to who called the chain.
+    /// No verdict: traversal continues in the calling chain.
     Open,
-    /// It passes this hook.
+    /// The packet passes this hook.
     Done,
     Refused,
     Dropped,
 }
 
-/// What a rule comes to.
+/// The step that follows a matching rule.
 enum Next {
     Rule,
     Goto(Str),
@@ -37,13 +37,13 @@ struct Walk<'a> {
     node: &'a Node,
     kernel: &'a mut Kernel,
     packet: Packet,
-    /// Who sends it, which a masquerade hides from the next.
+    /// Whether the source address is replaced with the node's (SNAT).
     is_masqueraded: bool,
     hits: Vec<Hit>,
 }
 
 impl Table {
-    /// What the rules do with the first packet of a connection.
+    /// Evaluates the rules on the first packet of a connection.
     pub fn pass(&self, flow: Flow, node: &Node, kernel: &mut Kernel) -> Passage {
         let (packet, hits) = (Packet::new(flow), Vec::new());
         let mut walk = Walk { table: self, node, kernel, packet, is_masqueraded: false, hits };
@@ -132,7 +132,7 @@ impl Walk<'_> {
         Outcome::Open
     }
 
-    /// What a rule does with the packet; `None` if it is not meant.
+    /// Applies a rule to the packet, or returns `None` if it does not match.
     fn meet(&mut self, rule: &Rule) -> Option<Next> {
         let (flow, node) = (self.packet.flow, self.node);
         let goes_to = |ips: &[Ipv4Addr]| ips.contains(&flow.to);
