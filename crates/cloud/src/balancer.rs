@@ -1,4 +1,4 @@
-//! A balancer: an address on the internet whose traffic goes to the machines of a cluster.
+//! Load balancers: public addresses that forward traffic to a cluster's nodes.
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -7,55 +7,52 @@ use super::bill::Money;
 use orrery_api::Str;
 use orrery_sim::Time;
 
-/// A port that a balancer listens on.
+/// A listener of a load balancer.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Port {
     /// `TCP` or `UDP`.
     pub protocol: Str,
-    /// The port on the balancer.
+    /// The port on the load balancer.
     pub port: i32,
-    /// The port on the machines.
+    /// The port on the nodes.
     pub node_port: i32,
 }
 
-/// What is asked for when a balancer is made or changed.
+/// The desired configuration of a load balancer.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Wanted {
-    /// Namespace and name of the Service that it is for.
+    /// The Service, as `namespace/name`.
     pub service: Str,
-    /// Its ports.
     pub ports: Vec<Port>,
-    /// The names of the machines behind it.
+    /// The names of the backend nodes.
     pub nodes: Vec<Str>,
-    /// The port at which it asks each machine whether pods of the Service run there, if it does.
+    /// The Service's `healthCheckNodePort`, probed to find the nodes that run its pods.
     pub health_port: Option<u16>,
 }
 
-/// A balancer of the cloud.
+/// A provisioned load balancer.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Balancer {
-    /// Its address.
     pub ip: Ipv4Addr,
-    /// What was asked for.
     pub wanted: Wanted,
-    /// Since when it is there.
+    /// The creation time.
     pub(super) since: Time,
 }
 
 impl Balancer {
-    /// What one costs an hour.
+    /// The price per hour.
     pub const PRICE: Money = Money::cents(2);
 }
 
-/// The addresses that balancers get: the first of them, and how many there are. They are for
+/// The first address and the size of the load balancer pool. The range is reserved for
 /// documentation (RFC 5737).
 const ADDRESSES: (Ipv4Addr, u32) = (Ipv4Addr::new(203, 0, 113, 10), 100);
 
-/// The first address that nobody has.
+/// Returns the first free address.
 ///
 /// # Errors
 ///
-/// What the cloud says when all are taken.
+/// Returns the cloud's quota error if all addresses are taken.
 pub fn free_address(is_taken: impl Fn(Ipv4Addr) -> bool) -> Result<Ipv4Addr, Str> {
     let (first, count) = ADDRESSES;
     let mut all = (0..count).map(|n| Ipv4Addr::from(u32::from(first) + n));

@@ -1,4 +1,4 @@
-//! What the cloud costs.
+//! Billing: hourly prices and accumulated costs.
 
 use std::fmt;
 use std::ops::{AddAssign, Mul};
@@ -11,17 +11,15 @@ use orrery_sim::{Duration, Time};
 pub struct Money(u64);
 
 impl Money {
-    /// So many cents.
     pub const fn cents(count: u64) -> Self {
         Self(count * 1_000_000)
     }
 
-    /// So many hundredths of a cent.
     pub const fn hundredths_of_a_cent(count: u64) -> Self {
         Self(count * 10_000)
     }
 
-    /// What something costs in a time that costs this much an hour.
+    /// Returns the cost of `time` at this hourly price.
     pub fn over(self, time: Duration) -> Self {
         let cost = u128::from(self.0) * time.as_millis() / 3_600_000;
         Self(u64::try_from(cost).unwrap_or(u64::MAX))
@@ -48,7 +46,7 @@ impl std::iter::Sum for Money {
     }
 }
 
-/// In dollars, to a hundredth of a cent.
+/// Formats as dollars, to a hundredth of a cent.
 impl fmt::Display for Money {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let parts = self.0 / 10_000;
@@ -57,7 +55,7 @@ impl fmt::Display for Money {
 }
 
 impl Cloud {
-    /// Each thing that is paid for, with what it costs an hour and has cost so far.
+    /// Returns each billed resource with its hourly price and its cost so far.
     fn items(&self, now: Time) -> Vec<(String, Money, Money)> {
         let instances = self
             .instances
@@ -73,14 +71,14 @@ impl Cloud {
         instances.chain(balancers).chain(disks).chain([gone]).collect()
     }
 
-    /// What everything costs an hour, and what it has cost so far.
+    /// Returns the total hourly price and the total cost so far.
     pub fn total(&self, now: Time) -> (Money, Money) {
         let all = self.items(now);
         (all.iter().map(|item| item.1).sum(), all.iter().map(|item| item.2).sum())
     }
 }
 
-/// What everything costs: a row for each thing, then what is gone, and the sum.
+/// Returns the bill as a table: a heading, each resource, deleted resources, and the total.
 pub fn rows(cloud: &Cloud, now: Time) -> Vec<Vec<String>> {
     let (mut all, (price, cost)) = (cloud.items(now), cloud.total(now));
     all.push(("total".to_owned(), price, cost));

@@ -1,45 +1,44 @@
-//! A disk that is rented by the hour and belongs to a zone.
+//! Zonal block disks, billed by the hour.
 
 use super::bill::Money;
 use orrery_api::Str;
 use orrery_sim::Time;
 
-/// How many gibibytes a customer may have in all.
+/// The account's total disk quota in GiB.
 pub const QUOTA: u64 = 2048;
-/// What a gibibyte costs an hour.
+/// The price per GiB and hour.
 const PER_GIB: Money = Money::hundredths_of_a_cent(1);
 
-/// What a storage driver asks for when it makes or enlarges a disk.
+/// A storage driver's request to create or expand a disk.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Blank {
     /// The name of the volume or snapshot that the disk holds.
     pub name: Str,
-    /// Its size.
     pub bytes: u64,
-    /// Its zone. A disk without one is the driver's own, and no cloud knows of it.
+    /// The zone. A disk without one is local to the driver, and the cloud ignores it.
     pub zone: Option<Str>,
-    /// The disk of which it is a copy.
+    /// The disk to clone.
     pub source: Option<Str>,
 }
 
-/// A disk of the cloud.
+/// A provisioned disk.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Disk {
-    /// Its size in gibibytes.
+    /// The size in GiB.
     pub gib: u64,
-    /// The zone whose machines reach it.
+    /// The zone whose instances can attach it.
     pub zone: Str,
-    /// Since when it has this size.
+    /// The time it was created or last resized.
     pub(super) since: Time,
 }
 
 impl Disk {
-    /// What it costs an hour.
+    /// Returns the price per hour.
     pub fn price(&self) -> Money {
         PER_GIB * self.gib
     }
 
-    /// What it has cost at this size.
+    /// Returns the cost accrued at the current size.
     pub(super) fn cost(&self, now: Time) -> Money {
         self.price().over(now.since(self.since))
     }

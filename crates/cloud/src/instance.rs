@@ -1,81 +1,74 @@
-//! A machine that is rented by the hour.
+//! Instances: virtual machines billed by the hour.
 
 use super::bill::Money;
 use orrery_api::Str;
 use orrery_sim::{Duration, Time};
 
-/// The region in which all machines stand.
+/// The region of all instances.
 pub const REGION: &str = "region-1";
-/// What the machine numbers of this cloud begin with, and how far they are apart.
+/// The base and the step of instance IDs.
 const NUMBERS: (u32, u32) = (7100, 38);
-/// What a processor costs an hour, with the memory that comes with it.
+/// The price per CPU and hour, memory included.
 const PER_CPU: Money = Money::cents(4);
 
-/// What is asked for when a machine is rented.
+/// The specification of an instance.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Rented {
-    /// Its processors.
     pub cpus: u32,
-    /// Its memory in bytes.
+    /// Memory in bytes.
     pub memory: i64,
-    /// The zone in which it stands.
     pub zone: Str,
-    /// Its address on the network of the machines.
     pub internal: Str,
-    /// Its address on the internet.
     pub external: Str,
 }
 
 impl Rented {
-    /// Its type, which tells its size.
+    /// Returns the instance type, such as `standard-2`.
     pub fn kind(&self) -> Str {
         format!("standard-{}", self.cpus).into()
     }
 }
 
-/// The workers of a cluster, which an autoscaler makes more or fewer.
+/// The node group of a cluster's workers, which the autoscaler resizes.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Group {
-    /// Those that are rented.
+    /// The provisioned workers.
     pub members: Vec<(Str, Rented)>,
-    /// How many there are at least.
     pub least: usize,
-    /// Those that the quota allows beside them, in the order in which they are rented out.
+    /// The further workers that the quota allows, in provisioning order.
     pub offers: Vec<(Str, Rented)>,
 }
 
-/// A machine of the cloud.
+/// A provisioned instance.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Instance {
-    /// Its number, such as `i-7138`.
+    /// The instance ID, such as `i-7138`.
     pub id: Str,
-    /// What was asked for.
     pub rented: Rented,
-    /// Since when it runs, if it does.
+    /// The time it was last started; `None` while it is stopped.
     running: Option<Time>,
-    /// How long it ran before that.
+    /// The total run time before the last start.
     ran: Duration,
 }
 
 impl Instance {
-    /// The `number`th machine that is rented here, counted from 1; it is switched on.
+    /// Creates the `number`th instance of the cloud, counted from 1, in the running state.
     pub fn new(number: u32, rented: Rented, now: Time) -> Self {
         let (first, step) = NUMBERS;
         let id = format!("i-{}", first + step * number).into();
         Self { id, rented, running: Some(now), ran: Duration::ZERO }
     }
 
-    /// By what Kubernetes knows it.
+    /// Returns the Node's `spec.providerID`.
     pub fn provider_id(&self) -> Str {
         format!("example://{}", self.id).into()
     }
 
-    /// Whether it is switched on.
     pub fn is_running(&self) -> bool {
         self.running.is_some()
     }
 
-    /// Switches it on or off; says whether that changed anything.
+    /// Starts or stops the instance. Returns whether its state changed.
     pub(super) fn switch(&mut self, on: bool, now: Time) -> bool {
         match self.running {
             None if on => self.running = Some(now),
@@ -88,12 +81,12 @@ impl Instance {
         true
     }
 
-    /// What it costs an hour now.
+    /// Returns the current price per hour; zero while it is stopped.
     pub fn price(&self) -> Money {
         PER_CPU * u64::from(self.rented.cpus) * u64::from(self.is_running())
     }
 
-    /// What it has cost until now: a machine that is switched off costs nothing.
+    /// Returns the cost so far. Time spent stopped is free.
     pub(super) fn cost(&self, now: Time) -> Money {
         let runs = self.running.map_or(Duration::ZERO, |since| now.since(since));
         (PER_CPU * u64::from(self.rented.cpus)).over(self.ran + runs)

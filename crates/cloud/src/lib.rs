@@ -1,12 +1,12 @@
-//! The cloud beneath a cluster: machines for rent, balancers with public addresses, disks, and
-//! routes between the machines.
+//! A simulated cloud provider: instances, load balancers with public addresses, disks, and routes
+//! between instances.
 //!
-//! A cluster reaches it as it would reach a real one: its cloud-controller-manager sends an
-//! [`Order`] and hears after a while what came of it. A person looks at the cloud, and breaks it,
-//! with the command `cloud` ([`tool`]).
+//! A cluster uses it like a real one: its cloud-controller-manager sends a [`CloudRequest`] and
+//! receives the response after a delay. The user inspects the cloud and injects faults with the
+//! `cloud` command ([`tool`]).
 //!
-//! Invariants: pure; the cloud does nothing by itself, and of Kubernetes it knows only the names
-//! that it is told.
+//! Invariants: the crate is pure; the cloud never acts on its own, and knows nothing of Kubernetes
+//! but the names it is given.
 
 mod balancer;
 mod bill;
@@ -26,80 +26,79 @@ pub use disk::{Blank, Disk};
 pub use instance::{Group, Instance, REGION, Rented};
 pub use order::{Calls, Delivery, Order};
 
-/// A cloud and what its customer has there.
+/// One cloud account and its resources.
 #[derive(Clone, Debug, Default)]
 pub struct Cloud {
-    /// By their names.
+    /// Instances by name.
     instances: VecMap<Str, Instance>,
-    /// The workers that the customer's quota allows, rented or not, in the order in which they are
-    /// rented out.
+    /// The workers that the quota allows, provisioned or not, in provisioning order.
     workers: Vec<(Str, Rented)>,
-    /// How many of them the group keeps at least.
+    /// The minimum size of the node group.
     least: usize,
-    /// By the names of their volumes.
+    /// Disks by volume name.
     disks: VecMap<Str, Disk>,
-    /// How many machines have ever been rented.
+    /// The number of instances ever provisioned.
     rented: u32,
-    /// By the identity of the Service that each is for.
+    /// Load balancers by Service UID.
     balancers: VecMap<Uid, Balancer>,
-    /// Which pod network lies behind which machine, by the names of the machines.
+    /// Pod CIDRs by instance name.
     routes: VecMap<Str, Str>,
-    /// Whether routes have ever been made. Until then the pod network does without them.
+    /// True once a route has been created. Until then the pod network works without routes.
     is_routed: bool,
-    /// The calls that it answers with an error, and that error.
+    /// Injected faults: the error that each kind of call returns.
     failing: VecMap<Calls, Str>,
-    /// What has been spent on things that are gone.
+    /// The total cost of deleted resources.
     spent: bill::Money,
 }
 
 impl Cloud {
-    /// A cloud whose customer may have these workers, and wants so many at least.
+    /// Creates a cloud whose node group may have these workers, and at least `min_size` of them.
     pub fn new(workers: Vec<(Str, Rented)>, least: usize) -> Self {
         Self { workers, least, ..Self::default() }
     }
 
-    /// Takes a name out of the group, for a machine that is not the cloud's has it.
+    /// Removes a name from the node group because an unmanaged node uses it.
     pub fn disown(&mut self, name: &str) {
         self.workers.retain(|(worker, _)| worker != name);
     }
 
-    /// The workers that can still be rented.
+    /// Returns the workers that can still be provisioned.
     pub fn offers(&self) -> impl Iterator<Item = &(Str, Rented)> {
         self.workers.iter().filter(|(name, _)| !self.instances.contains_key(name))
     }
 
-    /// The error with which such calls are answered, if they fail.
+    /// Returns the error injected for this kind of call, if any.
     pub fn failure(&self, calls: Calls) -> Option<&Str> {
         self.failing.get(&calls)
     }
 
-    /// The machines that are rented, by name.
+    /// Returns the instances, ordered by name.
     pub fn instances(&self) -> impl Iterator<Item = (&Str, &Instance)> {
         self.instances.iter()
     }
 
-    /// The disks, by the names of their volumes.
+    /// Returns the disks, ordered by volume name.
     pub fn disks(&self) -> impl Iterator<Item = (&Str, &Disk)> {
         self.disks.iter()
     }
 
-    /// The balancers, in the order of their addresses.
+    /// Returns the load balancers, ordered by address.
     pub fn balancers(&self) -> Vec<&Balancer> {
         let mut all: Vec<_> = self.balancers.values().collect();
         all.shared_sort_by_key(|balancer| balancer.ip);
         all
     }
 
-    /// The range of pod addresses that lies behind a machine.
+    /// Returns the pod CIDR routed to an instance.
     pub fn route_to(&self, name: &str) -> Option<&Str> {
         self.routes.get(name)
     }
-    /// Whether packets of other machines cannot reach the pods of one of the cloud's.
+    /// Returns whether other machines cannot reach an instance's pods because its route is missing.
     pub fn lacks_route(&self, name: &str) -> bool {
         self.is_routed && self.instances.contains_key(name) && !self.routes.contains_key(name)
     }
 
-    /// Rents a machine. One of that name that is there already stays as it is.
+    /// Provisions an instance. An existing instance of that name is left unchanged.
     pub fn rent(&mut self, name: &Str, rented: Rented, now: Time) {
         if !self.instances.contains_key(name) {
             self.rented += 1;
@@ -108,24 +107,23 @@ impl Cloud {
         }
     }
 
-    /// The machine of this name, if it is rented here.
     pub fn instance(&self, name: &str) -> Option<&Instance> {
         self.instances.get(name)
     }
 
-    /// Switches a machine on or off; says whether that changed anything.
+    /// Starts or stops an instance. Returns whether its state changed.
     pub fn switch(&mut self, name: &str, on: bool, now: Time) -> bool {
         self.instances.get_mut(name).is_some_and(|instance| instance.switch(on, now))
     }
 
-    /// Gives a machine back, with its disk.
+    /// Terminates an instance, with its boot disk.
     pub fn give_back(&mut self, name: &str, now: Time) {
         if let Some(instance) = self.instances.remove(name) {
             self.spent += instance.cost(now);
         }
     }
 
-    /// The balancer that has this address.
+    /// Returns the load balancer with this address.
     pub fn balancer_at(&self, ip: Ipv4Addr) -> Option<&Balancer> {
         self.balancers.values().find(|balancer| balancer.ip == ip)
     }

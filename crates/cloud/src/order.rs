@@ -1,4 +1,4 @@
-//! What a cluster asks of its cloud, and what it hears.
+//! The cloud API: requests from a cluster, and their responses.
 
 use std::net::Ipv4Addr;
 
@@ -6,23 +6,23 @@ use super::{Balancer, Blank, Cloud, Disk, Group, Instance, Wanted, balancer, dis
 use orrery_api::{Str, Uid};
 use orrery_sim::{Duration, Time};
 
-/// Kinds of calls that a person can have fail.
+/// The kinds of calls into which the user can inject failures.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Calls {
-    /// That make and change balancers.
+    /// Creating and updating load balancers.
     Balancers,
-    /// That delete balancers.
+    /// Deleting load balancers.
     Deletes,
-    /// That make routes.
+    /// Creating routes.
     Routes,
-    /// That rent machines.
+    /// Provisioning instances.
     Instances,
-    /// That make and enlarge disks.
+    /// Creating and expanding disks.
     Disks,
 }
 
 impl Calls {
-    /// All of them, each with its word in the command `cloud fail`.
+    /// Every kind with its keyword in `cloud fail`.
     pub const ALL: [(&str, Self); 5] = [
         ("instances", Self::Instances),
         ("balancers", Self::Balancers),
@@ -32,69 +32,64 @@ impl Calls {
     ];
 }
 
-/// Something that a cluster asks of its cloud.
+/// A request to the cloud API.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Order {
-    /// The machine with this provider id or, when that is empty, with this name.
+    /// Looks up an instance by provider ID or, if that is empty, by name.
     Find {
-        /// Its provider id.
+        /// The provider ID.
         id: Str,
-        /// Its name.
         name: Str,
     },
-    /// All routes.
     Routes,
-    /// A range of pod addresses is to lie behind a machine.
+    /// Routes a pod CIDR to an instance.
     Route {
-        /// The name of the machine.
+        /// The instance name.
         to: Str,
-        /// The range.
+        /// The pod CIDR.
         range: Str,
     },
-    /// No range lies behind the machine of this name any longer.
+    /// Deletes the route to the named instance.
     Unroute(Str),
-    /// The balancer for the Service with this identity.
+    /// Looks up the load balancer of the Service with this UID.
     Seek(Uid),
-    /// A balancer for a Service, made or changed.
+    /// Creates or updates the load balancer of a Service.
     Balance(Uid, Wanted),
-    /// Other machines are behind the balancer for a Service.
+    /// Replaces the backend nodes of a Service's load balancer.
     Redirect(Uid, Vec<Str>),
-    /// The Service needs no balancer any longer.
+    /// Deletes the load balancer of a Service.
     Unbalance(Uid),
-    /// The group of workers.
     Group,
-    /// These workers are to be rented.
+    /// Provisions these workers.
     Grow(Vec<Str>),
-    /// The machine of this name is not needed any longer.
+    /// Terminates the named instance.
     GiveBack(Str),
-    /// A disk.
     Disk(Blank),
-    /// The disk of this volume is to have so many bytes.
+    /// Resizes the disk of this volume to this many bytes.
     Enlarge(Str, u64),
-    /// The disk of this volume is not needed any longer.
+    /// Deletes the disk of this volume.
     DeleteDisk(Str),
 }
 
-/// What came of an order.
+/// A successful response of the cloud API.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Delivery {
-    /// The machine that was looked for, if the cloud has it.
+    /// The instance, if it exists.
     Instance(Option<Instance>),
-    /// The machines that have routes, and the ranges behind them.
+    /// Each route's instance name and pod CIDR.
     Routes(Vec<(Str, Str)>),
-    /// The address of the balancer, if there is one.
+    /// The load balancer's address, if it exists.
     Balancer(Option<Ipv4Addr>),
-    /// The group of workers.
     Group(Group),
-    /// The machines that have been rented.
+    /// The names of the newly provisioned instances.
     Rented(Vec<Str>),
-    /// It is done.
+    /// Success without a payload.
     Done,
 }
 
 impl Order {
-    /// How long the cloud takes. Making and deleting balancers took the one in the recordings a
-    /// second.
+    /// Returns the latency of the call. The recorded provider took one second to create or delete a
+    /// load balancer.
     pub fn takes(&self) -> Duration {
         Duration::from_millis(match self {
             Self::Balance(..) | Self::Unbalance(_) | Self::Grow(_) | Self::GiveBack(_) => 1000,
@@ -104,7 +99,6 @@ impl Order {
         })
     }
 
-    /// Whether it only asks what there is.
     pub fn is_question(&self) -> bool {
         matches!(self, Self::Find { .. } | Self::Routes | Self::Seek(_) | Self::Group)
     }
@@ -121,11 +115,11 @@ impl Order {
 }
 
 impl Cloud {
-    /// Does what a cluster asks for.
+    /// Executes a request.
     ///
     /// # Errors
     ///
-    /// Why it does not.
+    /// Returns an injected failure or a quota error.
     pub fn deliver(&mut self, order: Order, now: Time) -> Result<Delivery, Str> {
         if let Some(error) = order.calls().and_then(|calls| self.failing.get(&calls)) {
             return Err(error.clone());
@@ -203,7 +197,7 @@ impl Cloud {
         Group { members, least: self.least, offers }
     }
 
-    /// Makes a disk in a zone, or gives one that is there another size.
+    /// Creates a disk in a zone, or resizes an existing one.
     fn size_disk(
         &mut self,
         name: Str,

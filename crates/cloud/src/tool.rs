@@ -1,64 +1,63 @@
-//! The command `cloud`: shows what a customer has in the cloud, and does to the cloud what happens
-//! to clouds.
+//! The `cloud` command: lists the account's resources, manages instances and injects faults.
 //!
-//! Its words are those of the scripts, which are this command's lines.
+//! Scripts use the same syntax: their `cloud` lines are lines of this command.
 
 use super::{Calls, Cloud, bill};
 use orrery_api::Str;
 use orrery_sim::{SharedSort, Time};
 
-/// What the command has to say, or what it wants done to machines.
+/// The result of the `cloud` command.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Said {
-    /// A table, its heading first.
+    /// A table whose first row is the heading.
     Table(Vec<Vec<String>>),
-    /// It is done.
+    /// Success without output.
     Done,
-    /// It cannot be done, for this reason.
+    /// Failure with this message.
     Failed(String),
-    /// Whoever has the machines has to do this.
+    /// An effect that the owner of the machines must apply.
     Deed(Deed),
 }
 
-/// What is to be done to the machines.
+/// A change to the cluster's machines.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Deed {
-    /// A machine is rented, boots and joins the cluster.
+    /// Provisions an instance, which boots and joins the cluster.
     Add(Str),
-    /// A machine joins that is not the cloud's.
+    /// Joins a node that the cloud does not manage.
     AddStranger(Str),
-    /// A machine is switched on.
+    /// Starts an instance.
     Start(Str),
-    /// A machine is switched off; its disk is kept.
+    /// Stops an instance and keeps its disk.
     Stop(Str),
-    /// A machine is given back, with its disk.
+    /// Terminates an instance, with its disk.
     Delete(Str),
-    /// The provider runs one of its programs beside the control plane, or does so no longer.
+    /// Starts (`true`) or stops a provider-managed component beside the control plane.
     Manage(&'static str, bool),
 }
 
-/// The program that tells Kubernetes of the cloud.
+/// The component that syncs Kubernetes with the cloud.
 pub const MANAGER: &str = "cloud-controller-manager";
-/// The program that rents machines for pods.
+/// The component that provisions instances for pending pods.
 pub const AUTOSCALER: &str = "cluster-autoscaler";
 
 const USAGE: &str = "\
-Shows and changes what you have in the cloud.
+Lists and changes your cloud resources.
 
   cloud instances | balancers | routes | disks | bill
-  cloud add NODE        rents a machine, which joins the cluster
-  cloud start NODE      switches it on
-  cloud stop NODE       switches it off
-  cloud delete NODE     gives it back, with its disk
-  cloud stranger NODE   lets a machine join that is not the cloud's
+  cloud add NODE        provisions an instance, which joins the cluster
+  cloud start NODE      starts the instance
+  cloud stop NODE       stops the instance
+  cloud delete NODE     terminates the instance and deletes its disk
+  cloud unmanaged NODE  joins a node that the cloud does not manage
   cloud unroute NODE    deletes the route to its pods
   cloud manager start | stop
                         runs cloud-controller-manager beside the control plane
   cloud autoscaler start | stop
-                        rents machines for pods that wait, and gives idle ones back
+                        adds instances for pending pods and removes idle ones
   cloud fail instances | balancers | deletes | routes | disks \"ERROR\"
-                        answers such calls with that error
-  cloud ok              ends that
+                        makes those calls fail with that error
+  cloud ok              clears all injected failures
 ";
 
 /// Runs the command with its arguments.
@@ -88,7 +87,7 @@ pub fn run(args: &[Str], cloud: &mut Cloud, now: Time) -> Said {
         }
         ["fail", calls, ref error @ ..] if !error.is_empty() => {
             let Some((_, calls)) = Calls::ALL.into_iter().find(|(name, _)| *name == calls) else {
-                return Said::Failed(format!("there are no calls \"{calls}\"\n\n{USAGE}"));
+                return Said::Failed(format!("unknown kind of call \"{calls}\"\n\n{USAGE}"));
             };
             cloud.failing.insert(calls, error.join(" ").into());
             Said::Done
@@ -98,7 +97,7 @@ pub fn run(args: &[Str], cloud: &mut Cloud, now: Time) -> Said {
             Said::Done
         }
         [] | ["help" | "--help" | "-h"] => Said::Table(vec![vec![USAGE.trim_end().to_owned()]]),
-        _ => Said::Failed(format!("cannot do \"{}\"\n\n{USAGE}", words.join(" "))),
+        _ => Said::Failed(format!("unknown command \"{}\"\n\n{USAGE}", words.join(" "))),
     }
 }
 
@@ -151,7 +150,7 @@ mod tests {
         run(&args, cloud, Time::from_secs(0) + Duration::from_secs(secs))
     }
 
-    /// A cloud with one machine and one balancer.
+    /// Returns a cloud with one instance and one load balancer.
     fn cloud() -> Cloud {
         let now = Time::from_secs(0);
         let mut cloud = Cloud::default();

@@ -1,8 +1,7 @@
-//! The programs that run beside the machine: each is what one of its processes waits for.
+//! Client programs (kubectl, etcdctl, editors), each run on behalf of a blocked shell process.
 //!
-//! What they print goes where the streams of their processes go, and their exit codes become those
-//! of the processes. Invariant: a program whose process is gone, or does something else by now,
-//! hangs up.
+//! A client writes to its process's streams, and its exit code becomes the process's. Invariant: a
+//! client whose process has exited or moved on closes its connections.
 
 use std::sync::Arc;
 
@@ -24,43 +23,41 @@ use orrery_programs::shell::Shell;
 use orrery_programs::{self as programs, Input, Machine, Seat, World as _, words_of};
 use orrery_sim::{Address, Duration, Map};
 
-/// How long kubectl takes to begin: reading its configuration and what the server serves. With it
-/// every command takes at least a tenth of a second.
+/// The time kubectl takes to load its configuration and discovery data. Every command therefore
+/// takes at least a tenth of a second.
 const STARTUP: Duration = Duration::from_millis(100);
 
-/// A program that a process waits for.
+/// A client program and the process that waits for it.
 #[derive(Clone, Debug)]
 pub struct Client {
-    /// The process.
+    /// The process ID.
     pub id: u32,
-    /// The place of the machine on which it is.
+    /// The environment ID of the machine it runs on.
     place: u16,
-    /// The program.
     pub program: Program,
-    /// The process in which a text is edited for it, the name of that editor, and the file.
+    /// The editor it has launched: process ID, editor command and temporary file.
     editor: Option<(u32, Str, String)>,
 }
 
-/// The programs that run, and what they find around them.
+/// The running clients and their shared state.
 #[derive(Clone, Debug)]
 pub struct Clients {
-    /// Those that run.
     pub all: Vec<Client>,
-    /// The copies of etcd's database that files stand for.
+    /// The etcd snapshots that files refer to.
     pub copies: Copies,
-    /// The kubeconfig.
+    /// The workstation's kubeconfig.
     pub config: Arc<KubeConfig>,
-    /// How many have been started that talk to a server.
+    /// The number of kubectl and etcdctl processes started so far.
     pub started: u32,
-    /// The files in containers, by their hosts.
+    /// The files in etcd containers, by host.
     inside: Map<Str, Files>,
     hosts: Hosts,
-    /// Where the API server is, by the URL that the kubeconfig has for it.
+    /// API server addresses by kubeconfig URL.
     servers: Arc<[(Str, Address)]>,
 }
 
 impl Clients {
-    /// No programs; those that come find the API server and the members of etcd there.
+    /// Creates an empty set whose clients use this API server and these etcd members.
     pub fn new((url, server): (&'static str, Address), hosts: Hosts) -> Self {
         Self {
             all: Vec::new(),
@@ -73,17 +70,17 @@ impl Clients {
         }
     }
 
-    /// The members of etcd, as a variable names them.
+    /// Returns the value for `ETCDCTL_ENDPOINTS`.
     pub fn endpoints(&self) -> Str {
         self.hosts.endpoints()
     }
 
-    /// The program that a process waits for.
+    /// Returns the client that process `id` waits for.
     pub fn get(&mut self, id: u32) -> Option<&mut Client> {
         self.all.iter_mut().find(|client| client.id == id)
     }
 
-    /// The file that a person is to edit, by its path from where they began.
+    /// Returns the file open in the editor, relative to the home directory if it is below it.
     pub fn editing(&self) -> Option<&Str> {
         self.all.iter().find_map(|client| match &client.program {
             Program::Editor(name) => Some(name),
@@ -91,7 +88,7 @@ impl Clients {
         })
     }
 
-    /// The person has edited that file.
+    /// Saves the edited text and exits the editor.
     pub fn edited(&mut self, text: Str, machine: &mut Machine, world: &mut World) {
         let is_editor = |client: &Client| matches!(client.program, Program::Editor(_));
         let Some(at) = self.all.iter().position(is_editor) else { return };
@@ -102,7 +99,7 @@ impl Clients {
         machine.finish(id, i32::from(written.is_err()));
     }
 
-    /// Tells all programs that something has happened.
+    /// Passes an event to every client.
     pub fn tell(&mut self, event: &Event, machine: &mut Machine, world: &mut World, out: &mut Out) {
         for id in self.all.iter().map(|client| client.id).collect::<Vec<_>>() {
             self.tell_one(id, event.clone(), machine, world, out);
@@ -152,8 +149,8 @@ impl Clients {
         self.all.push(Client { id, place, program, editor: None });
     }
 
-    /// Keeps a copy of etcd's database, with the file that stands for it: on this machine, or in a
-    /// container of a host.
+    /// Stores an etcd snapshot and writes the file that refers to it, on a machine or in a host's
+    /// container.
     fn keep(
         &mut self,
         (inside, place): (Option<&Str>, u16),
@@ -164,7 +161,7 @@ impl Clients {
             None => world.files_at_mut(place),
             Some(host) => self.inside.entry_or(host.clone(), Files::default),
         };
-        // Without room there is no file, and soon no copy.
+        // On a full disk the file is not written, and the unreferenced snapshot is dropped below.
         _ = files.put(&name, copies::text_of(&copy));
         if let Some(folder) = name.strip_suffix(copies::DATABASE) {
             for beside in copies::BESIDE {
@@ -179,7 +176,7 @@ impl Clients {
         self.copies.forget(all.flat_map(Files::texts));
     }
 
-    /// Starts the editor for a text that a program wants to be changed.
+    /// Launches `$KUBE_EDITOR`, `$EDITOR` or `vi` on a temporary file for a client.
     fn edit(
         &mut self,
         id: u32,
@@ -196,7 +193,7 @@ impl Clients {
         let place = machine.place(id);
         let path = whole(if place == 0 { HOME } else { "/tmp" }, &name);
         let line = format!("{editor} {path}");
-        // Only what has quotes in it is read by a shell.
+        // The editor command goes through a shell only if it has quotes or backslashes.
         let words = match editor.contains(['"', '\'', '\\']) {
             true => vec!["bash".into(), "-c".into(), line.into()],
             false => words_of(line),
@@ -214,8 +211,8 @@ impl Clients {
         }
     }
 
-    /// Starts what the machine has begun with, and ends what it has left. Says whether there was
-    /// anything to do.
+    /// Starts the requested clients, stops the abandoned ones and collects exited editors. Returns
+    /// whether anything changed.
     pub fn tend(&mut self, machine: &mut Machine, world: &mut World, out: &mut Out) -> bool {
         let (begun, before) = (std::mem::take(&mut world.begun), self.all.len());
         let mut has_ended = false;
@@ -252,7 +249,7 @@ impl Clients {
         is_busy
     }
 
-    /// Ends a program whose process does not wait for it any longer.
+    /// Stops a client whose process no longer waits for it.
     fn leave(&self, mut client: Client, machine: &mut Machine, world: &mut World, out: &mut Out) {
         client.program.hang_up(out);
         if let Some((editor, _, path)) = client.editor {
@@ -261,7 +258,7 @@ impl Clients {
         }
     }
 
-    /// Who forwards a port says that somebody has come.
+    /// Makes the `kubectl port-forward` on `port` log a new connection.
     fn tell_forwarded(&self, port: u16, machine: &mut Machine, world: &mut World) {
         let forwards =
             |client: &&Client| client.program.serving().is_some_and(|it| it.port() == port);
@@ -339,7 +336,7 @@ impl Clients {
     }
 }
 
-/// The page's editor, opened for the file at a path of the machine at a place.
+/// Opens the page's editor on a file of the machine `env_id`.
 fn editor(path: &str, place: u16, world: &World) -> Program {
     if let Some(host) = world.hosts.get(&place) {
         return Program::Editor(format!("{}:{path}", host.place.hostname).into());
@@ -348,7 +345,7 @@ fn editor(path: &str, place: u16, world: &World) -> Program {
     Program::Editor(below.unwrap_or(path).into())
 }
 
-/// A program prints something, to wherever that goes.
+/// Writes a client's output to the streams of its process.
 fn say(id: u32, piece: &Piece, machine: &mut Machine, world: &mut World) {
     let stream = match piece.stream {
         Stream::Err => programs::Stream::Err,

@@ -1,8 +1,8 @@
-//! What Tab makes of a line: commands, flags, kinds, names of objects, files.
+//! Tab completion of commands, flags, resource types, object names and files.
 //!
-//! Models the completion that `kubectl completion` and `etcdctl completion` print, as bash uses
-//! it. Objects are asked for by kind, as the real completion asks the server. Invariant: what comes
-//! out begins with what was typed.
+//! Models the bash completion that `kubectl completion` and `etcdctl completion` print. Objects are
+//! listed per resource, as the real completion queries the server. Invariant: the completed line
+//! starts with the typed line.
 
 use super::world;
 use orrery_api::discovery;
@@ -11,33 +11,33 @@ use orrery_etcdctl as etcdctl;
 use orrery_kubectl::help;
 use orrery_sim::SharedSort;
 
-/// What the terminal may complete with, beside what its programs are made of.
+/// The source of completion candidates other than commands and flags.
 pub trait Known {
-    /// The names of files and folders that `typed` can become.
+    /// Returns the files and directories that start with `prefix`.
     fn files(&self, typed: &str) -> Vec<String>;
-    /// The objects of a resource.
+    /// Returns the objects of a resource.
     fn objects(&self, resource: Resource) -> Vec<Key>;
-    /// The names of the contexts.
+    /// Returns the names of the kubeconfig contexts.
     fn contexts(&self) -> Vec<Str>;
-    /// The namespace that is meant unless one is named.
+    /// Returns the current namespace.
     fn namespace(&self) -> Str;
 }
 
-/// What a line can become.
+/// The result of completing a line.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Completion {
-    /// The line, as far as it is certain.
+    /// The line, extended as far as it is unambiguous.
     pub line: String,
-    /// What its last word can be, if more than one thing.
+    /// The candidates for the last word, if there are several.
     pub options: Vec<String>,
 }
 
-/// More than so many are not offered.
+/// Maximum number of candidates offered.
 const OPTIONS_MAX: usize = 200;
 
-/// Completes `line`, at whose end the caret is.
+/// Completes `line`, with the cursor at its end.
 pub fn complete(line: &str, known: &dyn Known) -> Completion {
-    // What is before the last command of the line is passed over.
+    // Only the last command of the line is completed.
     let start = line.rfind(['|', ';', '&', '(']).map_or(0, |at| at + 1);
     let words: Vec<&str> = line[start..].split_whitespace().collect();
     let is_new = line.is_empty() || line.ends_with([' ', '|', ';', '&', '(']);
@@ -59,7 +59,7 @@ pub fn complete(line: &str, known: &dyn Known) -> Completion {
     }
 }
 
-/// What all of `options` begin with.
+/// Returns the longest common prefix of `options`.
 fn common(options: &[String]) -> &str {
     let first = options[0].as_str();
     let len = options.iter().map(|other| {
@@ -70,7 +70,7 @@ fn common(options: &[String]) -> &str {
     first.get(..len).unwrap_or_default()
 }
 
-/// What may stand at the end, and which part of the last word it replaces.
+/// Returns the part of the last word to replace, and the candidates for it.
 fn candidates<'a>(before: &[&str], last: &'a str, known: &dyn Known) -> (&'a str, Vec<String>) {
     match before.split_first() {
         None => (last, world::names().map(str::to_owned).collect()),
@@ -132,7 +132,7 @@ fn kubectl<'a>(words: &[&str], last: &'a str, known: &dyn Known) -> (&'a str, Ve
     }
 }
 
-/// The command that words name, and its arguments among them.
+/// Splits kubectl's arguments into the subcommand path and the positional arguments.
 fn command_of<'w>(words: &[&'w str]) -> (String, Vec<&'w str>) {
     let plain: Vec<&str> = words.iter().copied().filter(|word| !word.starts_with('-')).collect();
     let mut path = String::new();
@@ -155,7 +155,7 @@ fn command_of<'w>(words: &[&'w str]) -> (String, Vec<&'w str>) {
     (path, args)
 }
 
-/// The name of the flag that `word` is, if it takes the word after it.
+/// Returns the long name of the flag `token`, if it takes the next token as its value.
 fn flag_name(word: &str, path: &str) -> Option<&'static str> {
     let takes = orrery_kubectl::flags::takes_next(help::tables_of(path), word);
     let mut all = help::flags_of(path);
@@ -169,7 +169,7 @@ fn flag_name(word: &str, path: &str) -> Option<&'static str> {
     found.filter(|_| takes).map(|flag| flag.name)
 }
 
-/// What a flag can be given.
+/// Returns the candidate values of a flag.
 fn values_of(flag: &str, typed: &str, known: &dyn Known) -> Option<Vec<String>> {
     let fixed = |all: &[&str]| Some(all.iter().map(|text| (*text).to_owned()).collect());
     match flag {
@@ -199,7 +199,7 @@ fn values_of(flag: &str, typed: &str, known: &dyn Known) -> Option<Vec<String>> 
     }
 }
 
-/// The namespace that the words of a line mean.
+/// Returns the namespace from `-n` or `--namespace`, or else the current one.
 fn namespace_of(words: &[&str], known: &dyn Known) -> Str {
     let given = words.iter().enumerate().find_map(|(at, word)| match *word {
         "-n" | "--namespace" => words.get(at + 1).copied(),
@@ -210,7 +210,7 @@ fn namespace_of(words: &[&str], known: &dyn Known) -> Str {
     given.map_or_else(|| known.namespace(), Str::from)
 }
 
-/// The kinds the server serves, by their plural names.
+/// Returns the plural names of the served resources.
 fn kinds() -> Vec<String> {
     let all = discovery::all().into_iter();
     all.filter(|kind| !kind.plural.contains('/')).map(|kind| kind.plural.to_string()).collect()

@@ -1,19 +1,19 @@
-//! `curl` on the person's own machine: it reaches the ports that `kubectl proxy` and `kubectl
-//! port-forward` serve there.
+//! `curl` on the workstation: reaches the local ports of `kubectl proxy` and
+//! `kubectl port-forward`.
 
 use orrery_api::Str;
 use orrery_kubectl::script::Serving;
 use orrery_programs::net::Fetch;
 
-/// Where a URL leads.
+/// A `curl` request translated into a request to the API server.
 pub struct Aim {
-    /// What `curl` wants, at the path that the API server is asked for.
+    /// The request, with the API server path.
     pub fetch: Fetch,
-    /// The port that is forwarded, if one is.
+    /// The local port if it belongs to `port-forward`; `None` for `proxy`.
     pub forwards: Option<u16>,
 }
 
-/// Where `curl` is to ask, if its URL is one of a port that is served here.
+/// Translates `curl` arguments if their URL names a locally served port.
 pub fn aim(args: &[Str], served: &[Serving]) -> Option<Aim> {
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
     let mut fetch = Fetch::read("curl", &args).ok()?;

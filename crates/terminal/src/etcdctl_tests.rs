@@ -1,4 +1,4 @@
-//! etcdctl before one real member, and any line typed into it.
+//! Tests of etcdctl in the terminal against one simulated etcd member.
 
 use std::sync::Arc;
 
@@ -8,13 +8,13 @@ use orrery_etcd::{self as etcd, Disk, Identity, Member, MemberInfo, Settings, To
 use orrery_etcdctl::Hosts;
 use orrery_sim::{Address, Duration, Effect, HostId, Outbox, Queue, RecordId, Rng, Time};
 
-/// What can happen in the world of a test.
+/// A queued input and its recipient.
 enum Happening {
     ToMember(etcd::Input<Stored>),
     ToTerminal(Input),
 }
 
-/// A terminal and one member of etcd, on a perfect network.
+/// A terminal and one etcd member on a lossless network.
 pub struct World {
     terminal: Terminal,
     member: Member<Stored>,
@@ -54,7 +54,7 @@ impl World {
         world
     }
 
-    /// Puts a file beside the terminal, as an editor does.
+    /// Writes a workstation file, as the editor does.
     fn write(&mut self, name: &str, text: &str) {
         let file = Input::File { name: name.into(), text: text.into() };
         self.queue.push(self.now, Happening::ToTerminal(file));
@@ -130,7 +130,7 @@ impl World {
         }
     }
 
-    /// Types a line, lets it run, and gives what it printed.
+    /// Runs a line to completion and returns its output.
     pub fn run(&mut self, line: &str) -> String {
         self.queue.push(self.now, Happening::ToTerminal(Input::Line(line.into())));
         self.step();
@@ -357,7 +357,7 @@ fn what_cannot_be_reached_or_understood_is_said() {
     check(world, "etcdctl gte k", "Error: unknown command \"gte\" for \"etcdctl\"\n");
     let unknown = world.run("etcdctl get k --nope");
     assert!(unknown.starts_with("Error: unknown flag: --nope\nNAME:\n  get - "), "{unknown}");
-    // What begins like one command alone is that command.
+    // An unambiguous prefix selects a command.
     assert_eq!(world.run("etcdctl mem li"), world.run("etcdctl member list"));
     check(world, "etcdctl m", "Error: unknown command \"m\" for \"etcdctl\"\n");
     check(

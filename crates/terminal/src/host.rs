@@ -1,8 +1,8 @@
-//! Machines of the cluster, as those who have logged in find them.
+//! Cluster machines as seen from an SSH session.
 //!
-//! Models Debian with kubeadm, kubelet, containerd and their tools. What only the machine itself
-//! can do or tell, such as `systemctl` and `crictl`, is an [`Errand`]: the terminal takes it to
-//! whoever knows the machines, and brings back what came of it.
+//! Models Debian with kubeadm, kubelet, containerd and their tools. A command that needs the
+//! machine's state, such as `systemctl` or `crictl`, becomes a [`HostRequest`]: the owner of the
+//! machines executes it and returns the result to the terminal.
 
 use std::sync::Arc;
 
@@ -15,11 +15,11 @@ use orrery_programs::shell::{Dialect, Shell};
 use orrery_programs::{Place, Stream};
 use orrery_sim::{Address, HostId, Time};
 
-/// The folder that root begins in.
+/// Root's home directory.
 pub const HOME: &str = "/root";
-/// The kubeconfig of root.
+/// Root's kubeconfig.
 const KUBECONFIG: &str = "/root/.kube/config";
-/// The programs that work for the machine.
+/// The programs that run as a [`HostRequest`].
 const TOOLS: [&str; 26] = [
     "apt",
     "apt-cache",
@@ -49,73 +49,71 @@ const TOOLS: [&str; 26] = [
     "useradd",
 ];
 
-/// A machine that somebody has logged in to.
+/// A machine that the user has logged in to.
 #[derive(Clone, Debug)]
 pub struct Host {
-    /// Which it is.
     pub id: HostId,
-    /// What programs are told of it.
+    /// The hostname, address and user that its processes see.
     pub place: Place,
-    /// Its files.
     pub files: Files,
-    /// Where the URLs of kubeconfigs lead from there.
+    /// API server addresses by kubeconfig URL, as resolved from this machine.
     pub servers: Arc<[(Str, Address)]>,
 }
 
-/// What a program wants of a machine.
+/// A command that the owner of the machines must execute.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Errand {
-    /// The process that waits for it.
+    /// The ID of the waiting process.
     pub id: u32,
-    /// The place of the machine that it runs on.
+    /// The environment ID of the machine it runs on.
     pub place: u16,
-    /// The program and its arguments.
     pub words: Arc<[Str]>,
-    /// The folder in which it is started.
+    /// The working directory.
     pub here: Str,
-    /// What is piped into it.
+    /// The piped input.
     pub input: Option<Str>,
 }
 
-/// What came of an errand.
+/// The result of a [`HostRequest`].
 #[derive(Clone, PartialEq, Debug)]
 pub enum Upshot {
-    /// The program has printed this and ended with a code.
+    /// The command exited with this output and exit code.
     Done(Vec<(Stream, String)>, i32),
-    /// It goes on as a shell at another place, with what that is to run, if not what is typed.
+    /// The process continues as a shell on the machine with this environment ID. It runs the given
+    /// script, or is interactive for `None`.
     Visit(u16, Option<Str>),
 }
 
-/// Errands that are under way.
+/// Host requests in progress.
 #[derive(Clone, Default, Debug)]
 pub struct Errands {
-    /// Those that nobody has taken yet.
+    /// Requests that have not been taken yet.
     pub begun: Vec<Errand>,
-    /// What came of others, and when their programs learn of it.
+    /// Results, each with its delivery time and process ID.
     pub done: Vec<(Time, u32, Upshot)>,
 }
 
-/// The place of a host. The person's own machine is at 0.
+/// Returns the environment ID of a host. The workstation's is 0.
 pub fn place_of(host: HostId) -> u16 {
     host.0.saturating_add(1)
 }
 
-/// The host at a place, if it is one of the cluster.
+/// Returns the host with this environment ID, or `None` for the workstation.
 pub fn host_at(place: u16) -> Option<HostId> {
     place.checked_sub(1).map(HostId)
 }
 
-/// Whether a machine of the cluster has a program that the person's does not.
+/// Returns whether a program exists on cluster machines but not on the workstation.
 pub fn has(program: &str) -> bool {
     is_tool(program) || program == "sudo"
 }
 
-/// Whether a program works for the machine that it runs on.
+/// Returns whether a program runs as a [`HostRequest`].
 pub fn is_tool(program: &str) -> bool {
     TOOLS.contains(&program)
 }
 
-/// Whether `openssl` reads what is piped into it.
+/// Returns whether `openssl` reads stdin with these arguments.
 pub fn reads(args: &[Str]) -> bool {
     const READERS: [&str; 4] = ["pkey", "req", "rsa", "x509"];
     let has = |flag: &str| args.iter().any(|arg| arg == flag);
@@ -123,7 +121,7 @@ pub fn reads(args: &[Str]) -> bool {
     is_reader && !has("-in") && !has("-new") && !has("-newkey")
 }
 
-/// A shell of root, for one text or to be typed into.
+/// Returns a root shell, interactive or for one script.
 pub fn shell(hostname: &Str, is_typed: bool) -> Shell {
     let mut shell = Shell {
         dialect: if is_typed { Dialect::Typed } else { Dialect::Bash },
@@ -150,7 +148,7 @@ pub fn shell(hostname: &Str, is_typed: bool) -> Shell {
 }
 
 impl World {
-    /// kubectl has changed the kubeconfig of root on a machine.
+    /// Writes root's kubeconfig on a machine after kubectl has changed it.
     pub fn write_kubeconfig(&mut self, place: u16, config: &KubeConfig) {
         let text = manifest::to_yaml(&config.to_value(true));
         _ = self.files_at_mut(place).put(KUBECONFIG, text.into());
@@ -158,15 +156,15 @@ impl World {
 }
 
 impl Host {
-    /// What stands before a line that is typed in this folder.
+    /// Returns the shell prompt for a working directory.
     pub fn prompt(&self, here: &str) -> String {
         let below = here.strip_prefix(HOME).filter(|rest| rest.is_empty() || rest.starts_with('/'));
         let shown = below.map_or_else(|| here.to_owned(), |rest| format!("~{rest}"));
         format!("root@{}:{shown}# ", self.place.hostname)
     }
 
-    /// What kubectl knows there when it is started with these variables: a machine without a
-    /// kubeconfig knows no server.
+    /// Loads the kubeconfig from `$KUBECONFIG` or root's default. Without one, the result has no
+    /// server.
     pub fn kubeconfig(&self, shell: &Shell) -> KubeConfig {
         let named = shell.exported().find(|(name, _)| *name == "KUBECONFIG");
         let file = named.map_or(KUBECONFIG, |(_, file)| file.as_str());

@@ -1,13 +1,13 @@
-//! The person's terminal: a screen, files, a shell, and the programs it starts.
+//! The user's terminal: a screen, files, a shell, and the programs it starts.
 //!
-//! Models bash with kubectl, etcdctl and etcdutl on a machine outside the cluster. The shell and
-//! its filters are those of every [`Machine`], around which [`world`] is; kubectl and its like are
-//! [`clients`], which send their requests over the network and take simulated time. What is typed
-//! meanwhile waits, as in a real terminal. `ssh` leads a process to a machine of the cluster
-//! ([`host`]), where it goes on as a shell of that.
+//! Models bash with kubectl, etcdctl and etcdutl on a workstation outside the cluster. The shell
+//! and its filters run in a [`Machine`], whose environment is [`world`]. kubectl and the etcd tools
+//! are [`clients`], which send requests over the network and take simulated time. Lines typed
+//! meanwhile are queued, as in a real terminal. `ssh` moves a process to a machine of the cluster
+//! ([`host`]), where it continues as a shell on that machine.
 //!
-//! Invariant: it knows of the cluster what the API server and etcd tell it. No line makes it panic,
-//! hang or grow without bound.
+//! Invariant: the terminal knows the cluster only through the API server and etcd. No input makes
+//! it panic, hang or grow without bound.
 
 mod clients;
 mod completion;
@@ -49,74 +49,75 @@ use orrery_programs::{Machine, Seat};
 use orrery_sim::{Address, HostId, Log, Map, Time};
 use world::{Asked, World};
 
-/// What stands before a line that is typed.
+/// The workstation's shell prompt.
 pub const PROMPT: &str = "$ ";
-/// How many lines may wait to be run.
+/// Maximum number of queued lines.
 const TYPED_MAX: usize = 100;
-/// What ends a text that is typed into a program.
+/// The line that stands for Ctrl+D.
 const END: &str = "^D";
-/// The URL by which the kubeconfig knows the cluster.
+/// The API server's URL in the kubeconfig.
 const SERVER: &str = "https://127.0.0.1:6443";
 
-/// What happens to the terminal.
+/// An input to the terminal.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// It is switched on.
+    /// The terminal starts.
     Start,
-    /// The server says something.
+    /// A message from the API server.
     Message(ToClient),
-    /// The connection to the server is gone.
+    /// The connection to the API server was lost.
     Disconnected,
-    /// A member of etcd answers.
+    /// A response from an etcd member.
     Answer(u32, Box<store::Response<Stored>>),
-    /// A member of etcd tells of changes.
+    /// Watch events from an etcd member.
     Changes(u32, Result<store::Events<Stored>, store::Cancelled>),
-    /// The connection to a member of etcd is gone.
+    /// The connection to an etcd member was lost.
     StoreGone(Address),
-    /// A timer has gone off.
+    /// A timer fired.
     Timer(Timer),
-    /// A person types a line, or pastes several at once.
+    /// The user typed a line, or pasted several.
     Line(Str),
-    /// A person writes a file; a text that is empty takes it away.
+    /// The user saved a file. Empty text deletes it.
     File {
-        /// Its name.
+        /// The file's path.
         name: Str,
-        /// What is in it.
+        /// The file's contents.
         text: Str,
     },
-    /// A person presses ^C.
+    /// The user pressed Ctrl+C.
     Interrupt,
 }
 
-/// The timer of the machine.
+/// The timer that wakes the terminal's processes.
 pub const MACHINE: Timer = Timer(0);
 
-/// The terminal.
+/// The user's terminal on the workstation.
 #[derive(Clone, Debug)]
 pub struct Terminal {
     world: World,
-    /// All processes, the shell among them.
+    /// All processes, including the shell.
     machine: Machine,
-    /// The programs that they wait for.
+    /// The client programs that those processes wait for.
     clients: Clients,
-    /// The shell that a person types into.
+    /// The process ID of the user's shell.
     shell: u32,
-    /// Lines that wait to be run.
+    /// Lines waiting to be run.
     typed: Log<Str>,
-    /// The beginning of a command that has not been typed to its end.
+    /// The lines so far of an incomplete command.
     begun: Option<String>,
-    /// The line that runs.
+    /// The command line that is running.
     runs: Option<Str>,
-    /// What serves something, and has made room for other lines.
+    /// Processes that were moved to the background so that another line could run.
     behind: Vec<u32>,
-    /// When the machine goes on by itself.
+    /// The time for which the [`MACHINE`] timer is set.
     alarm: Option<Time>,
-    /// The map that the deprecated `files` lends out, until the next input.
+    /// The map that the deprecated `files` returns, cached until the next input.
     home_files: OnceLock<Map<Str, Str>>,
 }
 
 impl Terminal {
-    /// A terminal whose kubectl talks to `server`, and whose etcdctl finds its members by `hosts`.
+    /// Creates a terminal whose kubectl connects to `server` and whose etcdctl resolves members
+    /// through `hosts`.
     pub fn new(server: Address, hosts: Hosts) -> Self {
         let mut machine = Machine::default();
         let variables = [(etcdctl::ENDPOINTS, hosts.endpoints())];
@@ -134,7 +135,7 @@ impl Terminal {
         }
     }
 
-    /// The copy of etcd's database in a file, or that a data directory was restored from.
+    /// Returns the etcd snapshot in a file, or the one that a data directory was restored from.
     pub fn backup(&self, name: &str) -> Option<Arc<Backup<Stored>>> {
         let (place, path) = self.world.find(name);
         let files = self.world.files_at(place);
@@ -145,12 +146,11 @@ impl Terminal {
         }
     }
 
-    /// What a person sees.
     pub fn screen(&self) -> &Screen {
         &self.world.screen
     }
 
-    /// The text of a file, by its path from the folder that a person begins in.
+    /// Returns the text of a file, by a path relative to the home directory or `HOST:/PATH`.
     pub fn file(&self, name: &str) -> Option<&Str> {
         let (place, path) = self.world.find(name);
         self.world.files_at(place).get(&whole(HOME, path))
@@ -163,31 +163,32 @@ impl Terminal {
         self.home_files.get_or_init(|| files().map(|(path, text)| (path.into(), text)).collect())
     }
 
-    /// Whether a command runs that has to end before the next. One that serves something goes on
-    /// in the background when the next is typed, as if that were typed in another terminal; who
-    /// reads what is typed waits for it.
+    /// Returns whether a running command blocks the next line. A command that serves a port does
+    /// not: it moves to the background, as if the next line were typed in another terminal. Neither
+    /// does one that is waiting for input.
     pub fn busy(&self) -> bool {
         let rests = self.machine.is_resting(self.shell);
         !rests && !self.makes_room() && self.machine.awaits(self.shell).is_none()
     }
 
-    /// Whether the line typed next is for a program in a container, unless it is for this machine.
+    /// Returns whether the next line goes to a program in a container, unless it is a workstation
+    /// command.
     pub fn is_in_container(&self) -> bool {
         self.prompt_inside().is_some()
     }
 
-    /// The prompt of that program.
+    /// Returns the prompt of the program in a container that is waiting for input.
     pub fn prompt_inside(&self) -> Option<&Str> {
         self.clients.all.iter().find_map(|client| client.program.prompt())
     }
 
-    /// The prompt of the machine to which the person is logged in, if they are.
+    /// Returns the prompt of the cluster machine that the user is logged in to, if any.
     pub fn prompt_away(&self) -> Option<String> {
         let (place, shell) = self.machine.reader(self.shell)?;
         Some(self.world.hosts.get(&place)?.prompt(&shell.here))
     }
 
-    /// What Tab makes of `line`; `objects` are those of a resource.
+    /// Tab-completes `line`. `objects` lists the objects of a resource.
     pub fn complete(&self, line: &str, objects: &dyn Fn(Resource) -> Vec<Key>) -> Completion {
         struct With<'a>(&'a Terminal, &'a dyn Fn(Resource) -> Vec<Key>);
         impl Known for With<'_> {
@@ -215,27 +216,27 @@ impl Terminal {
         completion::complete(line, &With(self, objects))
     }
 
-    /// The file that a person is to edit for a program that waits, if one does.
+    /// Returns the file that a waiting program has opened in the editor, if any.
     pub fn editing(&self) -> Option<&Str> {
         self.clients.editing()
     }
 
-    /// Whether several programs run that talk to a server.
+    /// Returns whether more than one client program is running.
     pub fn runs_beside(&self) -> bool {
         self.clients.all.len() > 1
     }
 
-    /// How many processes have been started that talk to a server.
+    /// Returns the number of client programs started so far.
     pub fn processes(&self) -> u32 {
         self.clients.started
     }
 
-    /// Whether a program wants to talk to somebody on the network.
+    /// Returns whether any network call is waiting to be taken.
     pub fn has_calls(&self) -> bool {
         !self.world.calls.is_empty()
     }
 
-    /// What programs want of others on the network, each with a number, since this was last taken.
+    /// Takes the new network calls: each with its number, source host and request.
     pub fn take_calls(&mut self) -> Vec<(u32, Option<HostId>, Want)> {
         let made = std::mem::take(&mut self.world.calls);
         let taken = made.iter().map(|call| (call.number, call.from, call.want.clone())).collect();
@@ -243,14 +244,14 @@ impl Terminal {
         taken
     }
 
-    /// Says what came of such a call. Its program learns of it with [`MACHINE`] at that time.
+    /// Records the result of a call. Its process receives it on the [`MACHINE`] timer at `at`.
     pub fn hear(&mut self, number: u32, at: Time, heard: Heard) {
         if let Some(call) = self.world.asked.iter_mut().find(|call| call.number == number) {
             call.heard = Some((at, heard));
         }
     }
 
-    /// Programs learn what came of their calls.
+    /// Delivers the call results that are due.
     fn learn(&mut self, now: Time) {
         let is_due = |call: &mut Asked| call.heard.as_ref().is_some_and(|(at, _)| *at <= now);
         for call in self.world.asked.extract_if(.., is_due).collect::<Vec<_>>() {
@@ -267,7 +268,7 @@ impl Terminal {
         }
     }
 
-    /// Something happens.
+    /// Handles an input and runs everything that is due.
     pub fn handle(&mut self, now: Time, input: Input, out: &mut Out) {
         self.home_files.take();
         self.world.files.now = now;
@@ -287,7 +288,7 @@ impl Terminal {
             }
             Input::File { name, text } => self.world.keep(&name, text),
             Input::Line(line) => {
-                // Who reads what is typed takes one line at a time.
+                // A program that reads input receives pasted text one line at a time.
                 let is_read = self.is_in_container() || self.machine.awaits(self.shell).is_some();
                 let is_cut = is_read && !is_for_this_machine(&line);
                 for line in line.split(|c| c == '\n' && is_cut) {
@@ -305,7 +306,7 @@ impl Terminal {
         self.clients.tell(event, &mut self.machine, &mut self.world, out);
     }
 
-    /// Lets everything happen that happens now.
+    /// Runs processes, clients and queued lines until nothing is due, then sets the timer.
     fn go_on(&mut self, now: Time, out: &mut Out) {
         loop {
             let running = self.machine.processes(0).map(|(id, command)| (id, command.clone()));
@@ -323,11 +324,12 @@ impl Terminal {
         self.alarm = next;
     }
 
-    /// Ends the line that runs, if that is over.
+    /// Finishes the current command if the shell is idle or has exited. Returns whether it made
+    /// progress.
     fn end_line(&mut self, now: Time, out: &mut Out) -> bool {
         let end = self.machine.take_end(self.shell);
         if end.is_some() {
-            // Whoever leaves the last shell opens another terminal.
+            // Exiting the outermost shell opens a new one.
             self.machine.clear(0);
             let variables = [(etcdctl::ENDPOINTS, self.clients.endpoints())];
             self.shell = self.machine.open_shell(Seat::default(), world::shell(variables));
@@ -345,7 +347,7 @@ impl Terminal {
         true
     }
 
-    /// A line is typed.
+    /// Echoes a line on the screen as a new command.
     fn begin(&mut self, now: Time, prompt: &str, line: &str) {
         if self.runs.is_some() {
             self.world.screen.end(now, 0);
@@ -353,7 +355,7 @@ impl Terminal {
         self.world.screen.begin(now, prompt, line);
     }
 
-    /// Runs the line that was typed first, if that can be done now.
+    /// Runs the oldest queued line if possible, and returns whether it did.
     fn begin_line(&mut self, now: Time, out: &mut Out) -> bool {
         let Some(line) = self.typed.get(self.typed.start()).cloned() else { return false };
         let away = self.prompt_away();
@@ -384,7 +386,7 @@ impl Terminal {
                     line => self.machine.write(self.shell, &format!("{line}\n")),
                 }
             }
-            // The shell itself stays.
+            // Ctrl+D does not exit the outermost shell.
             (None, None) if line == END && rests => {}
             (None, None) => {
                 if !rests && !self.make_room() {
@@ -397,12 +399,12 @@ impl Terminal {
         true
     }
 
-    /// Whether a line names a file of this machine: the page types such lines.
+    /// Returns whether a line names a workstation file, as lines typed by the page do.
     fn names_file(&self, line: &str) -> bool {
         line.split_whitespace().any(|word| self.world.files.get(&whole(HOME, word)).is_some())
     }
 
-    /// Hands a line to the shell, as soon as all is there that belongs to it.
+    /// Submits a line to the shell, or holds it until the command is complete.
     fn hand(&mut self, now: Time, line: &str) {
         let (prompt, text) = match self.begun.take() {
             Some(begun) => ("> ", format!("{begun}\n{line}")),
@@ -420,8 +422,8 @@ impl Terminal {
         }
     }
 
-    /// Whether what runs would make room for a line that is typed next: what serves something does,
-    /// and so does a shell in a container for what is meant for this machine.
+    /// Returns whether the foreground command would move to the background for the next line. One
+    /// that serves a port does, and so does a shell in a container for a workstation command.
     fn makes_room(&self) -> bool {
         let front = self.machine.front(self.shell);
         self.clients.all.iter().any(|client| {
@@ -430,7 +432,8 @@ impl Terminal {
         })
     }
 
-    /// Has what runs go on behind the line that is typed next, if it makes room.
+    /// Moves the foreground command to the background if it yields or is waiting for input. Returns
+    /// whether it did.
     fn make_room(&mut self) -> bool {
         if !self.makes_room() && self.machine.awaits(self.shell).is_none() {
             return false;
@@ -473,9 +476,9 @@ impl Terminal {
     }
 }
 
-/// Whether a line is for a program that containers do not have: it is run beside a shell in one, as
-/// if it were typed in another terminal. The page itself types such lines, also to clear its
-/// screen.
+/// Returns whether a line starts a program that containers lack. Such a line runs on the
+/// workstation even while a container shell is open, as if typed in another terminal. The page
+/// types such lines too, including `clear`.
 fn is_for_this_machine(line: &str) -> bool {
     const PROGRAMS: [&str; 5] = ["kubectl", "k", "etcdctl", "etcdutl", "clear"];
     line.split_whitespace().next().is_some_and(|program| PROGRAMS.contains(&program))

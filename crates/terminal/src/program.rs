@@ -1,7 +1,7 @@
-//! The programs that ask others, and so take time: what happens to them, and what they do then.
+//! The client programs, which wait for a server or the user and so take simulated time.
 //!
-//! Models a client process with its sockets and timers. Invariant: a program is plain data and does
-//! nothing that is not asked of it; whatever happens is heard by the one it is for, or by none.
+//! Models a client process with its sockets and timers. Invariant: a program is plain data and acts
+//! only when called; an event is handled by the program it belongs to, or by none.
 
 use std::sync::Arc;
 
@@ -13,19 +13,17 @@ use orrery_kubectl::config::KubeConfig;
 use orrery_kubectl::script::Serving;
 use orrery_sim::Time;
 
-/// A program that runs.
+/// A running client program.
 #[derive(Clone, Debug)]
 pub enum Program {
-    /// kubectl.
     Kubectl(kubectl::process::Process),
-    /// etcdctl, or etcdutl.
+    /// etcdctl or etcdutl.
     Etcdctl(etcdctl::Process),
-    /// An editor, in which a person changes this file.
+    /// The page's editor, open on this file.
     Editor(Str),
 }
 
 impl Program {
-    /// Something has happened.
     pub fn handle(&mut self, now: Time, event: Event, out: &mut Out) -> Step {
         match self {
             Self::Kubectl(process) => process.handle(now, event, out),
@@ -34,7 +32,7 @@ impl Program {
         }
     }
 
-    /// Closes its connections.
+    /// Closes the program's connections.
     pub fn hang_up(&mut self, out: &mut Out) {
         match self {
             Self::Kubectl(process) => process.hang_up(out),
@@ -47,42 +45,43 @@ impl Program {
         if let Self::Kubectl(process) = self { Some(process) } else { None }
     }
 
-    /// The configuration it leaves behind, if it changed it.
+    /// Returns the kubeconfig if the program changed it.
     pub fn config(&self) -> Option<&Arc<KubeConfig>> {
         self.kubectl()?.config()
     }
 
-    /// What it serves on this machine, if it does: then it does not end by itself.
+    /// Returns the local port it serves, if any. Such a program does not exit on its own.
     pub fn serving(&self) -> Option<&Serving> {
         self.kubectl()?.serving()
     }
 
-    /// Whether a program in a container waits for a line of the person's, if it reads any.
+    /// Returns whether the program in a container is waiting for a line, or `None` if it reads no
+    /// input.
     pub fn waits(&self) -> Option<bool> {
         self.kubectl()?.waits()
     }
 
-    /// The prompt of that program, while it waits.
+    /// Returns the prompt of the program in a container while it waits for a line.
     pub fn prompt(&self) -> Option<&Str> {
         self.kubectl()?.prompt()
     }
 
-    /// What was piped into it.
+    /// Returns the piped input.
     pub fn stdin(&self) -> Option<Str> {
         self.kubectl()?.stdin()
     }
 
-    /// The host in whose container it runs, if it does.
+    /// Returns the host in whose container etcdctl runs, if any.
     pub fn inside(&self) -> Option<&Str> {
         if let Self::Etcdctl(process) = self { process.inside() } else { None }
     }
 
-    /// The person presses Ctrl+C. Says whether that is for a shell in a container.
+    /// Handles Ctrl+C. Returns whether it was passed on to a shell in a container.
     pub fn interrupt(&mut self, out: &mut Out) -> bool {
         if let Self::Kubectl(process) = self { process.interrupt(out) } else { false }
     }
 
-    /// The person types a line into it; none is Ctrl+D.
+    /// Sends a typed line; `None` is Ctrl+D.
     pub fn type_line(&mut self, line: Option<&str>, out: &mut Out) {
         if let Self::Kubectl(process) = self {
             process.type_line(line, out);

@@ -1,4 +1,4 @@
-//! The whole terminal before a server that refuses everything, and any line typed into it.
+//! Tests of the whole terminal against stub servers, including arbitrary input.
 
 use std::sync::Arc;
 
@@ -14,18 +14,18 @@ use orrery_programs::Place;
 use orrery_programs::files::Entry;
 use orrery_sim::{Duration, Effect, HostId, RecordId, SharedSort};
 
-/// How the server of a test answers.
+/// The behavior of the stub server.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Server {
-    /// There is none.
+    /// Connections fail.
     Gone,
-    /// It finds nothing.
+    /// Every request returns NotFound.
     Empty,
-    /// It does not answer.
+    /// Requests get no response.
     Silent,
 }
 
-/// A terminal with everything that it waits for.
+/// A terminal with its stub server and pending timers.
 struct World {
     terminal: Terminal,
     now: Time,
@@ -33,7 +33,7 @@ struct World {
     timers: Vec<(Time, Timer)>,
 }
 
-/// More than any command needs before such servers, far less than a hang.
+/// More steps than any command needs against these servers, and far fewer than a hang.
 const STEPS_MAX: usize = 2000;
 
 impl World {
@@ -76,7 +76,7 @@ impl World {
         }
     }
 
-    /// Types a line and lets time pass until it has been run, or for long enough.
+    /// Types a line and fires timers until it has run, at most `STEPS_MAX` times.
     fn type_line(&mut self, line: &str) {
         self.handle(Input::Line(line.into()));
         for _ in 0..STEPS_MAX {
@@ -90,11 +90,11 @@ impl World {
         }
     }
 
-    /// The same, and interrupts what would wait for ever.
+    /// Types a line and interrupts a command that would wait forever.
     fn run(&mut self, line: &str) {
         self.type_line(line);
         if self.terminal.busy() {
-            // Who watches or copies etcd looks for a member that answers until somebody stops it.
+            // `watch` and `snapshot save` retry until a member responds or they are interrupted.
             let asks_on = ["etcdctl watch", "etcdctl snapshot save"];
             let waits = self.server == Server::Silent || asks_on.iter().any(|it| line.contains(it));
             assert!(waits, "{line} does not end");
@@ -215,7 +215,7 @@ fn what_is_typed_can_be_read() {
     world.run("cat <<EOF");
     world.run("x");
     assert_eq!(world.output("EOF"), "x\n");
-    // What the page types is never read, and ends what is.
+    // A line typed by the page is never read as input, and it ends the program that is reading.
     world.run("cat");
     assert_eq!(world.output("kubectl config current-context; echo $?").lines().nth(1), Some("0"));
 }
@@ -249,7 +249,7 @@ fn endless_loops_can_be_interrupted() {
 
 #[test]
 fn kubectl_says_what_is_wrong() {
-    // Whether there is such a kind only the server knows.
+    // Only the server knows whether a resource type exists.
     for line in ["kubectl get pods", "kubectl get nosuch"] {
         check(
             line,
@@ -303,7 +303,7 @@ fn lines_typed_ahead_wait() {
     assert_eq!(typed.last().map(String::as_str), Some("next"));
 }
 
-/// Words that commands know, and words that nothing knows.
+/// Generates command names, flags and other known tokens, mixed with random strings.
 fn word() -> impl Strategy<Value = String> {
     let mut known: Vec<String> = COMMANDS.iter().map(|command| command.path.to_owned()).collect();
     for command in COMMANDS {
@@ -345,7 +345,7 @@ proptest! {
     }
 }
 
-/// Pieces of the languages in which output is asked for.
+/// Generates text from fragments of JSONPath, custom columns and Go templates.
 fn template() -> impl Strategy<Value = String> {
     let known = vec![
         "{",
@@ -390,7 +390,7 @@ fn template() -> impl Strategy<Value = String> {
         "한",
         " ",
     ];
-    // Single signs seldom come to a whole action.
+    // Single characters rarely form a complete action.
     let actions = vec![
         "{{end}}",
         "{{else}}",
@@ -436,7 +436,7 @@ proptest! {
     }
 }
 
-/// Logs in to a machine that has these files, and types the lines there.
+/// Logs in to a minimal machine and types the lines there.
 fn typed_on_a_machine(lines: &[&str]) -> World {
     let mut world = World::new(Server::Gone);
     let folders = ["/", "/etc", "/root", "/tmp"].map(|path| (path.into(), Entry::folder()));

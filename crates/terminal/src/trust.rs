@@ -1,6 +1,7 @@
-//! TLS server certificates of the API servers, and how curl verifies them.
+//! TLS serving certificates of the API servers, and how curl verifies them.
 //!
-//! Models crypto/tls as curl uses it. A machine that nobody has logged in to has a valid one.
+//! Models crypto/tls as curl uses it. A machine that the user has never logged in to has a valid
+//! certificate.
 
 use std::sync::Arc;
 
@@ -10,16 +11,17 @@ use orrery_sim::{HostId, Time, VecMap};
 
 use crate::host::Host;
 
-/// The certificate that an API server shows.
+/// The path of the API server's serving certificate.
 const SERVER: &str = "/etc/kubernetes/pki/apiserver.crt";
 
-/// The certificates that API servers show, where they may be other than kubeadm has made them.
+/// Returns the serving certificates of the machines on which the user may have changed them.
 pub fn certificates(hosts: &VecMap<u16, Host>) -> Arc<[(HostId, Str)]> {
     let certificate = |host: &Host| Some((host.id, host.files.get(SERVER)?.clone()));
     hosts.values().filter_map(certificate).collect()
 }
 
-/// Why `curl` does not believe the API server of a machine, if it looks.
+/// Returns curl's error if the URL names an API server whose certificate has expired, unless `-k`
+/// or `--insecure` is given.
 pub fn curl(args: &[Str], hosts: &VecMap<u16, Host>, now: Time) -> Option<String> {
     let url = args.iter().find_map(|arg| arg.strip_prefix("https://"))?;
     let (name, port) = url.split('/').next()?.split_once(':')?;

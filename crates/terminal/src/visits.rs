@@ -1,7 +1,7 @@
-//! What the terminal shares with who knows the machines of the cluster: errands, and the machines
-//! themselves for those who log in to them.
+//! SSH sessions and host requests: the terminal's interface to the owner of the cluster's machines.
 //!
-//! Invariant: a machine is known here from the first login on; before that it costs nothing.
+//! Invariant: the terminal holds a machine's state from the first login on; before that the machine
+//! costs nothing.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,28 +13,28 @@ use orrery_programs::files::Shown;
 use orrery_sim::{HostId, Time};
 
 impl Terminal {
-    /// Whether a program wants something of a machine.
+    /// Returns whether any host request is waiting to be taken.
     pub fn has_errands(&self) -> bool {
         !self.world.errands.begun.is_empty()
     }
 
-    /// What programs want of machines since this was last taken.
+    /// Takes the new host requests.
     pub fn take_errands(&mut self) -> Vec<Errand> {
         let begun = std::mem::take(&mut self.world.errands.begun).into_iter();
         let here = |id| self.machine.shell(id).map(|shell| shell.here.clone()).unwrap_or_default();
         begun.map(|errand| Errand { here: here(errand.id), ..errand }).collect()
     }
 
-    /// Says what came of an errand of the process `id`. It learns of that with
-    /// [`MACHINE`](super::MACHINE) at that time.
+    /// Records the result of the host request of process `id`. The process receives it on the
+    /// [`MACHINE`](super::MACHINE) timer at `at`.
     pub fn report(&mut self, id: u32, at: Time, upshot: Upshot) {
-        // The machine may have been switched off by that.
+        // The request may have powered off the machine and ended the process.
         if self.machine.is_outside(id) {
             self.world.errands.done.push((at, id, upshot));
         }
     }
 
-    /// Programs learn what came of their errands.
+    /// Delivers the host results that are due.
     pub(super) fn come_back(&mut self, now: Time) {
         let done = &mut self.world.errands.done;
         for (_, id, upshot) in done.extract_if(.., |(at, ..)| *at <= now).collect::<Vec<_>>() {
@@ -62,33 +62,34 @@ impl Terminal {
         }
     }
 
-    /// A machine, if somebody has ever logged in to it.
+    /// Returns a machine, if the user has ever logged in to it.
     pub fn host(&self, host: HostId) -> Option<&Host> {
         self.world.hosts.get(&host::place_of(host))
     }
 
-    /// The files of a machine that somebody has logged in to, to be changed.
+    /// Returns the files of a machine that the user has logged in to, for writing.
     pub fn files_of(&mut self, host: HostId) -> Option<&mut Files> {
         self.world.hosts.get_mut(&host::place_of(host)).map(|host| &mut host.files)
     }
 
-    /// Somebody logs in to a machine for the first time.
+    /// Adds a machine at the user's first login.
     pub fn introduce(&mut self, host: Host) {
         self.world.hosts.insert(host::place_of(host.id), host);
     }
 
-    /// Forgets the files of a machine that is gone.
+    /// Drops the state of a deleted machine.
     pub fn forget(&mut self, host: HostId) {
         self.world.hosts.remove(&host::place_of(host));
     }
 
-    /// The machine on which the person types, or on which something of theirs runs.
+    /// Returns the machine on which the user is typing, or else one on which a process of theirs
+    /// runs.
     pub fn logged_in(&self) -> Option<HostId> {
         let typed = self.machine.reader(self.shell).map(|(place, _)| place);
         typed.into_iter().chain(self.machine.places()).find_map(host::host_at)
     }
 
-    /// The machines on which processes of the person are, or are about to be.
+    /// Returns the machines on which the user has processes or a pending login.
     pub fn visited(&self) -> BTreeSet<HostId> {
         if self.world.hosts.is_empty() {
             return BTreeSet::new();
@@ -100,14 +101,14 @@ impl Terminal {
         self.machine.places().into_iter().chain(coming).filter_map(host::host_at).collect()
     }
 
-    /// Shows what a machine has that nobody has written down, or shows it no longer.
+    /// Sets or clears a machine's virtual files, which are generated instead of stored.
     pub fn show(&mut self, host: HostId, shown: Option<Arc<dyn Shown>>) {
         if let Some(files) = self.files_of(host) {
             files.shown = shown;
         }
     }
 
-    /// A machine has lost its power: whoever was logged in there is back.
+    /// Ends all sessions on a machine that has lost power.
     pub fn throw_out(&mut self, host: HostId) {
         let place = host::place_of(host);
         let Some(host) = self.world.hosts.get(&place) else { return };

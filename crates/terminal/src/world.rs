@@ -1,8 +1,8 @@
-//! The person's machine, as its processes find it: a screen, files, and the programs there are.
+//! The workstation as its processes see it: a screen, files and the installed programs.
 //!
-//! Models Debian with kubectl and etcd's clients. Programs that ask a server are only noted here:
-//! [`Clients`](super::clients::Clients) starts them. Whoever logs in to a machine of the cluster
-//! finds that [`Host`] around them instead, with the same screen.
+//! Models Debian with kubectl and the etcd clients. Programs that contact a server are only queued
+//! here; [`Clients`](super::clients::Clients) starts them. A process in an SSH session sees that
+//! [`Host`] instead, with the same screen.
 
 use std::net::Ipv4Addr;
 
@@ -20,72 +20,68 @@ use orrery_programs::shell::{Dialect, Shell};
 use orrery_programs::{self as programs, Flavour, Place, Seat, Start};
 use orrery_sim::{HostId, Time, VecMap};
 
-/// What only this machine has.
+/// The programs that the terminal implements itself.
 const OWN: [&str; 15] = [
     "cloud", "curl", "etcdctl", "etcdutl", "help", "history", "kubectl", "nano", "nc", "ping",
     "ssh", "telnet", "vi", "vim", "wget",
 ];
-/// What else it has, beside the programs that every machine has.
+/// Shells and process utilities, in addition to the common programs.
 const TIMED: [&str; 10] =
     ["bash", "dash", "nice", "nohup", "sh", "sleep", "timeout", "watch", "xargs", "yes"];
-/// What empties a screen, and what follows it.
+/// The escape sequences that clear the screen and then the scrollback.
 const CLEAR: [&str; 2] = ["\u{1b}[2J", "\u{1b}[3J"];
 
-/// A program that is to be started.
+/// A client program that is waiting to be started.
 #[derive(Clone, Debug)]
 pub struct Begun {
-    /// The process that waits for it.
+    /// The ID of the waiting process.
     pub id: u32,
-    /// The place of the machine on which it is.
+    /// The environment ID of the machine it runs on.
     pub place: u16,
-    /// Its name and its arguments.
     pub words: Vec<Str>,
-    /// What was piped into it.
+    /// The piped input.
     pub input: Option<Str>,
 }
 
-/// A program that wants something of somebody on the network.
+/// A network request that a process is blocked on.
 #[derive(Clone, Debug)]
 pub struct Asked {
-    /// The process that waits for it.
+    /// The ID of the waiting process.
     pub id: u32,
-    /// The number of the call.
+    /// The call number.
     pub number: u32,
-    /// What it wants.
     pub want: Want,
-    /// The machine of the cluster that it runs on; none for the person's own.
+    /// The cluster machine it runs on; `None` for the workstation.
     pub from: Option<HostId>,
-    /// What came of it, and when that is known.
+    /// The result and its delivery time, once known.
     pub heard: Option<(Time, Heard)>,
 }
 
-/// The person's machine.
+/// The workstation, and the machines that the user has logged in to.
 #[derive(Clone, Debug)]
 pub struct World {
-    /// What a person sees.
     pub screen: Screen,
-    /// The files.
+    /// The workstation's files.
     pub files: Files,
-    /// The programs that are to be started.
+    /// Client programs waiting to be started.
     pub begun: Vec<Begun>,
-    /// The calls that nobody has taken yet.
+    /// Calls that have not been taken yet.
     pub calls: Vec<Asked>,
-    /// Those that have been taken.
+    /// Calls that have been taken and await their results.
     pub asked: Vec<Asked>,
-    /// How many there were.
+    /// The number of the latest call.
     called: u32,
-    /// What is being printed, with its links.
+    /// The text being printed, with its links.
     pub said: Option<Text>,
-    /// What `curl` reaches: ports that programs serve.
+    /// The local ports that kubectl serves, which `curl` can reach.
     pub served: Vec<Serving>,
-    /// What runs.
+    /// The ID and command of each workstation process.
     pub running: Vec<(u32, Str)>,
-    /// The machines that somebody has logged in to, by their places.
+    /// The machines that the user has logged in to, by environment ID.
     pub hosts: VecMap<u16, Host>,
-    /// What programs want of them.
     pub errands: Errands,
     place: Place,
-    /// Where the process is that has its turn.
+    /// The environment ID of the process that is currently running.
     at: u16,
 }
 
@@ -99,7 +95,7 @@ impl Default for World {
             group: USER,
             groups: Vec::new(),
             flavour: Flavour::Gnu,
-            // The page shows what is typed, and asks for it.
+            // The page handles echo and prompts itself.
             has_terminal: false,
         };
         Self {
@@ -120,13 +116,13 @@ impl Default for World {
     }
 }
 
-/// The names of all programs there are.
+/// Returns the names of all programs and builtins.
 pub fn names() -> impl Iterator<Item = &'static str> {
     let common = programs::names().filter(|name| *name != "[");
     common.chain(programs::shell::names()).chain(TIMED).chain(OWN)
 }
 
-/// Whether a program reads what is piped into it.
+/// Returns whether kubectl or an etcd tool reads stdin with these arguments.
 fn reads(program: &str, args: &[Str]) -> bool {
     let own = args.iter().take_while(|arg| *arg != "--");
     if program == "kubectl" {
@@ -140,17 +136,17 @@ fn reads(program: &str, args: &[Str]) -> bool {
 }
 
 impl World {
-    /// The files at a place.
+    /// Returns the files of the machine `env_id`.
     pub fn files_at(&self, place: u16) -> &Files {
         self.hosts.get(&place).map_or(&self.files, |host| &host.files)
     }
 
-    /// The files at a place, to be changed.
     pub fn files_at_mut(&mut self, place: u16) -> &mut Files {
         self.hosts.get_mut(&place).map_or(&mut self.files, |host| &mut host.files)
     }
 
-    /// Where a file is that may be on another machine, as in `node-1:/etc/hosts`.
+    /// Splits a name such as `node-1:/etc/hosts` into environment ID and path. Other names are on
+    /// the workstation.
     pub fn find<'a>(&self, name: &'a str) -> (u16, &'a str) {
         let away = name.split_once(':').filter(|(_, path)| path.starts_with('/'));
         let known = away.and_then(|(host, path)| {
@@ -160,7 +156,7 @@ impl World {
         known.unwrap_or((0, name))
     }
 
-    /// A person writes a file; a text that is empty takes it away.
+    /// Saves a file from the page. Empty text deletes it.
     pub fn keep(&mut self, name: &str, text: Str) {
         use programs::Files as _;
         let (place, name) = self.find(name);
@@ -169,7 +165,7 @@ impl World {
         _ = if text.is_empty() { files.remove(&path) } else { files.put(&path, text) };
     }
 
-    /// What is wrong with the file that an editor is to show.
+    /// Checks that an editor's arguments name a file and not a directory.
     fn edited(&self, args: &[Str]) -> Result<(), String> {
         let name = args.last().filter(|arg| !arg.starts_with(['-', '+']));
         let name = name.ok_or("name the file, such as vi web.yaml")?;
@@ -179,7 +175,8 @@ impl World {
         Ok(())
     }
 
-    /// Lets a process wait for somebody on the network. On the person's machine nobody listens.
+    /// Blocks a process on a network call. A call to the workstation's localhost is refused at
+    /// once.
     fn call(&mut self, id: u32, want: Want) -> Start {
         let host = want.host().unwrap_or_default();
         let from = self.hosts.get(&self.at).map(|host| host.id);
@@ -195,9 +192,9 @@ impl World {
         Start::Outside
     }
 
-    /// Lets a process wait for what only the machines can do.
+    /// Blocks a process on a host request.
     fn run_errand(&mut self, id: u32, words: &[Str], input: Option<&str>) -> Start {
-        // Nobody hears any more of what the process has given up.
+        // Results of the process's abandoned requests are discarded.
         self.errands.done.retain(|(_, other, _)| *other != id);
         self.errands.begun.push(Errand {
             id,
@@ -209,7 +206,7 @@ impl World {
         Start::Outside
     }
 
-    /// What was typed, with its numbers.
+    /// Returns the output of `history`.
     fn history(&self) -> String {
         let all = (1..=self.screen.commands_end())
             .filter_map(|number| Some((number, self.screen.command(number - 1)?)));
@@ -335,8 +332,8 @@ impl programs::World for World {
             "help" => {
                 let names = names().collect::<Vec<_>>().join(", ");
                 let text = format!(
-                    "kubectl is what this terminal is for; etcdctl and etcdutl look into the store \
-                     behind it. There are: {names}.\n"
+                    "Use kubectl for the cluster, and etcdctl and etcdutl to inspect the store \
+                     behind it. Available commands: {names}.\n"
                 );
                 return done((programs::Stream::Out, text), 0);
             }
@@ -349,7 +346,7 @@ impl programs::World for World {
 
     fn start_typed(&mut self, id: u32, words: &[Str], shell: &Shell) -> Start {
         let start = self.start(id, words, Some(""), shell);
-        // To kubectl a keyboard is not an input that is empty: it passes on what is typed.
+        // An interactive stdin is not an empty one: kubectl forwards the typed lines.
         if let Some(begun) = self.begun.last_mut().filter(|begun| begun.id == id) {
             begun.input = None;
         }
@@ -357,7 +354,7 @@ impl programs::World for World {
     }
 }
 
-/// A shell as a person finds it.
+/// Returns the user's interactive shell.
 pub fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> Shell {
     let mut shell = Shell {
         dialect: Dialect::Typed,

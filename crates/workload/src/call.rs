@@ -1,6 +1,6 @@
-//! What programs ask of others outside their pod, and what comes of it.
+//! Outbound network calls made by the processes of a pod.
 //!
-//! Models no program: who is reached, and how, is decided by the cluster's network.
+//! Models no program: the cluster network decides which peer is reached, and how.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -13,36 +13,36 @@ use orrery_programs::files::{Files, Kind};
 use orrery_programs::net::{Heard, Want, in_hosts};
 use orrery_programs::{Seat, Start};
 
-/// A program that waits for somebody.
+/// A network request that a process is blocked on.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Call {
-    /// Its process.
+    /// The calling process's ID.
     pub process: u32,
-    /// Where that belongs.
+    /// The container and channel the process is attached to.
     pub seat: Seat,
-    /// Tells this call from others of the process.
+    /// Distinguishes this call from other calls of the process.
     pub number: u64,
-    /// What it wants.
+    /// The request.
     pub want: Want,
-    /// The address of whom it wants it, where nobody has to be asked for that.
+    /// The destination address, if it is known without a DNS query.
     pub ip: Option<Ipv4Addr>,
-    /// Its own address.
+    /// The source address.
     pub from: Ipv4Addr,
 }
 
-/// What processes ask of others.
+/// The outbound calls of a pod's processes.
 #[derive(Clone, Default, Debug)]
 pub struct Calls {
-    /// What they have asked since this was last taken.
+    /// Calls made since they were last taken.
     pub made: Vec<Call>,
-    /// Those that ask again and again.
+    /// Running load generators, by process ID.
     pub loads: BTreeMap<u32, Load>,
-    /// The clients of databases that wait for an answer, or for a line.
+    /// Database clients waiting for a response or an input line, by process ID.
     pub clients: BTreeMap<u32, Client>,
 }
 
 impl View<'_> {
-    /// The address that `/etc/hosts` has for a name.
+    /// Looks up a name in `/etc/hosts`.
     fn in_hosts(&self, name: &str) -> Option<Ipv4Addr> {
         let text = match self.entry("/etc/hosts").ok()?.kind {
             Kind::Text(text) => text,
@@ -51,7 +51,7 @@ impl View<'_> {
         in_hosts(&text, name)
     }
 
-    /// The address that a name or an address stands for without anybody being asked.
+    /// Resolves a host without DNS: an IP literal, `localhost` or an `/etc/hosts` entry.
     fn address_of(&self, name: &str) -> Option<Ipv4Addr> {
         match name {
             "localhost" => Some(Ipv4Addr::LOCALHOST),
@@ -59,7 +59,7 @@ impl View<'_> {
         }
     }
 
-    /// Whether a name means the pod itself.
+    /// Returns whether `host` refers to this pod.
     pub fn is_own(&self, host: &str) -> bool {
         let place = &self.room().scene.place;
         matches!(host, "" | "::1")
@@ -69,7 +69,7 @@ impl View<'_> {
                 .is_some_and(|ip| ip.is_loopback() || place.address == ip.to_string())
     }
 
-    /// Answers at once what a program wants of its own pod; for everybody else its process waits.
+    /// Serves a request to the pod itself immediately; blocks the process on any other request.
     pub fn call(&mut self, process: u32, want: Want) -> Start {
         let ip = want.host().and_then(|host| self.address_of(host));
         let own = self.room().scene.place.address.parse();
@@ -86,16 +86,16 @@ impl View<'_> {
         Start::Outside
     }
 
-    /// Has a process wait for what others say; the number of the call.
+    /// Queues an outbound call and returns its number.
     fn ask(&mut self, process: u32, want: Want, ip: Option<Ipv4Addr>, from: Ipv4Addr) -> u64 {
-        // Whoever waits for others does not go on as it did.
+        // A process that waits for the network is no longer in a steady loop.
         *self.version += 1;
         let (seat, number) = (self.seat, *self.version);
         self.calls.made.push(Call { process, seat, number, want, ip, from });
         number
     }
 
-    /// A process begins to ask again and again.
+    /// Starts a load generator and sends its first request.
     pub fn start_load(&mut self, process: u32, load: Load) -> Start {
         self.calls.clients.remove(&process);
         self.calls.loads.insert(process, load);
@@ -103,7 +103,7 @@ impl View<'_> {
         Start::Outside
     }
 
-    /// A process that asks again and again asks so many times more.
+    /// Sends `count` more requests for a load generator.
     pub fn ask_more(&mut self, process: u32, times: u32) {
         let own = self.room().scene.place.address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
         let Some(load) = self.calls.loads.get(&process) else { return };

@@ -1,4 +1,4 @@
-//! What volumes hold, and the changes that a container makes to its image.
+//! Volume contents, and the size limits shared with a container's writable layer.
 //!
 //! Models the file systems that containers see. Invariant: a disk is cloned in constant time, and
 //! holds no more than [`FILES_MAX`] files and [`BYTES_MAX`] bytes of text.
@@ -10,81 +10,79 @@ use orrery_api::Str;
 use orrery_programs::files::{Entry, Fault, Kind, followed};
 use orrery_sim::{Map, Time};
 
-/// How many files a disk holds.
+/// Maximum number of files on a disk.
 const FILES_MAX: usize = 5000;
-/// How many bytes of text a disk holds.
+/// Maximum bytes of text on a disk.
 const BYTES_MAX: u64 = 8 << 20;
 
-/// Files by their paths from its root, without a slash before them.
+/// A file system: entries by path relative to its root, without a leading slash.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Disk {
     entries: Map<Str, Entry>,
-    /// How many bytes there may be; with more there is no room, or the pod has to go.
+    /// Size limit in bytes. Beyond it, writes fail on a tmpfs; otherwise the pod is evicted.
     pub limit: Option<u64>,
-    /// Whether it lies in memory.
+    /// True for a tmpfs.
     pub is_memory: bool,
-    /// Whether only the kubelet writes to it.
+    /// True if only the kubelet may write to it.
     pub is_fixed: bool,
-    /// Counts changes.
+    /// Incremented on every change.
     pub version: u64,
     bytes: u64,
 }
 
-/// The name of the disk that holds the files of the machine itself.
+/// The ID of the disk that holds the node's own file system.
 pub const MACHINE: &str = "host:";
 
-/// How the names of disks begin that outlive their pods and may be seen from any machine.
+/// ID prefix of persistent disks, which outlive their pods and may be mounted on any node.
 const OUTSIDE: &str = "pv:";
 
-/// The name of the disk that holds a PersistentVolume.
+/// Returns the disk ID of a PersistentVolume.
 pub fn disk_of_volume(name: &str) -> Str {
     format!("{OUTSIDE}{name}").into()
 }
 
-/// A machine that nobody has changed a file of.
+/// The source of a node's initial, unmodified files.
 pub trait Untouched: fmt::Debug + Send + Sync {
-    /// Its files, by whole paths. They are made when somebody looks.
+    /// Returns the files by absolute path. They are generated on first access.
     fn files(&self) -> Vec<(Str, Entry)>;
 }
 
-/// The disks of a machine that hold volumes, by what they belong to: `POD/VOLUME`, or another name
-/// with a colon of those that several pods may see.
+/// A node's volume disks by ID: `POD/VOLUME`, or an ID with a colon for a disk that several pods
+/// may mount.
 #[derive(Clone, Default, Debug)]
 pub struct Disks {
     all: Map<Str, Disk>,
-    /// What the machine began with.
+    /// The node's initial files.
     pub untouched: Option<Arc<dyn Untouched>>,
-    /// The version of its files that others know.
+    /// The version of the node's file system at the last sync with the node.
     known: u64,
-    /// Disks of volumes that outlive their pods: those that programs may have written to, and those
-    /// that are to be brought here.
+    /// Persistent disks that may have been written to, and those that must be fetched to this node.
     moved: (Vec<Str>, Vec<Str>),
-    /// Counts when somebody could write to what others see.
+    /// Incremented on every mutable access to a shared disk.
     shared: u64,
 }
 
 impl Disks {
-    /// Whether several pods may see a disk.
+    /// Returns whether several pods may mount the disk.
     pub fn is_shared(id: &str) -> bool {
         id.contains(':')
     }
 
-    /// A number that changes when what several pods may see does.
+    /// Returns a number that changes whenever a shared disk does.
     pub fn shared_version(&self) -> u64 {
         self.shared
     }
 
-    /// Whether programs can write to something that lies in memory.
+    /// Returns whether any tmpfs is writable by containers.
     pub fn can_fill_memory(&self) -> bool {
         self.all.values().any(|disk| disk.is_memory && !disk.is_fixed)
     }
 
-    /// A disk, if it is there.
     pub fn get(&self, id: &str) -> Option<&Disk> {
         self.all.get(id)
     }
 
-    /// A disk, to be changed.
+    /// Returns a disk for writing, and marks it as changed if it is shared or persistent.
     pub fn get_mut(&mut self, id: &str) -> Option<&mut Disk> {
         self.shared += u64::from(Self::is_shared(id));
         if id.starts_with(OUTSIDE) && self.moved.0.last().is_none_or(|last| last != id) {
@@ -93,13 +91,13 @@ impl Disks {
         self.all.get_mut(id)
     }
 
-    /// Puts a disk in, in place of another.
+    /// Inserts or replaces a disk.
     pub fn put(&mut self, id: Str, mut disk: Disk) {
         disk.version = self.all.get(&id).map_or(0, |old| old.version + 1);
         self.all.insert(id, disk);
     }
 
-    /// A pod is going to see a disk that may have been elsewhere.
+    /// Requests the contents of a persistent disk that this node does not have yet.
     pub fn want(&mut self, id: &Str, now: Time) {
         if id.starts_with(OUTSIDE) && self.all.get(id).is_none() {
             self.all.insert(id.clone(), Disk::new(0o777, 0, now));
@@ -107,21 +105,20 @@ impl Disks {
         }
     }
 
-    /// Whether disks of volumes that outlive their pods have been written to or are wanted.
+    /// Returns whether any persistent disk has been written to or requested.
     pub fn has_moved(&self) -> bool {
         !self.moved.0.is_empty() || !self.moved.1.is_empty()
     }
 
-    /// The disks of volumes that outlive their pods: those that may have been written to since this
-    /// was last taken, and those that are wanted.
+    /// Takes the persistent disks that may have been written to since the last call, and the IDs of
+    /// the requested ones.
     pub fn take_moved(&mut self) -> (Vec<(Str, Disk)>, Vec<Str>) {
         let (written, wanted) = std::mem::take(&mut self.moved);
         let there = |id: Str| self.all.get(&id).cloned().map(|disk| (id, disk));
         (written.into_iter().filter_map(there).collect(), wanted)
     }
 
-    /// What is on a disk now, which others have written to as well; nothing happens where nobody
-    /// sees it.
+    /// Updates a disk with contents written elsewhere. Does nothing if this node lacks the disk.
     pub fn bring(&mut self, id: &Str, disk: &Disk) {
         if self.all.get(id).is_some_and(|known| known.version != disk.version) {
             self.shared += 1;
@@ -129,7 +126,7 @@ impl Disks {
         }
     }
 
-    /// The files of the machine itself are looked at: from then on they are there.
+    /// Generates the node's file system on first access.
     pub fn open_machine(&mut self, now: Time) {
         if self.all.get(MACHINE).is_none() {
             let files = self.untouched.iter().flat_map(|machine| machine.files());
@@ -138,7 +135,7 @@ impl Disks {
         }
     }
 
-    /// Other files are on the machine now: its pods see them.
+    /// Replaces the node's file system, as its pods see it.
     pub fn replace_machine(&mut self, files: impl Iterator<Item = (Str, Entry)>, now: Time) {
         self.shared += 1;
         self.put(Str::new_static(MACHINE), Disk::of_files(files, now));
@@ -149,18 +146,18 @@ impl Disks {
         self.all.get(MACHINE).map_or(0, |disk| disk.version)
     }
 
-    /// Whether pods have changed files of the machine itself that nobody has taken.
+    /// Returns whether pods have changed the node's files since the last sync.
     pub fn has_changed_machine(&self) -> bool {
         self.machine_version() != self.known
     }
 
-    /// All files of the machine itself.
+    /// Returns all of the node's files and marks them as synced.
     pub fn take_machine(&mut self) -> Vec<(Str, Entry)> {
         self.known = self.machine_version();
         self.all.get(MACHINE).map(|disk| disk.files().collect()).unwrap_or_default()
     }
 
-    /// Takes away what belongs to a pod.
+    /// Removes the disks whose ID starts with `prefix`, that is, those of one pod.
     pub fn forget(&mut self, start: &str) {
         let gone = self.all.keys().filter(|id| id.starts_with(start)).cloned();
         for id in gone.collect::<Vec<_>>() {
@@ -169,7 +166,7 @@ impl Disks {
     }
 }
 
-/// How many bytes of a disk a file takes.
+/// Returns the bytes that an entry occupies.
 fn held(entry: &Entry) -> u64 {
     match &entry.kind {
         Kind::Text(_) | Kind::Bytes(_) => entry.size(),
@@ -177,8 +174,8 @@ fn held(entry: &Entry) -> u64 {
     }
 }
 
-/// Whether what is at these paths leaves room for something at another, as this page holds it. A
-/// file of which only the length is known takes no room there.
+/// Returns whether `entry` fits at `path` within the simulator's own limits. A file with only a
+/// length and no contents does not count toward the byte limit.
 pub fn has_room<'a>(
     all: impl Iterator<Item = (&'a Str, &'a Entry)> + Clone,
     path: &str,
@@ -192,7 +189,7 @@ pub fn has_room<'a>(
 }
 
 impl Disk {
-    /// An empty disk whose root may be used so.
+    /// Creates an empty disk whose root directory has this mode and group.
     pub fn new(mode: u16, group: u32, now: Time) -> Self {
         let root = Entry { group, changed: now, ..Entry::folder() }.with_mode(mode);
         Self {
@@ -205,7 +202,7 @@ impl Disk {
         }
     }
 
-    /// A disk with files that are known by their whole paths.
+    /// Creates a disk from files with absolute paths.
     fn of_files(files: impl Iterator<Item = (Str, Entry)>, now: Time) -> Self {
         let mut disk = Self::new(0o755, 0, now);
         for (path, entry) in files {
@@ -215,13 +212,13 @@ impl Disk {
         disk
     }
 
-    /// All there is on it, by whole paths.
+    /// Returns all entries by absolute path.
     fn files(&self) -> impl Iterator<Item = (Str, Entry)> + '_ {
         self.entries.iter().map(|(path, entry)| (format!("/{path}").into(), entry.clone()))
     }
 
-    /// A disk with texts, as the kubelet writes those of config maps and secrets: in a folder that
-    /// is replaced as a whole, with a link to each. Models pkg/volume/util/atomic_writer.go.
+    /// Creates a ConfigMap or Secret volume as the kubelet writes it: a timestamped directory that
+    /// is swapped atomically, with a symlink for each key. Models pkg/volume/util/atomic_writer.go.
     pub fn of_texts(texts: &[(String, Str)], mode: u16, now: Time) -> Self {
         let mut disk = Self { is_fixed: true, ..Self::new(0o1777, 0, now) };
         let time = orrery_api::Timestamp::at(now).to_string();
@@ -244,7 +241,7 @@ impl Disk {
         disk
     }
 
-    /// Whether these texts are all that is in its files.
+    /// Returns whether the disk holds exactly these text files.
     pub fn has_texts(&self, texts: &[(String, Str)]) -> bool {
         let is_text = |entry: &&Entry| matches!(entry.kind, Kind::Text(_));
         let is_there = |(path, text): &(String, Str)| {
@@ -253,12 +250,12 @@ impl Disk {
         self.entries.values().filter(is_text).count() == texts.len() && texts.iter().all(is_there)
     }
 
-    /// How many bytes are in its files.
+    /// Returns the total size of the files.
     pub fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// The path that another leads to, as far as that is on this disk.
+    /// Resolves the symlinks in a path that stay on this disk.
     fn follow(&self, path: &str) -> String {
         let link = |path: &str| match &self.entries.get(&path[1..])?.kind {
             Kind::Link(target) if !target.starts_with('/') => Some(target.clone()),
@@ -268,7 +265,7 @@ impl Disk {
         found.map_or_else(|_| path.to_owned(), |path| path[1..].to_owned())
     }
 
-    /// The same, where what is at the path itself is meant, be it a link.
+    /// Resolves symlinks in all but the last path component.
     fn follow_folder(&self, path: &str) -> String {
         match path.rsplit_once('/') {
             Some((folder, name)) => format!("{}/{name}", self.follow(folder)),
@@ -276,17 +273,17 @@ impl Disk {
         }
     }
 
-    /// What is at a path, be it a link.
+    /// Returns the entry at a path without following a final symlink, like `lstat`.
     pub fn entry_itself(&self, path: &str) -> Option<&Entry> {
         self.entries.get(self.follow_folder(path).as_str())
     }
 
-    /// What is at a path. Links are followed, but for one that leads away from the disk.
+    /// Returns the entry at a path, following symlinks except those that leave the disk.
     pub fn entry(&self, path: &str) -> Option<&Entry> {
         self.entries.get(self.follow(path).as_str())
     }
 
-    /// What is in a folder.
+    /// Lists a directory.
     pub fn list(&self, path: &str) -> Vec<(Str, Entry)> {
         let folder = self.follow(path);
         let start = if folder.is_empty() { folder } else { folder + "/" };
@@ -300,7 +297,7 @@ impl Disk {
         inside.collect()
     }
 
-    /// Puts something at a path whose folder is there.
+    /// Writes an entry. Its parent directory must exist.
     pub fn put(&mut self, path: &str, entry: Entry) -> Result<(), Fault> {
         let path = self.follow(path);
         let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
@@ -316,7 +313,7 @@ impl Disk {
         }
         self.version += 1;
         let (entry, written) = match room {
-            // What fits is there all the same.
+            // The part that fits is still written.
             Some(room) if held(&entry) > room => {
                 (Entry { kind: Kind::Bytes(room), ..entry }, Err(Fault::Full))
             }
@@ -327,7 +324,7 @@ impl Disk {
         written
     }
 
-    /// Takes away what is at a path.
+    /// Removes a file, a symlink or an empty directory.
     pub fn remove(&mut self, path: &str) -> Result<(), Fault> {
         if path.is_empty() {
             return Err(Fault::Busy);
@@ -343,7 +340,7 @@ impl Disk {
         Ok(())
     }
 
-    /// Lets others use a file otherwise.
+    /// Sets an entry's permission bits.
     pub fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), Fault> {
         let path = self.follow(path);
         self.version += 1;

@@ -1,8 +1,7 @@
-//! flannel, a pod network that is installed by manifest: its agent, and what copies its
-//! configuration to the machine.
+//! flannel, a pod network installed by manifest: the `flanneld` agent and `install-conf`.
 //!
-//! Facts of flannel 0.28. That its plugin is configured, and that its agent has written what the
-//! plugin reads, the machine sees for itself.
+//! Based on flannel 0.28. The node itself checks that the CNI plugin is configured and that the
+//! agent has written the plugin's subnet file.
 
 use super::known::{Serves, behind, failed};
 use super::view::View;
@@ -12,12 +11,12 @@ use orrery_programs::files::{Files, Kind};
 use orrery_programs::{Start, Stream};
 use orrery_sim::Duration;
 
-/// What its plugin reads.
+/// The file that the CNI plugin reads.
 const SUBNET: &str = "/run/flannel/subnet.env";
-/// What the manifest says of the network.
+/// The network configuration from flannel's manifest.
 const NETWORK: &str = "/etc/kube-flannel/net-conf.json";
 
-/// `install-conf FROM TO`: copies a file.
+/// Runs `install-conf FROM TO`, which copies a file.
 pub fn install_conf(view: &mut View<'_>, args: &[&str]) -> Start {
     let [from, to] = args else {
         return failed(1, "usage: install-conf <source> <destination>\n");
@@ -29,7 +28,7 @@ pub fn install_conf(view: &mut View<'_>, args: &[&str]) -> Start {
     }
 }
 
-/// `flanneld`: says to the plugin which addresses the node has for its pods.
+/// Starts `flanneld`, which writes the node's pod subnet for the CNI plugin.
 pub fn agent(view: &mut View<'_>, args: &[&str]) -> Start {
     let text = match view.entry(NETWORK).map(|entry| entry.kind) {
         Ok(Kind::Text(text)) => text,
@@ -75,7 +74,7 @@ pub fn agent(view: &mut View<'_>, args: &[&str]) -> Start {
     Start::Runs { end: None, on_term: Some((Duration::from_millis(100), 0)) }
 }
 
-/// A line as its log has it.
+/// Formats a klog line.
 fn log(view: &View<'_>, level: char, place: &str, text: &str) -> String {
     klog::line(level, view.now, 1, place, text)
 }

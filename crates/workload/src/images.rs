@@ -1,38 +1,36 @@
-//! What is in the images that people use: which programs, whose, and what runs when nothing is
-//! asked for.
+//! Well-known container images: their programs, userland and default command.
 //!
-//! Facts of the images' own Dockerfiles. Of an image that nobody knows, what it is told to run is
-//! there.
+//! Based on the images' Dockerfiles. An unknown image is assumed to contain the command it is
+//! given.
 
 use super::{Reference, pages, short_name};
 use orrery_api::Str;
 use orrery_programs::{self as programs, Flavour};
 use orrery_sim::Duration;
 
-/// What an image is built on.
+/// An image's base layer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kit {
-    /// Nothing but its own program.
+    /// No base: only the image's own program.
     Nothing,
-    /// Busybox, as itself or in Alpine.
+    /// BusyBox or Alpine.
     Busybox,
-    /// Debian or one of its kin.
+    /// Debian or a similar distribution.
     Debian,
 }
 
-/// An image.
+/// A well-known image.
 #[derive(Clone, Copy, Debug)]
 pub struct Image {
     name: &'static str,
-    /// What it is built on.
     pub kit: Kit,
-    /// Programs that it has beside those.
+    /// Programs it has in addition to those of its base.
     has: &'static [&'static str],
-    /// What it runs when nothing else is asked of it.
+    /// The default command.
     pub command: &'static [&'static str],
-    /// Whether what it is given are always arguments of that.
+    /// True if `args` always go to the default program, as with `ENTRYPOINT`.
     pub is_fixed: bool,
-    /// Who runs its programs.
+    /// The default UID.
     pub user: u32,
 }
 
@@ -55,7 +53,7 @@ impl Image {
     }
 }
 
-/// Programs of busybox beside the common ones.
+/// BusyBox programs in addition to the common ones.
 const BUSYBOX: [&str; 22] = [
     "ash",
     "busybox",
@@ -80,14 +78,14 @@ const BUSYBOX: [&str; 22] = [
     "vi",
     "wget",
 ];
-/// Programs of Debian beside the common ones.
+/// Debian programs in addition to the common ones.
 const DEBIAN: [&str; 13] = [
     "apt", "apt-get", "bash", "dash", "dpkg", "nice", "nohup", "perl", "setsid", "sh", "sleep",
     "tar", "timeout",
 ];
-/// Of the common programs, those that Debian's small images do not have.
+/// Common programs that Debian's minimal images lack.
 const NOT_IN_DEBIAN: [&str; 6] = ["free", "jq", "less", "more", "ps", "uptime"];
-/// Of the common programs, those that busybox does not have.
+/// Common programs that BusyBox lacks.
 const NOT_IN_BUSYBOX: [&str; 2] = ["arch", "jq"];
 
 const ANYTHING: &[&str] = &[
@@ -144,23 +142,23 @@ static IMAGES: &[Image] = &[
 ];
 
 impl Image {
-    /// What is known of an image.
+    /// Looks up a well-known image by reference.
     pub fn find(image: &str) -> Option<&'static Self> {
         let reference = Reference::parse(image).ok()?;
         let short = short_name(&reference);
         let named = |name: &str| IMAGES.binary_search_by(|known| known.name.cmp(name)).ok();
-        // Of a repository elsewhere, the path says as much as the name.
+        // On other registries, the full path may identify the image too.
         let at = named(short).or_else(|| named(&reference.path))?;
         Some(&IMAGES[at])
     }
 
-    /// Whether it has the program that goes by `name`.
+    /// Returns whether this tag of the image has the program `name`.
     pub fn has(&self, tag: &str, name: &str) -> bool {
         let name = name.rsplit('/').next().unwrap_or(name);
         let is_small = tag.contains("alpine");
         let is_slim = tag.contains("slim");
         if self.has.contains(&name) {
-            // What comes with the big images only is not in the small ones.
+            // The `alpine` and `slim` variants lack some tools of the full image.
             return !((is_small || is_slim) && matches!(name, "curl" | "git" | "ps" | "wget"))
                 || self.kit == Kit::Busybox
                 || self.name == "nginx" && name == "curl";
@@ -176,13 +174,12 @@ impl Image {
     }
 }
 
-/// An image as a container names it, taken apart once for all that its programs ask of it.
+/// A container's image reference, parsed and looked up once.
 #[derive(Clone, Debug, Default)]
 pub struct Named {
     text: Str,
-    /// Its tag.
     pub tag: Str,
-    /// The processor time of one request to its server.
+    /// CPU time of one request to the image's server.
     pub request: Duration,
     known: Option<&'static Image>,
     files: &'static [(&'static str, &'static str)],
@@ -190,7 +187,7 @@ pub struct Named {
 }
 
 impl Named {
-    /// Looks an image up.
+    /// Parses a reference and looks up the image.
     pub fn new(text: &str) -> Self {
         Self {
             text: text.into(),
@@ -202,17 +199,18 @@ impl Named {
         }
     }
 
-    /// The files that it brings along, as far as people look at them, by their whole paths.
+    /// Returns the image's commonly inspected files, by absolute path.
     pub fn files(&self) -> &'static [(&'static str, &'static str)] {
         self.files
     }
 
-    /// The folders that it brings along beside those of its files.
+    /// Returns the image's directories other than the parents of its files.
     pub fn folders(&self) -> &'static [&'static str] {
         self.folders
     }
 
-    /// Whether it has a program. `is_first` says that it is what the image is told to run.
+    /// Returns whether the image has a program. `is_main` marks the container's command, which an
+    /// unknown image always has.
     pub fn has(&self, name: &str, is_first: bool) -> bool {
         match self.known {
             Some(known) => known.has(&self.tag, name),
@@ -240,12 +238,12 @@ impl PartialEq for Named {
     }
 }
 
-/// The tag of an image.
+/// Returns the tag of an image reference.
 pub fn tag(image: &str) -> Str {
     Reference::parse(image).ok().and_then(|reference| reference.tag).unwrap_or_default()
 }
 
-/// Whose programs an image has.
+/// Returns whether an image has the BusyBox or the GNU userland.
 pub fn flavour(image: &str) -> Flavour {
     match Image::find(image).map(|known| known.kit) {
         Some(Kit::Busybox) => Flavour::Busybox,
@@ -254,12 +252,12 @@ pub fn flavour(image: &str) -> Flavour {
     }
 }
 
-/// Whether an image has a program. `is_first` says that it is what the image is told to run.
+/// Returns whether an image has a program. `is_main` marks the container's command.
 pub fn has(image: &str, name: &str, is_first: bool) -> bool {
     Named::new(image).has(name, is_first)
 }
 
-/// The files that an image has in its folders, as far as people look at them.
+/// Returns `/etc/passwd` and `/etc/group` for a userland.
 pub fn users(flavour: Flavour) -> [(&'static str, &'static str); 2] {
     match flavour {
         Flavour::Busybox => [

@@ -1,12 +1,12 @@
-//! What goes on in the containers of one pod.
+//! The processes running in the containers of one pod.
 //!
-//! Models the processes behind a sandbox: those of a container see each other and its files, and
-//! end with the first of them. All containers are gone through in the order of time, so that what
-//! one writes into a volume another finds.
+//! Models the processes in a pod sandbox: those of a container share its process list and files,
+//! and die with its main process. All containers run in time order, so one sees what another writes
+//! to a volume.
 //!
-//! It does nothing by itself: [`Inside::advance`] lets everything happen that has happened by a
-//! time, and [`Inside::foresee`] tells when something will that others have to know. Invariant:
-//! between those times nobody has to look.
+//! Execution is lazy: [`PodProcesses::advance`] runs everything due by a given time, and
+//! [`PodProcesses::foresee`] predicts the next externally visible event. Invariant: the pod needs
+//! no polling between those events.
 
 mod calls;
 mod channels;
@@ -28,58 +28,59 @@ use orrery_programs::shell::{Dialect, Shell};
 use orrery_programs::{End, Input, Machine, Seat};
 use orrery_sim::{Duration, Log, Map, Time};
 
-/// How often something may happen in the time that is looked ahead.
+/// Maximum number of steps simulated for a prediction.
 const LOOKS: u32 = 100;
-/// How often something may happen in the time that is gone through at once.
+/// Maximum number of steps in one call of `advance`.
 const WAKES_MAX: u32 = 200_000;
-/// Beyond this, rounds of loops that are all alike are left out.
+/// When advancing further than this, identical loop iterations are skipped.
 const LONG: Duration = Duration::from_secs(3600);
-/// How far ahead the pod is simulated while one of its programs waits for an answer.
+/// Maximum lookahead while one of the pod's processes waits for a response.
 const AFAR: Duration = Duration::from_secs(60);
-/// How long a container runs at least: as long as its runtime takes to see its end.
+/// Minimum run time of a container: the time the runtime takes to notice its exit.
 const RUN_MIN: Duration = Duration::from_millis(100);
 
-/// How a container has ended.
+/// A container's termination.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Ended {
-    /// Its name.
+    /// The container name.
     pub name: Str,
-    /// When.
+    /// The exit time.
     pub at: Time,
-    /// How.
+    /// The exit status.
     pub end: End,
-    /// Its last message.
+    /// The termination message.
     pub message: Str,
 }
 
-/// What goes on in the containers of one pod.
+/// The processes and container state of one pod.
 #[derive(Clone, Default, Debug)]
 pub struct Inside {
     machine: Machine,
     rooms: Vec<Option<Room>>,
     now: Time,
     told: Vec<Told>,
-    /// What first processes are to be told, and when.
+    /// Signals scheduled for main processes: time, container index and signal name.
     signals: Vec<(Time, u16, &'static str)>,
-    /// Who speaks to which process.
+    /// Open exec channels, each with its process ID.
     channels: Vec<(u32, u32)>,
     last_channel: u32,
     version: u64,
     seen: u64,
     calls: Calls,
-    /// The calls that processes wait for.
+    /// Calls in flight, as process ID and call number.
     waiting: Vec<(u32, u64)>,
     ended: Vec<Ended>,
 }
 
 impl Inside {
-    /// The number of a container.
+    /// Returns the index of a container.
     fn at(&self, name: &str) -> Option<usize> {
         self.rooms.iter().position(|room| room.as_ref().is_some_and(|room| room.scene.name == name))
     }
 
-    /// A container has started with this program, perhaps a while ago. An error is what the runtime
-    /// says of one that is not there.
+    /// Starts a container's main process at the container's start time, which may be in the past.
+    /// Fails with the runtime's error message if a mount is invalid or the program cannot be
+    /// executed.
     pub fn begin(
         &mut self,
         attempt: u32,
@@ -149,7 +150,7 @@ impl Inside {
         }
     }
 
-    /// Why something cannot be mounted, in the words of runc: a folder over a file.
+    /// Returns runc's error if a directory is mounted over a file.
     fn misplaced(&mut self, seat: Seat, disks: &mut Disks) -> Option<String> {
         let (view, _) = self.view(seat, disks);
         let scene = &view.room().scene;
@@ -172,7 +173,7 @@ impl Inside {
         })
     }
 
-    /// Why a program cannot be started, in the words of runc.
+    /// Returns runc's error if the program cannot be executed.
     fn refusal(
         &mut self,
         seat: Seat,
@@ -205,12 +206,12 @@ impl Inside {
         (View { rooms, disks, told, now: *now, seat, version, calls, processes }, machine)
     }
 
-    /// A number that changes whenever a file does that can be seen here.
+    /// Returns a number that changes whenever a file visible in this pod does.
     pub fn files_version(&self, disks: &Disks) -> u64 {
         view::version_of(&self.rooms, disks, self.version)
     }
 
-    /// Lets everything happen that happens now.
+    /// Runs everything that is due now and collects the containers that have exited.
     fn run(&mut self, disks: &mut Disks) {
         let (mut view, machine) = self.view(Seat::default(), disks);
         machine.run(&mut view);
@@ -236,7 +237,8 @@ impl Inside {
         }
     }
 
-    /// What a container leaves behind. Models kuberuntime_container.go getTerminationMessage.
+    /// Reads a container's termination message. Models kuberuntime_container.go
+    /// getTerminationMessage.
     fn message(&mut self, at: usize, end: End, disks: &mut Disks) -> Str {
         let seat = Seat { place: at as u16, channel: 0 };
         let (view, _) = self.view(seat, disks);
@@ -254,7 +256,7 @@ impl Inside {
         self.machine.next().into_iter().chain(signals).min()
     }
 
-    /// Goes to a moment at which something happens.
+    /// Advances to `next`, delivers the signals that are due and runs the processes.
     fn step(&mut self, next: Time, disks: &mut Disks) {
         self.now = self.now.max(next);
         let now = self.now;
@@ -267,7 +269,7 @@ impl Inside {
         self.run(disks);
     }
 
-    /// Lets everything happen that has happened by `until`.
+    /// Runs everything that is due by `until`.
     pub fn advance(&mut self, until: Time, disks: &mut Disks) {
         if self.seen != self.files_version(disks) {
             self.run(disks);
@@ -284,8 +286,8 @@ impl Inside {
         self.now = self.now.max(until);
     }
 
-    /// When a container will end, a program will ask something of others, or a file will change if
-    /// somebody asks for that. It may be earlier: then is the time to ask again.
+    /// Predicts when a container next exits, a process makes a network call or, with `watch_files`,
+    /// a file changes. The result may be too early; the caller then predicts again.
     pub fn foresee(&self, disks: &Disks, sees_files: bool) -> Option<Time> {
         if let Some(ended) = self.ended.first() {
             return Some(ended.at);
@@ -295,7 +297,7 @@ impl Inside {
             return None;
         }
         let next = self.next()?;
-        // An answer is on its way, and this is asked again when it has come.
+        // A response is in flight, and its arrival triggers a new prediction.
         if !self.waiting.is_empty() && next.since(self.now) > AFAR {
             return Some(next);
         }
@@ -316,12 +318,12 @@ impl Inside {
         Some(ahead.now)
     }
 
-    /// The containers that have ended; each is told once.
+    /// Takes the terminations since the last call.
     pub fn take_ended(&mut self) -> Vec<Ended> {
         std::mem::take(&mut self.ended)
     }
 
-    /// The first process of a container is to be told something at a time.
+    /// Schedules a signal for a container's main process.
     pub fn signal(&mut self, name: &str, time: Time, signal: &'static str) {
         let Some(container) = self.at(name) else { return };
         let mut signals = self.signals.iter();
@@ -329,7 +331,7 @@ impl Inside {
             self.signals[at].0 = time;
             return;
         }
-        // It is told to end only once.
+        // After SIGTERM, only SIGKILL is delivered.
         let room = self.rooms[container].as_mut().filter(|room| !room.is_stopped);
         if signal == "KILL" || room.is_some() {
             self.signals.push((time, container as u16, signal));
@@ -339,7 +341,7 @@ impl Inside {
         }
     }
 
-    /// A container is ended from outside: nothing goes on in it any longer.
+    /// Kills all processes of a container without reporting a termination.
     pub fn cut(&mut self, name: &str) {
         let Some(at) = self.at(name) else { return };
         self.machine.clear(at as u16);
@@ -350,18 +352,18 @@ impl Inside {
         }
     }
 
-    /// Whether the first program of a container still runs.
+    /// Returns whether a container's main process is still running.
     pub fn is_running(&self, name: &str) -> bool {
         self.process_of(name, 0).is_some_and(|id| self.machine.is_alive(id))
     }
 
-    /// The processor time that a container has used, and the bytes of memory that it takes.
+    /// Returns a container's CPU time and its memory usage in bytes.
     pub fn used(&self, name: &str, disks: &Disks) -> Option<(Duration, u64)> {
         let room = self.rooms[self.at(name)?].as_ref()?;
         Some((room.meter.spent(room.scene.cpu, self.now), usage::memory(room, disks)))
     }
 
-    /// How many bytes a container has written beside its volumes.
+    /// Returns the bytes in a container's writable layer and log.
     pub fn written(&self, name: &str) -> u64 {
         let room = self.at(name).and_then(|at| self.rooms[at].as_ref());
         room.map_or(0, |room| {
@@ -370,12 +372,12 @@ impl Inside {
         })
     }
 
-    /// When something happens next, be it of interest to others or not.
+    /// Returns the time of the next event, externally visible or not.
     pub fn next_event(&self) -> Option<Time> {
         self.next()
     }
 
-    /// The log of a run of a container, if it is known here.
+    /// Returns the log of the current or previous attempt of a container.
     pub fn log(&self, name: &str, attempt: u32) -> Option<&Log<Said>> {
         let room = self.rooms[self.at(name)?].as_ref()?;
         match &room.before {
@@ -385,14 +387,14 @@ impl Inside {
         }
     }
 
-    /// The pod as its programs see it, from any of its containers.
+    /// Returns a view of the pod from its first container, or `None` if none has started.
     pub fn look<'a>(&'a mut self, disks: &'a mut Disks) -> Option<View<'a>> {
         let place = self.rooms.iter().position(Option::is_some)?;
         Some(self.view(Seat { place: place as u16, channel: 0 }, disks).0)
     }
 }
 
-/// Whether a program is a shell that is given nothing to run.
+/// Returns whether `argv` starts an interactive shell.
 pub fn is_shell(words: &[Str]) -> bool {
     let name = |word: &Str| Dialect::of(word, true).is_some();
     matches!(words, [word] if name(word))

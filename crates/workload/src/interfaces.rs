@@ -1,7 +1,7 @@
-//! A pod's network from within: `ip`, `ifconfig`, `route`, `netstat` and `ss`.
+//! Network tools in a pod: `ip`, `ifconfig`, `route`, `netstat` and `ss`.
 //!
-//! Models those of busybox, and the `ss` of iproute2, on an interface that flannel has made.
-//! Departures: no IPv6, no counters, and no connections but those that listen.
+//! Models the BusyBox versions, and iproute2's `ss`, on an interface created by flannel.
+//! Departures: no IPv6, no counters, and only listening sockets.
 
 use std::net::Ipv4Addr;
 
@@ -16,11 +16,11 @@ const FOR_EVER: &str = "       valid_lft forever preferred_lft forever\n";
 /// The interface `eth0`.
 struct Interface {
     ip: Ipv4Addr,
-    /// The first three numbers of the address.
+    /// The first three octets of the address.
     net: String,
     mac: String,
     mtu: u16,
-    /// The addresses of all pods, unless the pod has the network of its machine.
+    /// The network address of the cluster's pod CIDR, or `None` with `hostNetwork`.
     pods: Option<String>,
 }
 
@@ -36,12 +36,12 @@ impl Interface {
     }
 }
 
-/// Whether one of the short flags is this letter.
+/// Returns whether any short flag contains this letter.
 fn has(args: &[&str], letter: char) -> bool {
     args.iter().any(|arg| arg.starts_with('-') && arg.contains(letter))
 }
 
-/// `ip (address|link|route) [show] [DEVICE]`.
+/// Runs `ip (address|link|route) [show] [DEVICE]`.
 pub fn ip(view: &View<'_>, args: &[&str]) -> Start {
     let Interface { ip, net, mac, mtu, pods } = Interface::of(view);
     let words: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
@@ -70,14 +70,14 @@ pub fn ip(view: &View<'_>, args: &[&str]) -> Start {
     done(0, chosen(rest, [("lo", lo), ("eth0", eth0)]))
 }
 
-/// The text of the device that is named, or those of both.
+/// Returns the output for the device named in `args`, or for both if none is named.
 fn chosen(args: &[&str], both: [(&str, String); 2]) -> String {
     let is_named = both.iter().any(|(name, _)| args.contains(name));
     let shown = both.into_iter().filter(|(name, _)| !is_named || args.contains(name));
     shown.map(|(_, text)| text).collect()
 }
 
-/// `ifconfig [DEVICE]`.
+/// Runs `ifconfig [DEVICE]`.
 pub fn ifconfig(view: &View<'_>, args: &[&str]) -> Start {
     let Interface { ip, net, mac, mtu, .. } = Interface::of(view);
     let eth0 = format!(
@@ -90,7 +90,7 @@ pub fn ifconfig(view: &View<'_>, args: &[&str]) -> Start {
     done(0, chosen(args, [("eth0", eth0), ("lo", lo.to_owned())]))
 }
 
-/// `route [-n]`.
+/// Runs `route [-n]`.
 pub fn route(view: &View<'_>, args: &[&str]) -> Start {
     let Interface { net, pods, .. } = Interface::of(view);
     let (all, none) = if has(args, 'n') { ("0.0.0.0", "0.0.0.0") } else { ("default", "*") };
@@ -108,8 +108,8 @@ pub fn route(view: &View<'_>, args: &[&str]) -> Start {
     done(0, out)
 }
 
-/// The ports at which the pod listens, if the flags ask for them; each with the first program of
-/// its container where that is this one.
+/// Returns the pod's listening addresses, if the flags select them. Sockets of the caller's
+/// container come with the name of its main program.
 fn listening(view: &View<'_>, args: &[&str]) -> Vec<(String, Option<String>)> {
     let first =
         view.processes().into_iter().next().map(|(_, command)| program_of(&command).to_owned());
@@ -122,13 +122,13 @@ fn listening(view: &View<'_>, args: &[&str]) -> Vec<(String, Option<String>)> {
         .collect()
 }
 
-/// The name of the program in a command.
+/// Returns the base name of the program in a command line.
 pub fn program_of(command: &str) -> &str {
     let path = command.split(' ').next().unwrap_or_default();
     path.rsplit('/').next().unwrap_or_default()
 }
 
-/// `netstat [-r] [-altunp]`.
+/// Runs `netstat [-r] [-altunp]`.
 pub fn netstat(view: &View<'_>, args: &[&str]) -> Start {
     if has(args, 'r') {
         return route(view, args);
@@ -152,7 +152,7 @@ pub fn netstat(view: &View<'_>, args: &[&str]) -> Start {
     done(0, out)
 }
 
-/// `ss [-altunp]`.
+/// Runs `ss [-altunp]`.
 pub fn ss(view: &View<'_>, args: &[&str]) -> Start {
     let mut out = "State  Recv-Q Send-Q Local Address:Port  Peer Address:PortProcess\n".to_owned();
     for (address, program) in listening(view, args) {

@@ -1,6 +1,6 @@
-//! Programs that only some images have: servers and their clients, interpreters, what loads pages.
+//! Image-specific programs: servers and their clients, interpreters and load generators.
 //!
-//! Facts of those programs, as far as people meet them in containers.
+//! Based on the real programs, as far as they are commonly used in containers.
 
 use std::sync::Arc;
 
@@ -18,38 +18,36 @@ use orrery_programs::shell::Shell;
 use orrery_programs::{Start, Stream, World};
 use orrery_sim::{Duration, Time};
 
-/// Somebody who answers at a port.
+/// A listening socket.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Listener {
-    /// The port.
     pub port: u16,
-    /// From when on.
+    /// The time from which it accepts connections.
     pub since: Time,
-    /// What is answered.
     pub serves: Serves,
 }
 
-/// What is answered at a port.
+/// The source of a listener's responses.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Serves {
-    /// What the configuration of nginx says.
+    /// An nginx `server` block.
     Site(Arc<Site>),
-    /// The files in a folder, as this program has them.
+    /// Static files: the document root and the server's name.
     Folder(Str, &'static str),
-    /// This text.
+    /// A fixed response body.
     Text(Str),
-    /// The names that CoreDNS knows.
+    /// DNS, served by CoreDNS.
     Names(Names),
-    /// Something that is no page, by the name of the server.
+    /// Any other server, by name.
     Other(&'static str),
 }
 
-/// How long a program takes to end once it has been told to.
+/// Default time from SIGTERM to exit.
 const TERM: Duration = Duration::from_millis(150);
-/// How long a line takes that an interpreter is given: as the pi of the Job tutorial.
+/// Run time of a one-liner with long output, such as the pi Job of the Kubernetes docs.
 const LINE: Duration = Duration::from_secs(5);
 
-/// The word that stands behind a flag.
+/// Returns the argument that follows `flag`.
 pub(super) fn behind<'a>(args: &[&'a str], flag: &str) -> Option<&'a str> {
     args.iter().skip_while(|arg| **arg != flag).nth(1).copied()
 }
@@ -71,7 +69,7 @@ pub(super) fn runs(code: i32) -> Start {
 }
 
 impl View<'_> {
-    /// Whether somebody in the pod listens at a port already.
+    /// Returns the pod's active listener on `port`, with the index of its container.
     pub fn listener(&self, port: u16) -> Option<(usize, &Listener)> {
         let rooms =
             self.rooms.iter().enumerate().filter_map(|(at, room)| Some((at, room.as_ref()?)));
@@ -84,13 +82,13 @@ impl View<'_> {
         self.room_mut().listeners.push(Listener { port, since, serves });
     }
 
-    /// A variable of its programs.
+    /// Returns an environment variable of the container.
     pub(super) fn variable(&self, name: &str) -> Option<&Str> {
         let env = &self.room().scene.env;
         env.iter().rev().find(|(known, _)| known == name).map(|(_, value)| value)
     }
 
-    /// Logs what a server says when it starts.
+    /// Writes a server's startup messages to the container log.
     pub(super) fn announce(&mut self, name: &'static str, is_given: bool) {
         let scene = self.room().scene.clone();
         let version = match name {
@@ -105,20 +103,20 @@ impl View<'_> {
     }
 }
 
-/// The name of a program without its folder, and its arguments.
+/// Splits `argv` into the program's base name and its arguments.
 fn called(words: &[Str]) -> (&str, Vec<&str>) {
     let name = words[0].rsplit('/').next().unwrap_or_default();
     (name, words[1..].iter().map(Str::as_str).collect())
 }
 
-/// Starts a program that reads, for somebody who types.
+/// Starts a program that reads interactive input.
 pub fn start_typed(view: &mut View<'_>, id: u32, words: &[Str], shell: &Shell) -> Start {
     let (name, args) = called(words);
     let client = Client::of(view, name, &args, shell).filter(|_| view.place().has_terminal);
     client.map_or(Start::Reads, |client| client.start_typed(view, id))
 }
 
-/// Starts a program as the process `id`.
+/// Starts a program as process `id`.
 // long: one arm for each program.
 pub fn start(
     view: &mut View<'_>,
@@ -129,7 +127,7 @@ pub fn start(
 ) -> Start {
     let (name, args) = called(words);
     let image = view.room().scene.image.clone();
-    // What an image is told to run is there if nobody knows better.
+    // An unknown image is assumed to contain the container's command.
     let is_first = view.seat.channel == 0;
     if !image.has(&words[0], is_first) {
         return Start::Missing;
@@ -138,7 +136,7 @@ pub fn start(
         return want.map_or_else(|start| start, |want| view.call(id, want));
     }
     let is_by_hand = !is_first || view.place().has_terminal;
-    // What is asked for its version does not begin to serve.
+    // A version query must not start the server.
     if matches!(args[..], ["--version" | "-V" | "-v"]) && name != "nginx" && is_by_hand {
         return not_simulated(&format!("{name} {}", args[0]));
     }
@@ -161,7 +159,7 @@ pub fn start(
             let here = view.room().scene.directory.clone();
             let folder = whole(&here, behind(&args, "-h").unwrap_or("."));
             match serve(view, port, Serves::Folder(folder.into(), "httpd")) {
-                // It has no handler for SIGTERM.
+                // BusyBox httpd has no SIGTERM handler.
                 Start::Runs { end, .. } => Start::Runs { end, on_term: None },
                 failed => failed,
             }
@@ -186,7 +184,7 @@ pub fn start(
             let text = value("text=").unwrap_or("hello-world").to_owned() + "\n";
             serve(view, port, Serves::Text(text.into()))
         }
-        // It copies settings for the containers that come after it.
+        // This step copies configuration for the containers that start after it.
         "gateway" if args.first() == Some(&"initialize") => done(0, ""),
         "agnhost" => {
             let port = args.iter().find_map(|arg| arg.strip_prefix("--http-port="));
@@ -208,8 +206,8 @@ pub fn start(
     }
 }
 
-/// A server by the name of its program, or a program that nobody knows: it serves where its
-/// container says so.
+/// Starts a well-known server by program name. An unknown program listens on the container's
+/// declared ports.
 fn other(view: &mut View<'_>, name: &str, args: &[Str]) -> Start {
     let Some(server) = Server::of(&view.room().scene.image, name) else {
         let ports = view.room().scene.ports.clone();
@@ -299,7 +297,7 @@ fn start_nginx(view: &mut View<'_>, args: &[&str]) -> Start {
     if let Some(site) = sites.iter().find(|site| view.listener(site.port).is_some()) {
         return cannot_bind(view, site.port);
     }
-    // Without this it goes into the background, and what has started it ends.
+    // Without `daemon off`, nginx daemonizes and the foreground process exits.
     let stays = args.iter().any(|arg| arg.contains("daemon off"));
     if !stays {
         return done(0, "");
@@ -311,8 +309,7 @@ fn start_nginx(view: &mut View<'_>, args: &[&str]) -> Start {
     Start::Runs { end: None, on_term: Some((Duration::from_millis(60), 0)) }
 }
 
-/// Somebody else has the port: nginx tries it five times, and half a second between, before it
-/// gives up.
+/// Fails as nginx does when its port is in use: five attempts, half a second apart.
 fn cannot_bind(view: &mut View<'_>, port: u16) -> Start {
     const TRIES: u32 = 5;
     const PAUSE: Duration = Duration::from_millis(500);
@@ -326,7 +323,7 @@ fn cannot_bind(view: &mut View<'_>, port: u16) -> Start {
     Start::Runs { end: Some((PAUSE * TRIES, 1)), on_term: Some((Duration::ZERO, 0)) }
 }
 
-/// `stress --vm N --vm-bytes SIZE`.
+/// Runs `stress --vm N --vm-bytes SIZE`.
 fn stress(view: &View<'_>, args: &[&str]) -> Start {
     let value = |flag| behind(args, flag);
     let asked = super::usage::Stress::read(args).bytes;
@@ -338,7 +335,7 @@ fn stress(view: &View<'_>, args: &[&str]) -> Start {
     }
 }
 
-/// An interpreter: runs a line that it is given and ends, or a program that serves.
+/// Runs an interpreter: a one-liner prints and exits, and a script runs as a server.
 fn interpret(view: &mut View<'_>, words: &[Str], args: &[&str]) -> Start {
     if let Some(at) = args.iter().position(|arg| *arg == "http.server") {
         let port = args.get(at + 1).and_then(|port| port.parse().ok()).unwrap_or(8000);

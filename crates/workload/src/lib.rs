@@ -1,8 +1,8 @@
-//! What runs in containers.
+//! Container workloads: simulates the programs in container images.
 //!
-//! Models nothing of Kubernetes: it stands for the programs in images. What a server or a `sleep`
-//! does is known from its manifest alone ([`Program::known`]), so that a pod nobody looks into
-//! costs nothing. Everything else runs [`Inside`], as do those as soon as somebody looks.
+//! The behavior of a plain server or `sleep` is predicted from the pod spec alone
+//! ([`Program::known`]), so a pod that is never inspected costs nothing. Every other program runs
+//! in [`PodProcesses`], and so does a predicted one once its pod is inspected.
 
 mod call;
 mod databases;
@@ -44,44 +44,44 @@ use orrery_api::{Codec, Str, Value};
 use orrery_programs::shell;
 use orrery_sim::Duration;
 
-/// What is known of a program from its start on.
+/// The predicted behavior of a container's main process, relative to its start.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Program {
-    /// After how long it answers.
+    /// Time until it accepts connections.
     pub ready_after: Duration,
-    /// After how long it ends by itself, and with what code.
+    /// Time until it exits on its own, and the exit code. `None` if it runs forever.
     pub end: Option<(Duration, i32)>,
-    /// After how long it ends when told to with SIGTERM, and with what code; a first process that
-    /// does not deal with the signal ignores it.
+    /// Time from SIGTERM to exit, and the exit code. `None` if it has no handler, in which case PID
+    /// 1 ignores the signal.
     pub on_term: Option<(Duration, i32)>,
-    /// Where it answers.
+    /// The ports it serves.
     pub serves: Serves,
-    /// Whether what it does is found out by running it.
+    /// True if its behavior cannot be predicted and it must run in [`PodProcesses`].
     pub is_inside: bool,
 }
 
-/// Where a program answers requests.
+/// The ports a program serves.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Serves {
-    /// Nowhere.
+    /// No ports.
     Nothing,
-    /// On these ports. Of pages it has only the first.
+    /// These ports, with only the index page; other paths return 404.
     Pages(&'static [u16]),
-    /// On these ports, whatever is asked.
+    /// These ports, with 200 for every path.
     Ports(&'static [u16]),
-    /// Wherever its manifest says so: a program nobody knows.
+    /// The ports declared in the container spec. Used for unknown programs.
     Anything,
 }
 
-/// How long a program takes to end once it has been told to, unless it is known to take longer.
+/// Default time from SIGTERM to exit.
 const TERM: Duration = Duration::from_millis(150);
-/// How long a program that nobody knows takes until it answers.
+/// Time until an unknown program accepts connections.
 const START: Duration = Duration::from_millis(500);
-/// Models what a shell says of a process that SIGTERM ended.
+/// Models the exit code a shell reports for a process killed by SIGTERM.
 const TERMINATED: i32 = 128 + 15;
 
 impl Program {
-    /// What a container of a pod will do, if that is known from the manifest alone.
+    /// Predicts a container's behavior from the pod spec. Returns `None` if it must be run.
     pub fn known(container: &Container, pod: &PodSpec) -> Option<Self> {
         let words = words(container, &[]);
         if let [program, length] = &words[..]
@@ -92,7 +92,7 @@ impl Program {
             return shell::duration(length).map(end);
         }
         let is_open = |name| container.other(name).and_then(Value::as_bool) == Some(true);
-        // What prepares something for others ends by itself.
+        // An `initialize` command is a setup step that exits on its own.
         let is_errand = words.get(1).is_some_and(|word| word == "initialize");
         if is_errand || is_open("stdin") || is_open("tty") {
             return None;
@@ -100,7 +100,8 @@ impl Program {
         let reference = Reference::parse(&container.image).ok()?;
         let has_own = !container.command.is_empty() || !container.args.is_empty();
         let server = Server::find(&reference);
-        // What a server without pages is told changes nothing here.
+        // These servers may exit on a bad configuration, which only a run can detect. For other
+        // servers without pages, the arguments do not change the prediction.
         if server.is_some_and(|server| server.reads_settings) || proxies::is_unusual(&words) {
             return None;
         }
@@ -112,7 +113,7 @@ impl Program {
             }
         };
         let Some(server) = server.filter(is_server) else {
-            // A program of an image that nobody knows runs as long as it is left alone.
+            // An unknown program in an unknown image runs until it is stopped.
             let is_known = Image::find(&container.image).is_some();
             let is_common = words.first().is_some_and(|word| {
                 let word = word.rsplit('/').next().unwrap_or_default();
@@ -120,7 +121,7 @@ impl Program {
             });
             return (!is_known && !is_common).then(Self::unknown);
         };
-        // What is mounted into its settings may keep it from starting, and so may rights.
+        // A mount over its configuration or a security context may keep the server from starting.
         let is_plain = |mount: &Value| {
             !mount.at("mountPath").text().starts_with("/etc") && mount.at("subPath").is_null()
         };
@@ -140,18 +141,18 @@ impl Program {
         (is_alone && is_given && (is_usual || !server.has_pages)).then(|| Self::server(server))
     }
 
-    /// A program of which is found out what it does by running it.
+    /// Returns a program whose behavior is determined by running it.
     pub fn inside() -> Self {
         Self { is_inside: true, on_term: None, ..Self::silent() }
     }
 
-    /// A program that runs until it is stopped from outside.
+    /// Returns a program that runs until it is stopped.
     pub fn process() -> Self {
         Self { on_term: Some((TERM, 0)), ..Self::unknown() }
     }
 
-    /// Whether somebody listens at a port so long after the start. Of a program nobody knows it is
-    /// known by its manifest alone, which declares `declared`.
+    /// Returns whether the program listens on `port` at `elapsed` after its start. An unknown
+    /// program listens on the ports `declared` in its spec.
     pub fn listens(&self, port: u16, elapsed: Duration, declared: &[u16]) -> bool {
         elapsed >= self.ready_after
             && match &self.serves {
@@ -161,7 +162,7 @@ impl Program {
             }
     }
 
-    /// The code with which a path is answered.
+    /// Returns the HTTP status code for a request path.
     pub fn status_of(&self, path: &str) -> u16 {
         let is_first = matches!(path, "" | "/" | "/index.html");
         if is_first || !matches!(self.serves, Serves::Pages(_)) { 200 } else { 404 }
@@ -192,19 +193,19 @@ impl Program {
     }
 }
 
-/// The words that a container runs: what it is given, or what its image has for that.
+/// Returns a container's argv: its `command` and `args`, or the image's defaults.
 pub fn words(container: &Container, env: &[(Str, Str)]) -> Vec<Str> {
     let expand = |word: &Str| Str::from(expanded(word, env));
     let (command, args) = (&container.command, &container.args);
     let given: Vec<Str> = command.iter().chain(args.iter()).map(expand).collect();
     let image = Image::find(&container.image);
-    // Of an image that nobody knows the name of its program is not known either.
+    // The entrypoint of an unknown image is unknown too, so it is called `app`.
     let server = Reference::parse(&container.image).ok();
     let server = server.as_ref().and_then(Server::find);
     let program = [server.map_or("app", Server::program)];
     let own = image.map_or(&program[..], |image| image.command);
     let own = || own.iter().copied().map(Str::new_static);
-    // Arguments alone go to the image's own program, unless they are a command.
+    // Without `command`, `args` go to the image's entrypoint unless they start with a program.
     let is_own = command.is_empty()
         && (given.is_empty()
             || image.is_some_and(|image| image.is_fixed)
@@ -216,7 +217,7 @@ pub fn words(container: &Container, env: &[(Str, Str)]) -> Vec<Str> {
     }
 }
 
-/// A text with `$(NAME)` put in. Models third_party/forked/golang/expansion Expand.
+/// Expands `$(NAME)` references. Models third_party/forked/golang/expansion Expand.
 pub fn expanded(text: &str, known: &[(Str, Str)]) -> String {
     let (mut out, mut rest) = (String::new(), text);
     while let Some(at) = rest.find('$') {
@@ -241,7 +242,7 @@ pub fn expanded(text: &str, known: &[(Str, Str)]) -> String {
     out + rest
 }
 
-/// Where the programs of an image begin when nothing else is asked for.
+/// Returns an image's default working directory.
 pub fn directory(image: &str) -> &'static str {
     match Reference::parse(image).as_ref().map(short_name) {
         Ok("httpd") => "/usr/local/apache2",
@@ -250,12 +251,13 @@ pub fn directory(image: &str) -> &'static str {
     }
 }
 
-/// Who runs the programs of an image when nobody else is asked for.
+/// Returns an image's default UID.
 pub fn user(image: &str) -> u32 {
     Image::find(image).map_or(0, |image| image.user)
 }
 
-/// An official image's own name, or a repository without Docker Hub's.
+/// Returns the bare name of an official image, the full path of another Docker Hub image, or the
+/// last path component for other registries.
 fn short_name(reference: &Reference) -> &str {
     let hub = reference.domain == "docker.io";
     match reference.official() {
@@ -265,13 +267,13 @@ fn short_name(reference: &Reference) -> &str {
     }
 }
 
-/// Reads a list of words from a manifest.
+/// Reads a list of strings from a manifest value.
 pub fn listed(value: &Value) -> Vec<Str> {
     value.items().iter().map(Str::load).collect()
 }
 
-/// Whether an init container stays beside the others once it has started.
-/// Models pkg/api/v1/pod/util.go IsRestartableInitContainer.
+/// Returns whether an init container is a sidecar. Models pkg/api/v1/pod/util.go
+/// IsRestartableInitContainer.
 pub fn is_sidecar(container: &Container) -> bool {
     container.restart_policy.as_deref() == Some("Always")
 }

@@ -1,8 +1,7 @@
-//! `ab`, the load generator that comes with Apache: many requests, some of them at a time, and how
-//! long their answers took.
+//! `ab`, Apache's load generator: sends concurrent requests and reports their latency.
 //!
-//! Facts of ApacheBench 2.3. It knows nothing of the network: it says what to ask next, and hears
-//! what came of it.
+//! Based on ApacheBench 2.3. This module does no networking: it consumes results and returns how
+//! many requests to send next.
 
 use std::fmt::Write;
 use std::net::Ipv4Addr;
@@ -13,53 +12,53 @@ use orrery_programs::net::{Fetch, Heard, Said, phrase};
 use orrery_programs::{Start, Stream};
 use orrery_sim::{Duration, Log, SharedSort, Time, VecMap};
 
-/// How many requests there may be, and how many at a time.
+/// Maximum number of requests, and (below) maximum concurrency.
 const REQUESTS_MAX: u32 = 1_000_000;
 const AT_ONCE_MAX: u32 = 20_000;
-/// How many there are if they are to last for a time.
+/// The number of requests that `-t` implies.
 const REQUESTS_TIMED: u32 = 50_000;
-/// For how long it waits for an answer.
+/// Response timeout in seconds.
 const PATIENCE: &str = "30";
 
 const GREETING: &str = "This is ApacheBench, Version 2.3 <$Revision: 1923142 $>\n\
      Copyright 1996 Adam Twiss, Zeus Technology Ltd, http://www.zeustech.net/\n\
      Licensed to The Apache Software Foundation, http://www.apache.org/\n\n";
 
-/// What a process of `ab` does, and how far it is.
+/// The options and progress of one `ab` run.
 #[derive(Clone, Debug)]
 pub struct Load {
-    /// What it asks each time.
+    /// The request to repeat.
     pub fetch: Arc<Fetch>,
-    /// The address that it asks, once it knows that.
+    /// The server's address, once resolved.
     pub ip: Option<Ipv4Addr>,
     requests: u32,
     at_once: u32,
-    /// For how long it asks, if not until all requests are made.
+    /// The `-t` time limit; `None` runs until all requests are done.
     lasts: Option<Duration>,
     is_quiet: bool,
     begun: Time,
-    /// When the requests were sent that have no answer yet.
+    /// Send times of the requests in flight, by call number.
     sent: VecMap<u64, Time>,
     made: u32,
-    /// How many microseconds each answer took.
+    /// Latency of each response in microseconds.
     took: Log<u32>,
-    /// How long the first answer was; others are to be as long.
+    /// Body length of the first response. Responses of another length count as failed.
     length: Option<usize>,
     differing: u32,
     refusing: u32,
     bytes: (usize, usize),
 }
 
-/// What it does when it has heard something.
+/// The next step of `ab` after a result.
 pub enum Next {
-    /// It prints this, and makes so many requests more.
+    /// Print this output and send this many more requests.
     Asks(Said, u32),
-    /// It prints this and ends with this code.
+    /// Print this output and exit with this code.
     Ends(Said, i32),
 }
 
 impl Load {
-    /// Reads the arguments; an error is what becomes of the program.
+    /// Parses the arguments. The error is the program's immediate exit.
     pub fn read(args: &[&str], now: Time) -> Result<Self, Start> {
         let wrong = |why: &str| {
             let usage = "Usage: ab [options] [http[s]://]hostname[:port]/path\n";
@@ -131,13 +130,13 @@ impl Load {
         })
     }
 
-    /// It makes a request, which goes by this number.
+    /// Records that the request with this call number was sent.
     pub fn ask(&mut self, number: u64, now: Time) {
         self.made += 1;
         self.sent.insert(number, now);
     }
 
-    /// What came of a request.
+    /// Handles the result of a request.
     pub fn hear(&mut self, number: u64, heard: &Heard, now: Time) -> Next {
         let mut said = Vec::new();
         if self.took.is_empty() {
@@ -179,13 +178,13 @@ impl Load {
             said.push((Stream::Out, self.report(now)));
             return Next::Ends(said, 0);
         }
-        // The first answer tells the address; from then on it asks as often at once as it may.
+        // The first response resolves the address; after that `ab` runs at full concurrency.
         let under_way = self.sent.len() as u32;
         let more = (self.at_once - under_way.min(self.at_once)).min(self.requests - self.made);
         Next::Asks(said, more)
     }
 
-    /// What it says when there is no answer.
+    /// Returns the error message and exit code for a request that got no response.
     fn trouble(&self, heard: &Heard) -> (String, i32) {
         let (mut text, code) = match heard {
             Heard::Unknown => (
@@ -206,7 +205,7 @@ impl Load {
         (text, code)
     }
 
-    /// What it has found out. Times are whole milliseconds, as it prints them.
+    /// Formats the final report. Times are rounded to milliseconds, as `ab` does.
     fn report(&self, now: Time) -> String {
         let mut took: Vec<f64> =
             self.took.iter().map(|micros| f64::from(*micros) / 1000.0).collect();
@@ -301,7 +300,7 @@ mod tests {
 
     #[test]
     fn asks_as_often_at_once_as_it_is_told_to() {
-        let mut load = read("-n 5 -c 3 http://web/").expect("it can be done");
+        let mut load = read("-n 5 -c 3 http://web/").expect("the arguments are valid");
         let answer = |body: &str| {
             let answer = HttpResponse::new(200, "text/html", body);
             Heard::Answer(Ipv4Addr::new(10, 96, 0, 9), answer.into())
@@ -336,7 +335,7 @@ mod tests {
 
     #[test]
     fn says_why_there_is_no_answer() {
-        let mut load = read("http://web/").expect("it can be done");
+        let mut load = read("http://web/").expect("the arguments are valid");
         load.ask(0, Time::default());
         let Next::Ends(said, code) = load.hear(0, &Heard::Unknown, Time::default()) else {
             panic!("it ends")

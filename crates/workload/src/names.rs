@@ -1,7 +1,7 @@
-//! CoreDNS in its container: the Corefile that it runs with, and when it reads a new one.
+//! CoreDNS in its container: loading and reloading the Corefile.
 //!
-//! Models coremain/run.go and plugin/reload. Invariant: a CoreDNS that runs goes on with the last
-//! Corefile that was right; one that starts with a wrong one ends.
+//! Models coremain/run.go and plugin/reload. Invariant: a running CoreDNS keeps its last valid
+//! Corefile; one that starts with an invalid Corefile exits.
 
 use std::sync::Arc;
 
@@ -13,25 +13,24 @@ use orrery_programs::files::{Files, Kind};
 use orrery_programs::{Start, Stream};
 use orrery_sim::Duration;
 
-/// Where names are asked for.
 const PORT: u16 = 53;
-/// Where else it answers: its health, whether it is ready, its metrics.
+/// The health, readiness and metrics ports.
 const OTHERS: [u16; 3] = [8080, 8181, 9153];
-/// How long it takes to answer.
+/// Time from start until it serves.
 const READY: Duration = Duration::from_millis(700);
-/// How long it takes to end: its health is told to be bad first.
+/// Time from SIGTERM to exit: the health plugin's lameduck period.
 const TERM: Duration = Duration::from_secs(5);
-/// How long a change of its file goes unnoticed. Models defaultInterval of plugin/reload.
+/// Time until a Corefile change is noticed. Models defaultInterval of plugin/reload.
 const RELOAD: Duration = Duration::from_secs(30);
 
-/// What a CoreDNS runs with.
+/// The state of a running CoreDNS.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Names {
     server: Arc<Server>,
     path: Str,
-    /// What its file said when it read it last.
+    /// The Corefile as last read.
     text: Str,
-    /// The version of all files when that was still so.
+    /// The pod's files version at which the Corefile still matched `text`.
     seen: u64,
 }
 
@@ -43,7 +42,6 @@ fn text_of(view: &View<'_>, path: &str) -> Option<(Str, orrery_sim::Time)> {
     }
 }
 
-/// Starts CoreDNS.
 pub fn start(view: &mut View<'_>, args: &[&str]) -> Start {
     let path = behind(args, "-conf").unwrap_or("Corefile");
     let Some((text, _)) = text_of(view, path) else {
@@ -65,8 +63,7 @@ pub fn start(view: &mut View<'_>, args: &[&str]) -> Start {
     Start::Runs { end: None, on_term: Some((TERM, 0)) }
 }
 
-/// The CoreDNS that answers for names in a pod, if one does. A Corefile that has been there for a
-/// while has been read.
+/// Returns the pod's CoreDNS server, if any, after applying a Corefile reload that is due.
 pub fn server(view: &mut View<'_>) -> Option<Arc<Server>> {
     let (at, listener) = view.listener(PORT)?;
     let Serves::Names(names) = &listener.serves else { return None };

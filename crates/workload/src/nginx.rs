@@ -1,43 +1,42 @@
-//! The configuration of nginx: what it serves, or why it does not start.
+//! nginx configuration: parses the files into server blocks, or reports why nginx cannot start.
 //!
-//! Models the grammar of nginx's files and the directives that people write in config maps.
+//! Models the grammar of nginx.conf and the directives commonly found in ConfigMaps.
 
 use orrery_api::Str;
 use orrery_programs::files::{Files, Kind};
 use orrery_programs::glob;
 use orrery_sim::SharedSort;
 
-/// A server that listens at a port.
+/// A `server` block, for one of its ports.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Site {
-    /// The port.
     pub port: u16,
-    /// Where its pages are.
+    /// The document root.
     pub root: Str,
-    /// Its places, in order.
+    /// The `location` blocks, in file order.
     pub places: Vec<Place>,
 }
 
-/// What is answered below a path.
+/// A `location` block.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Place {
-    /// How the path begins, and whether that is all of it.
+    /// The path prefix, or the whole path if `is_exact`.
     pub path: Str,
     pub is_exact: bool,
-    /// A status and a text that are answered at once.
+    /// The status code and body of a `return` directive.
     pub answer: Option<(u16, Str)>,
-    /// Where the pages are, if elsewhere.
+    /// The document root, if it overrides the server's.
     pub root: Option<Str>,
 }
 
-/// A directive: its words, the file and line in which it ends, and what is within it.
+/// A directive: its name and arguments, the line on which it ends, and its block.
 struct Directive {
     words: Vec<String>,
     line: usize,
     inner: Option<Vec<Directive>>,
 }
 
-/// Directives that are known beside those that mean something here.
+/// The accepted directives. Most of them have no effect here.
 const KNOWN: [&str; 68] = [
     "absolute_redirect",
     "accept_mutex",
@@ -109,7 +108,7 @@ const KNOWN: [&str; 68] = [
     "zone",
 ];
 
-/// What nginx serves with the files there are; an error is what is wrong with them.
+/// Loads the server blocks from `nginx.conf` and its includes. Fails with nginx's error message.
 pub fn sites(files: &dyn Files) -> Result<Vec<Site>, String> {
     const MAIN: &str = "/etc/nginx/nginx.conf";
     let mut sites = Vec::new();
@@ -127,7 +126,7 @@ fn read(files: &dyn Files, path: &str) -> Result<Vec<Directive>, String> {
     directives(&tokens, &mut at, path, 0)
 }
 
-/// Words, `;`, `{` and `}` with their lines.
+/// Splits a file into words, `;`, `{` and `}`, each with its line and whether it is a word.
 fn tokens(text: &str) -> Vec<(String, usize, bool)> {
     let (mut all, mut word, mut quote, mut line) = (Vec::new(), String::new(), None, 1);
     let mut letters = text.chars().peekable();
@@ -222,7 +221,7 @@ fn collect(
     Ok(())
 }
 
-/// The files that an `include` means.
+/// Returns the files that an `include` matches.
 fn included(files: &dyn Files, name: &str) -> Vec<String> {
     let path = if name.starts_with('/') { name.to_owned() } else { format!("/etc/nginx/{name}") };
     let Some((folder, pattern)) = path.rsplit_once('/').filter(|_| glob::is_pattern(&path)) else {
@@ -286,7 +285,7 @@ fn location(path: &[&str], inner: &[Directive], file: &str) -> Result<Place, Str
     Ok(Place { path: path.last().copied().unwrap_or("/").into(), is_exact, ..place })
 }
 
-/// `return CODE [TEXT]`.
+/// Parses `return CODE [TEXT]`.
 fn answer(words: &[&str]) -> Place {
     let (code, text) = match words {
         [_, code, text, ..] => (code.parse().unwrap_or(200), *text),
@@ -298,7 +297,7 @@ fn answer(words: &[&str]) -> Place {
 }
 
 impl Site {
-    /// What is answered to a path: the place that fits best.
+    /// Returns the exact `location` match for a path, or else the longest prefix match.
     pub fn place(&self, path: &str) -> Option<&Place> {
         let exact = self.places.iter().find(|place| place.is_exact && *place.path == *path);
         let fitting = self

@@ -1,6 +1,6 @@
-//! What web servers answer, and the files that their images bring along.
+//! HTTP responses of web servers, and the files their images ship.
 //!
-//! Facts of official images; the texts of the files are our own.
+//! Paths follow the official images; the file contents are our own.
 
 use std::fmt::Write;
 
@@ -14,9 +14,9 @@ use orrery_programs::files::{Files, Kind};
 use orrery_programs::net::phrase;
 use orrery_programs::{Place, Stream};
 
-/// Where the pages of nginx are.
+/// nginx's document root.
 const NGINX_PAGES: &str = "/usr/share/nginx/html";
-/// Where the pages of httpd are.
+/// httpd's document root.
 const HTTPD_PAGES: &str = "/usr/local/apache2/htdocs";
 
 const NGINX: &[(&str, &str)] = &[
@@ -52,7 +52,7 @@ const HTTPD: &[(&str, &str)] = &[
     ("/usr/local/apache2/htdocs/index.html", "<html><body><h1>It works!</h1></body></html>\n"),
 ];
 
-/// The files that an image brings along, as far as people look at them, by their whole paths.
+/// Returns an image's commonly inspected files, by absolute path.
 pub fn files(image: &str) -> &'static [(&'static str, &'static str)] {
     match Reference::parse(image).as_ref().map(short_name) {
         Ok("nginx") => NGINX,
@@ -62,7 +62,7 @@ pub fn files(image: &str) -> &'static [(&'static str, &'static str)] {
     }
 }
 
-/// The folders that an image brings along beside those of its files.
+/// Returns an image's directories other than the parents of its files.
 pub fn folders(image: &str) -> &'static [&'static str] {
     match Reference::parse(image).as_ref().map(short_name) {
         Ok("nginx") => &["/var/cache/nginx"],
@@ -70,13 +70,13 @@ pub fn folders(image: &str) -> &'static [&'static str] {
     }
 }
 
-/// The last release of each version of nginx.
+/// The last patch release of each nginx minor version.
 const NGINX_RELEASES: [&str; 16] = [
     "1.14.2", "1.15.12", "1.16.1", "1.17.10", "1.18.0", "1.19.10", "1.20.2", "1.21.6", "1.22.1",
     "1.23.4", "1.24.0", "1.25.5", "1.26.3", "1.27.5", "1.28.0", "1.29.3",
 ];
 
-/// The version of nginx in an image.
+/// Returns the nginx version in an image.
 pub fn version(image: &Named) -> String {
     let version = image.tag.split('-').next().unwrap_or_default();
     let is_it = |release: &&&str| {
@@ -90,13 +90,13 @@ pub fn version(image: &Named) -> String {
     }
 }
 
-/// Where a server has its pages.
+/// Returns a server's default document root.
 pub fn root(server: &str) -> &'static str {
     if server == "httpd" { HTTPD_PAGES } else { NGINX_PAGES }
 }
 
-/// What whoever listens at a port of the pod answers to a request from `client`, which it may log;
-/// nothing if nobody does.
+/// Serves an HTTP request on a port of the pod, or returns `None` if nothing listens. Web servers
+/// write an access log line unless `client` is empty.
 pub fn visit(
     view: &mut View<'_>,
     port: u16,
@@ -131,7 +131,7 @@ fn answered(view: &View<'_>, serves: &Serves, request: &HttpRequest) -> HttpResp
             plain(format!("Hello, world!\nVersion: 1.0.0\nHostname: {host}\n"))
         }
         Serves::Other(name) => plain(greeting(view, name, path)),
-        // It answers questions for names, and no others.
+        // CoreDNS serves only DNS on this port.
         Serves::Names(_) => HttpResponse { code: 400, ..plain(String::new()) },
         Serves::Folder(folder, name) => page(view, folder, path, name),
         Serves::Site(site) => {
@@ -150,7 +150,7 @@ fn answered(view: &View<'_>, serves: &Serves, request: &HttpRequest) -> HttpResp
     }
 }
 
-/// What the servers of tutorials answer.
+/// Returns the response body of a well-known demo server.
 fn greeting(view: &View<'_>, name: &str, path: &str) -> String {
     let scene = &view.room().scene;
     let Place { hostname: host, address, .. } = &scene.place;
@@ -174,7 +174,7 @@ fn greeting(view: &View<'_>, name: &str, path: &str) -> String {
     }
 }
 
-/// A page of a folder.
+/// Serves a static file from a document root.
 fn page(view: &View<'_>, folder: &str, path: &str, server: &str) -> HttpResponse {
     let path = format!("{folder}{}", path.trim_end_matches('/'));
     let kind = |path: &str| view.entry(path).map(|entry| entry.kind);
@@ -197,7 +197,7 @@ fn error_page(code: u16, server: &str) -> HttpResponse {
     HttpResponse::new(code, "text/html", body)
 }
 
-/// A request as web servers log it.
+/// Formats an access log line.
 fn log_line(
     request: &HttpRequest,
     answer: &HttpResponse,

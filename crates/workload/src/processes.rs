@@ -1,6 +1,6 @@
-//! The processes of a container: `top`, `pidof` and `pgrep`.
+//! Process tools in a container: `top`, `pidof` and `pgrep`.
 //!
-//! Models those of busybox. Departure: `top` shows its list once, without what processes use.
+//! Models the BusyBox versions. Departure: `top` prints its list once, without resource usage.
 
 use super::interfaces::program_of;
 use super::known::done;
@@ -8,7 +8,7 @@ use super::view::View;
 use orrery_programs::{Start, Stream, World};
 use orrery_sim::Duration;
 
-/// `top [-b] [-n COUNT]`; without a count it runs until it is stopped.
+/// Runs `top [-b] [-n COUNT]`. Without a count it runs until it is stopped.
 pub fn top(view: &mut View<'_>, args: &[&str]) -> Start {
     let user = match view.place().user {
         0 => "root".to_owned(),
@@ -25,7 +25,7 @@ pub fn top(view: &mut View<'_>, args: &[&str]) -> Start {
     Start::Runs { end: None, on_term: Some((Duration::ZERO, 143)) }
 }
 
-/// `pidof NAME` and `pgrep [-f] WORD`.
+/// Runs `pidof NAME` or `pgrep [-f] PATTERN`.
 pub fn find(view: &View<'_>, program: &str, args: &[&str]) -> Start {
     let Some(wanted) = args.iter().find(|arg| !arg.starts_with('-')) else { return done(1, "") };
     let is_meant = |command: &str| match program {

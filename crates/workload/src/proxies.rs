@@ -1,7 +1,7 @@
-//! kube-proxy, where its settings are not those of kubeadm.
+//! kube-proxy startup with a configuration other than kubeadm's.
 //!
-//! Models what cmd/kube-proxy/app/server.go says of settings that it cannot use. With the usual
-//! ones it is a server like others.
+//! Models the configuration errors of cmd/kube-proxy/app/server.go. With the default configuration,
+//! kube-proxy is predicted like any other server.
 
 use super::known::{failed, runs};
 use super::view::View;
@@ -12,20 +12,20 @@ use orrery_programs::{Files as _, Start, World as _};
 const CONFIG: &str = "/var/lib/kube-proxy/config.conf";
 const MODES: [&str; 4] = ["", "iptables", "ipvs", "nftables"];
 
-/// Whether a command is that of a kube-proxy that has to be watched when it starts.
+/// Returns whether `argv` starts kube-proxy with a non-default `--config`, so that it must be run.
 pub fn is_unusual(words: &[Str]) -> bool {
     let is_it = words.first().is_some_and(|word| word.rsplit('/').next() == Some("kube-proxy"));
     let mut rest = words.iter().filter_map(|word| word.strip_prefix("--config="));
     is_it && rest.any(|path| path != CONFIG)
 }
 
-/// How its rules are written, by its configuration.
+/// Returns the proxy mode in a configuration file.
 pub fn mode_in(config: &str) -> &str {
     let mode = config.lines().find_map(|line| line.strip_prefix("mode:"));
     mode.unwrap_or_default().trim().trim_matches('"')
 }
 
-/// Starts it.
+/// Starts kube-proxy, which exits if its configuration is missing or names an invalid mode.
 pub fn start(view: &View<'_>, args: &[&str]) -> Start {
     let path = args.iter().find_map(|arg| arg.strip_prefix("--config=")).unwrap_or(CONFIG);
     let text = match view.entry(path).map(|entry| entry.kind) {

@@ -1,4 +1,4 @@
-//! Names of images: `nginx`, `httpd:2.4-alpine`, `registry.k8s.io/pause:3.10.2`, with or without a
+//! Image references: `nginx`, `httpd:2.4-alpine`, `registry.k8s.io/pause:3.10.2`, with or without a
 //! digest.
 //!
 //! Models github.com/distribution/reference (normalize.go, regexp.go) and
@@ -6,14 +6,12 @@
 
 use orrery_api::{Str, quote};
 
-/// The registry that names without one mean.
 const DEFAULT_DOMAIN: &str = "docker.io";
-/// The tag that names without one mean.
 const DEFAULT_TAG: &str = "latest";
-/// The longest tag there may be.
+/// Maximum length of a tag.
 const TAG_MAX: usize = 128;
 
-/// A name of an image, taken apart. Names without a tag and a digest mean `latest`.
+/// A parsed image reference. With neither tag nor digest, the tag is `latest`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Reference {
     /// The registry, such as `docker.io`.
@@ -27,7 +25,7 @@ pub struct Reference {
 }
 
 impl Reference {
-    /// Reads a name as a person writes it. The error is the text Kubernetes gives.
+    /// Parses and normalizes a reference. The error is Kubernetes' message.
     pub fn parse(image: &str) -> Result<Self, String> {
         let fail = |why: &str| format!("couldn't parse image name {}: {why}", quote(image));
         let malformed = || fail("invalid reference format");
@@ -61,12 +59,12 @@ impl Reference {
         Ok(Self { domain, path, tag, digest })
     }
 
-    /// The repository with its registry, such as `docker.io/library/nginx`.
+    /// Returns the repository with its registry, such as `docker.io/library/nginx`.
     pub fn repository(&self) -> String {
         format!("{}/{}", self.domain, self.path)
     }
 
-    /// The whole name, such as `docker.io/library/nginx:latest`.
+    /// Returns the normalized reference, such as `docker.io/library/nginx:latest`.
     pub fn full(&self) -> String {
         let mut full = self.repository();
         for (mark, part) in [(':', &self.tag), ('@', &self.digest)] {
@@ -78,7 +76,7 @@ impl Reference {
         full
     }
 
-    /// The name by which Docker Hub's official images go, if this would be one of them.
+    /// Returns the bare name if this is a Docker Hub official image (`library/…`).
     pub fn official(&self) -> Option<&str> {
         let path = self.path.strip_prefix("library/")?;
         (self.domain == DEFAULT_DOMAIN).then_some(path)
@@ -89,7 +87,7 @@ impl Reference {
 fn split_domain(name: &str) -> (&str, Str) {
     match name.split_once('/') {
         Some((first, rest)) if looks_like_domain(first) => match first {
-            // The old name of the same registry.
+            // This is Docker Hub's legacy domain.
             "index.docker.io" => (DEFAULT_DOMAIN, official_path(rest)),
             DEFAULT_DOMAIN => (DEFAULT_DOMAIN, official_path(rest)),
             _ => (first, rest.into()),
@@ -115,7 +113,8 @@ fn is_domain(domain: &str) -> bool {
     host.split('.').all(is_label) && !port.is_empty() && port.bytes().all(|b| b.is_ascii_digit())
 }
 
-/// Lower-case letters and digits, in between one dot, one or two underscores, or any dashes.
+/// Returns whether this is lowercase alphanumerics separated by one dot, one or two underscores, or
+/// any number of dashes.
 fn is_path_component(component: &str) -> bool {
     let is_word = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
     let bytes = component.as_bytes();

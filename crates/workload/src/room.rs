@@ -1,6 +1,6 @@
-//! One container from within: what has been changed of its image, who listens, what it has said.
+//! The state of one container: its writable layer, listeners and log.
 //!
-//! Invariant: of a log the newest part is kept, [`LOG_MAX`] bytes of it.
+//! Invariant: a log keeps only its newest [`LOG_MAX`] bytes.
 
 use std::sync::Arc;
 
@@ -13,21 +13,20 @@ use orrery_programs::shell::{Dialect, Shell, Var};
 use orrery_programs::{Flavour, Place, Stream};
 use orrery_sim::{Log, Map, Time};
 
-/// How many bytes of a log are kept, the newest. A kubelet keeps ten million.
+/// Maximum bytes of log kept. A real kubelet keeps ten million.
 const LOG_MAX: usize = 256 << 10;
 
-/// Something that a program has printed.
+/// One write to a container's log.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Said {
-    /// When.
+    /// The time of the write.
     pub at: Time,
-    /// Where.
+    /// Stdout or stderr.
     pub stream: Stream,
-    /// What.
     pub text: Str,
 }
 
-/// Something that a program has told who listens to it.
+/// One write to an exec channel.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Told {
     pub channel: u32,
@@ -35,37 +34,33 @@ pub struct Told {
     pub text: Str,
 }
 
-/// A container from within.
+/// The state of one attempt of a container.
 #[derive(Clone, Debug)]
 pub struct Room {
-    /// What was there when it started.
     pub scene: Arc<Scene>,
-    /// Whose machine it seems to be to the process that has its turn.
+    /// The environment as seen by the process that is currently running.
     pub place: Place,
-    /// What has been changed of its image; nothing is what has been taken away.
+    /// Changes to the image by path. `None` is a whiteout for a deleted file.
     pub own: Map<Str, Option<Entry>>,
-    /// Its first process.
     pub first: u32,
-    /// Which of the container's runs it is.
+    /// The attempt number, as in the CRI.
     pub attempt: u32,
-    /// Where its programs listen, and what they are.
     pub listeners: Vec<known::Listener>,
-    /// The arguments that its server was started with.
+    /// The arguments its server was started with.
     pub(super) arguments: Vec<Str>,
-    /// How much processor time it has used.
     pub meter: Meter,
-    /// Who speaks to it from a terminal.
+    /// The channels that have a TTY.
     pub terminals: Vec<u32>,
     pub(super) said: Log<Said>,
     pub(super) bytes: usize,
-    /// Whether it has been told to end.
+    /// True once SIGTERM has been scheduled.
     pub(super) is_stopped: bool,
-    /// Which run was before this one, and what it has said.
+    /// The number and log of the previous attempt.
     pub(super) before: Option<(u32, Log<Said>)>,
 }
 
 impl Room {
-    /// Adds to the log.
+    /// Appends to the log and drops the oldest entries beyond `LOG_MAX`.
     pub fn log(&mut self, at: Time, stream: Stream, text: &str) {
         self.bytes += text.len();
         self.said.push(Said { at, stream, text: text.into() });
@@ -77,7 +72,7 @@ impl Room {
         }
     }
 
-    /// A shell in which programs are started.
+    /// Returns a shell with the container's environment and working directory.
     pub(super) fn shell(scene: &Scene) -> Shell {
         let mut shell = Shell {
             dialect: match scene.place.flavour {
@@ -96,7 +91,7 @@ impl Room {
         shell
     }
 
-    /// The last lines of the log: up to 80, and 2048 bytes.
+    /// Returns the tail of the log: at most 80 lines and 2048 bytes.
     pub(super) fn last_lines(&self) -> Str {
         let text: String = self.said.iter().map(|said| said.text.as_str()).collect();
         let lines: Vec<&str> = text.split_inclusive('\n').collect();

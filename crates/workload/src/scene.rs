@@ -1,60 +1,57 @@
-//! What a program finds around it in its container: variables, files, a name, a time.
+//! Container configuration: the environment, files, mounts and limits a container starts with.
 //!
-//! Models what pkg/kubelet/kubelet_pods.go and the runtime put there.
+//! Models what pkg/kubelet/kubelet_pods.go and the runtime set up.
 
 use super::images::Named;
 use orrery_api::Str;
 use orrery_programs::Place;
 use orrery_sim::Time;
 
-/// What a program finds around it.
+/// The configuration a container starts with.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Scene {
-    /// The name of the container.
+    /// The container name.
     pub name: Str,
-    /// When the container started.
+    /// The container's start time.
     pub started: Time,
-    /// Whose machine it seems to be.
+    /// The hostname, address, user and userland that its processes see.
     pub place: Place,
-    /// Its image.
     pub image: Named,
-    /// Where it works.
+    /// The working directory.
     pub directory: Str,
-    /// Its variables.
+    /// The environment variables.
     pub env: Vec<(Str, Str)>,
-    /// The files that the kubelet writes for it, by their whole paths.
+    /// Files that the kubelet writes into the container, by absolute path.
     pub files: Vec<(Str, Str)>,
-    /// What is mounted.
     pub mounts: Vec<Mount>,
-    /// Whether only what is mounted can be written to.
+    /// `readOnlyRootFilesystem`: only mounts are writable.
     pub is_read_only: bool,
-    /// The ports that its manifest names.
+    /// The ports declared in the container spec.
     pub ports: Vec<u16>,
-    /// What the addresses of the pods on its machine begin with.
+    /// The first three octets of the node's pod CIDR.
     pub pods: [u8; 3],
-    /// How many thousandths of a processor it may have.
+    /// The CPU limit in millicores.
     pub cpu: Option<u64>,
-    /// How many bytes of memory it may have.
+    /// The memory limit in bytes.
     pub memory: Option<u64>,
-    /// The file in which it leaves a last message, and whether the end of its log will do.
+    /// `terminationMessagePath`, and whether the policy is `FallbackToLogsOnError`.
     pub message: (Str, bool),
 }
 
-/// A volume, or a part of one, in a container.
+/// A volume mount.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Mount {
-    /// The path at which it is seen.
+    /// The `mountPath`.
     pub at: Str,
-    /// Its disk.
+    /// The ID of the volume's disk.
     pub disk: Str,
-    /// Which part of the disk is seen; all of it when this is empty.
+    /// The `subPath`; empty for the whole volume.
     pub part: Str,
-    /// Whether it cannot be written to there.
     pub is_read_only: bool,
 }
 
 impl Mount {
-    /// The path on the disk of what is seen at `path`, if that lies here.
+    /// Maps a container path to a path on the disk, or returns `None` if it is outside this mount.
     pub fn within(&self, path: &str) -> Option<String> {
         let rest = path.strip_prefix(self.at.trim_end_matches('/'))?;
         match (rest.strip_prefix('/'), self.part.is_empty()) {

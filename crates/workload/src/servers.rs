@@ -1,29 +1,28 @@
-//! What well-known images run when nothing else is asked of them.
+//! Well-known server images and the default behavior of their entrypoints.
 //!
-//! Ports, first answers and exits on SIGTERM as the images' own documentation and Dockerfiles
-//! (EXPOSE, STOPSIGNAL) tell; how long they take to answer are typical figures.
+//! Ports, first responses and SIGTERM exits follow the images' documentation and Dockerfiles
+//! (EXPOSE, STOPSIGNAL). Startup times are typical figures.
 
 use super::{Reference, short_name};
 use orrery_api::Str;
 
-/// An image that serves.
+/// A well-known server image.
 pub struct Server {
     name: &'static str,
-    /// The programs by which its command goes.
+    /// The names of its server program; the first is the default.
     programs: &'static [&'static str],
-    /// Where it listens.
     pub ports: &'static [u16],
-    /// Whether it ends at once if its settings are wrong, which nobody knows without reading them.
+    /// True if it exits at once on a bad configuration, so that it cannot be predicted.
     pub reads_settings: bool,
-    /// Whether it has pages, and only the first of them.
+    /// True if it serves static files, by default only an index page.
     pub has_pages: bool,
-    /// After how many milliseconds it answers.
+    /// Milliseconds from start until it accepts connections.
     pub ready_ms: u32,
-    /// How many milliseconds it takes to end on SIGTERM.
+    /// Milliseconds from SIGTERM to exit.
     pub term_ms: u32,
-    /// With what code it ends then.
+    /// The exit code after SIGTERM.
     pub term_code: i32,
-    /// It ends at once unless one of these variables is set.
+    /// It exits at once unless one of these environment variables is set.
     pub needs: &'static [&'static str],
 }
 
@@ -60,14 +59,14 @@ impl Server {
         Self { needs, ..self }
     }
 
-    /// The server of this image: of a repository elsewhere, the path says more than the name.
+    /// Looks up the server of an image, by full repository path and then by short name.
     pub fn find(reference: &Reference) -> Option<&'static Self> {
         let named = |name: &str| SERVERS.iter().find(|server| server.name == name);
         named(&reference.path).or_else(|| named(short_name(reference)))
     }
 
-    /// The server that a program of an image is: the image's own, if that goes by this name, or
-    /// else any that does.
+    /// Returns the server that `program` starts: the image's own if the name matches, or else the
+    /// first with a program of that name.
     pub fn of(image: &str, program: &str) -> Option<&'static Self> {
         let reference = Reference::parse(image).ok();
         let own = reference.as_ref().and_then(Self::find);
@@ -75,8 +74,8 @@ impl Server {
         own.or_else(|| SERVERS.iter().find(|server| server.is_program(program)))
     }
 
-    /// The port that a database is told to listen at in place of its first, by `--port` or by
-    /// the value of `PGPORT`.
+    /// Returns the port that replaces a database's first port, from `--port` or the value of
+    /// `PGPORT`.
     pub fn other_port(&self, words: &[Str], variable: Option<&str>) -> Option<u16> {
         let mut rest = words.iter().skip_while(|word| word.split('=').next() != Some("--port"));
         let flag = rest
@@ -89,17 +88,17 @@ impl Server {
         }
     }
 
-    /// The name of its image.
+    /// Returns the image name.
     pub fn name(&self) -> &'static str {
         self.name
     }
 
-    /// The name of its own program.
+    /// Returns the name of the default program.
     pub fn program(&self) -> &'static str {
         self.programs[0]
     }
 
-    /// Whether its own program goes by this name.
+    /// Returns whether `program` starts this server.
     pub fn is_program(&self, program: &str) -> bool {
         let name = program.rsplit('/').next().unwrap_or(program);
         name == self.name || self.programs.contains(&name)

@@ -1,16 +1,16 @@
-//! What well-known servers print when they start.
+//! Startup logs of well-known servers.
 //!
-//! Facts of those programs, each in its own format.
+//! Each follows the real program's format.
 
 use orrery_api::{MicroTime, Str, Timestamp};
 use orrery_programs::Stream;
 use orrery_sim::{Duration, Time};
 
-/// Something that is printed so long after the start.
+/// A log line with its delay after the start.
 pub type Said = (Duration, Stream, String);
 
-/// What the server of an image prints after its start. `is_given` says whether it has the settings
-/// it cannot do without, and `version` is the tag of its image.
+/// Returns the startup log of a server. `version` is the image tag; without `has_required_env`,
+/// databases log their missing-password error.
 pub fn lines(
     name: &str,
     version: &str,
@@ -48,12 +48,12 @@ pub fn lines(
     }
 }
 
-/// What the program of `hello-world` prints.
+/// Returns the output of the `hello-world` image.
 pub fn greeting() -> &'static str {
     HELLO
 }
 
-/// What an interpreter prints that was given a line to run: a text, or digits of pi.
+/// Returns the output of an interpreter one-liner: a string literal or digits of pi.
 pub fn line_output(argv: &[Str]) -> String {
     let Some(line) = argv.last() else { return String::new() };
     let inner = |start: &str| line.split_once(start).and_then(|(_, rest)| rest.split_once(')'));
@@ -74,7 +74,7 @@ Error: Database is uninitialized and superuser password is not specified.
        superuser. For example, \"-e POSTGRES_PASSWORD=password\" on \"docker run\".
 ";
 
-/// Several lines at one time.
+/// Splits `text` into lines that share one delay.
 fn said(stream: Stream, after_ms: u64, text: &str) -> Vec<Said> {
     let after = Duration::from_millis(after_ms);
     let lines = text.split_inclusive('\n');
@@ -120,7 +120,7 @@ fn httpd(version: &str, started: Time, address: &str) -> Vec<Said> {
          using {address}. Set the 'ServerName' directive globally to suppress this message\n"
     );
     let moment = MicroTime::at(started + Duration::from_millis(120));
-    // Sat Nov 21 23:48:43.123456 2026
+    // The format is `Sat Nov 21 23:48:43.123456 2026`.
     let rfc = Timestamp::at(moment.time()).rfc1123();
     let part = |range: std::ops::Range<usize>| rfc.get(range).unwrap_or_default();
     let micros = moment.0.rem_euclid(1_000_000);
@@ -214,17 +214,17 @@ fn postgres(version: &str, started: Time) -> Vec<Said> {
     all
 }
 
-/// `2026/11/21 23:48:43`.
+/// Formats a time as `2026/11/21 23:48:43`.
 pub fn slashed(time: Time) -> String {
     let text = Timestamp::at(time).to_string();
     text.trim_end_matches('Z').replace('T', " ").replace('-', "/")
 }
 
-/// The digits of pi that the Job of the tutorial prints: `3.` and so many less one.
-/// Models `bpi` of perl by the spigot of Rabinowitz and Wagon.
+/// Returns pi to `digits` significant digits, as the Job of the Kubernetes docs prints it. Models
+/// Perl's `bpi`, using the spigot algorithm of Rabinowitz and Wagon.
 fn pi(digits: usize) -> String {
     const DIGITS_MAX: usize = 5000;
-    /// Digits are held back while nines may still become noughts.
+    /// Extra digits computed, since a carry may still turn trailing nines into zeros.
     const HELD_MAX: usize = 20;
     let digits = digits.min(DIGITS_MAX);
     let len = (digits + HELD_MAX) * 10 / 3 + 2;
@@ -269,7 +269,7 @@ mod tests {
         let known = "3.141592653589793238462643383279502884197169399375105820974944592307816406286";
         assert!(pi(2000).starts_with(known));
         assert_eq!(pi(2000).len(), 2001);
-        // Feynman's six nines.
+        // The Feynman point has six consecutive nines.
         assert!(pi(1000).contains("134999999837"));
         assert_eq!(pi(0), "");
     }

@@ -1,4 +1,4 @@
-//! Containers at work: what they print, when and how they end, what they share.
+//! Tests of running containers: output, termination and shared volumes.
 
 use super::databases::sql;
 use super::*;
@@ -10,7 +10,7 @@ fn at(secs: u64) -> Time {
     Time::from_secs(1000 + secs)
 }
 
-/// The containers of a pod, and the disks of its machine.
+/// One pod and the disks of its node.
 #[derive(Default)]
 struct Lab {
     inside: Inside,
@@ -18,7 +18,7 @@ struct Lab {
 }
 
 impl Lab {
-    /// Starts a container of this image at a second.
+    /// Starts a container at `secs` seconds into the test.
     fn start(&mut self, name: &str, image: &str, words: &[&str], secs: u64) -> Result<(), String> {
         let scene = scene(name, image, at(secs));
         let words: Vec<Str> = words.iter().map(|word| Str::from(*word)).collect();

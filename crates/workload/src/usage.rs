@@ -1,8 +1,8 @@
-//! What containers use of their machine.
+//! CPU and memory usage of containers.
 //!
-//! Models what cgroups count. A program that never rests uses a processor, or what its container
-//! may have of one; a server uses a little for each request; everything else is at rest. How much
-//! memory programs take, and a request, are facts of their images, measured in public and rounded.
+//! Models cgroup accounting. A busy process uses one CPU, capped by the container's limit; a server
+//! uses a little per request; everything else is idle. Idle memory and CPU per request are rounded
+//! public measurements for each image.
 
 use super::Disks;
 use super::images::tag;
@@ -10,18 +10,17 @@ use super::room::Room;
 use crate::Reference;
 use orrery_sim::{Duration, Time};
 
-/// How much processor time a container has used.
+/// A container's cumulative CPU time.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Meter {
     spent: Duration,
-    /// How many programs have not rested since when.
+    /// The number of busy processes, unchanged since `since`.
     busy: u32,
     since: Time,
 }
 
 impl Meter {
-    /// So many programs never rest from now on; `limit` is how many thousandths of a processor they
-    /// may have.
+    /// Sets the number of busy processes from `now` on. `limit` is the CPU limit in millicores.
     pub fn note(&mut self, busy: u32, limit: Option<u64>, now: Time) {
         if busy != self.busy {
             self.spent = self.spent(limit, now);
@@ -29,12 +28,12 @@ impl Meter {
         }
     }
 
-    /// A request has been answered.
+    /// Adds the CPU time of one request.
     pub fn serve(&mut self, takes: Duration) {
         self.spent += takes;
     }
 
-    /// The processor time up to now.
+    /// Returns the CPU time used up to `now`.
     pub fn spent(&self, limit: Option<u64>, now: Time) -> Duration {
         let whole = u64::from(self.busy) * 1000;
         let milli = limit.map_or(whole, |limit| limit.min(whole));
@@ -43,17 +42,17 @@ impl Meter {
     }
 }
 
-/// What the program `stress` is told to take.
+/// The resources that `stress` is configured to use.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Stress {
-    /// How many of its workers never rest.
+    /// The number of busy workers.
     pub busy: u32,
-    /// How many bytes they take together.
+    /// The total memory of the workers.
     pub bytes: u64,
 }
 
 impl Stress {
-    /// What these arguments ask for.
+    /// Parses the arguments of `stress`.
     pub fn read(args: &[&str]) -> Self {
         let value = |names: &[&str]| {
             args.windows(2).find(|pair| names.contains(&pair[0])).map(|pair| pair[1])
@@ -65,30 +64,30 @@ impl Stress {
         Self { busy, bytes: each.saturating_mul(vm.into()).min(1 << 50) }
     }
 
-    /// What a container takes whose command is `stress`.
+    /// Returns the usage of a container whose command is `stress`.
     pub fn of(container: &orrery_api::types::Container) -> Option<Self> {
         let words = container.command.iter().chain(container.args.iter()).map(|word| word.as_str());
         (words.clone().next()? == "stress").then(|| Self::read(&words.collect::<Vec<_>>()))
     }
 }
 
-/// The last part of the name of an image.
+/// Returns the last path component of an image name.
 fn short(image: &str) -> String {
     let path = Reference::parse(image).map(|known| known.path.to_string()).unwrap_or_default();
     path.rsplit('/').next().unwrap_or_default().to_owned()
 }
 
-/// The processor time of one request to a server.
+/// Returns the CPU time of one request to an image's server.
 pub fn of_request(image: &str) -> Duration {
     match short(image).as_str() {
-        // It computes a million square roots.
+        // This image computes a million square roots per request.
         "hpa-example" => Duration::from_micros(6000),
         "nginx" | "httpd" => Duration::from_micros(60),
         _ => Duration::from_micros(200),
     }
 }
 
-/// How many bytes the programs of an image take at rest.
+/// Returns the idle memory usage of an image in bytes.
 pub fn memory_of(image: &str) -> u64 {
     let kib: u64 = match short(image).as_str() {
         "busybox" | "alpine" | "pause" => 280,
@@ -116,7 +115,7 @@ pub fn memory_of(image: &str) -> u64 {
     kib << 10
 }
 
-/// How many bytes a container takes: its programs, and what it has on disks that lie in memory.
+/// Returns a container's memory usage in bytes, including its tmpfs volumes.
 pub fn memory(room: &Room, disks: &Disks) -> u64 {
     let mounts = room.scene.mounts.iter();
     let disks = mounts.filter_map(|mount| disks.get(&mount.disk)).filter(|disk| disk.is_memory);

@@ -1,6 +1,6 @@
-//! A container as the programs in it see it.
+//! A container's file system and environment, as its processes see them.
 //!
-//! Models mounts, the layers of an image and the rights to files.
+//! Models mounts, image layers and file permissions.
 
 use super::call::Calls;
 use super::disk::{Disks, has_room};
@@ -14,7 +14,7 @@ use orrery_programs::shell::Shell;
 use orrery_programs::{self as programs, Place, Seat, Start, Stream, World};
 use orrery_sim::{SharedSort, Time};
 
-/// The folders of every image.
+/// The directories of every image.
 const FOLDERS: [&str; 26] = [
     "/bin",
     "/dev",
@@ -43,35 +43,34 @@ const FOLDERS: [&str; 26] = [
     "/var/log",
     "/var/run",
 ];
-/// What every image has of devices.
+/// The device files of every container.
 const DEVICES: [&str; 5] =
     ["/dev/null", "/dev/stderr", "/dev/stdout", "/dev/termination-log", "/dev/zero"];
 
-/// A container as the programs in it see it.
+/// A pod as seen by the processes of one of its containers.
 pub struct View<'a> {
     pub(super) rooms: &'a mut [Option<Room>],
     pub(super) disks: &'a mut Disks,
     pub(super) told: &'a mut Vec<Told>,
     pub(super) now: Time,
     pub(super) seat: Seat,
-    /// Counts changes that are not on disks.
+    /// Counts changes outside of volumes.
     pub(super) version: &'a mut u64,
-    /// What processes have asked of others.
     pub(super) calls: &'a mut Calls,
-    /// The processes there were when their turn began.
+    /// Container index, ID and command of each process when the view was created.
     pub(super) processes: Vec<(u16, u32, Str)>,
 }
 
-/// Where a path leads to.
+/// The storage behind a path.
 enum Spot<'a> {
-    /// To a disk, a path on it, and whether it cannot be written to.
+    /// A volume: the disk ID, the path on the disk, and whether the mount is read-only.
     Disk(&'a str, String, bool),
-    /// To the image with its changes.
+    /// The image with its writable layer.
     Own,
 }
 
-/// A number that changes whenever a file does that can be seen in a pod; `own` counts changes that
-/// are not on disks.
+/// Returns a number that changes whenever a file visible in the pod does. `rootfs_version` counts
+/// changes outside of volumes.
 pub fn version_of(rooms: &[Option<Room>], disks: &Disks, own: u64) -> u64 {
     let mounts = rooms.iter().flatten().flat_map(|room| room.scene.mounts.iter());
     let versions = mounts.filter_map(|mount| disks.get(&mount.disk)).map(|disk| disk.version);
@@ -79,12 +78,12 @@ pub fn version_of(rooms: &[Option<Room>], disks: &Disks, own: u64) -> u64 {
 }
 
 impl View<'_> {
-    /// The container that is seen.
+    /// Returns the current container.
     pub fn room(&self) -> &Room {
-        self.rooms[usize::from(self.seat.place)].as_ref().expect("processes run in rooms")
+        self.rooms[usize::from(self.seat.place)].as_ref().expect("the container has started")
     }
 
-    /// The first program of a container prints something.
+    /// Writes to the stderr log of the named container, as its main process would.
     pub fn print_in(&mut self, container: &str, text: &str) {
         let mut rooms = self.rooms.iter_mut().flatten();
         if let Some(room) = rooms.find(|room| room.scene.name == container) {
@@ -92,12 +91,11 @@ impl View<'_> {
         }
     }
 
-    /// The same, to be changed.
     pub fn room_mut(&mut self) -> &mut Room {
-        self.rooms[usize::from(self.seat.place)].as_mut().expect("processes run in rooms")
+        self.rooms[usize::from(self.seat.place)].as_mut().expect("the container has started")
     }
 
-    /// The mount that a path lies in, and the path on its disk.
+    /// Returns the innermost mount that contains `path`, and the path on its disk.
     fn mount_at(&self, path: &str) -> Option<(&Mount, String)> {
         let mounts = self.room().scene.mounts.iter();
         let found = mounts.filter_map(|mount| Some((mount, mount.within(path)?)));
@@ -111,7 +109,7 @@ impl View<'_> {
         }
     }
 
-    /// What an image has at a path.
+    /// Returns the entry at `path` in the image, ignoring the writable layer.
     pub(super) fn in_image(&self, path: &str) -> Option<Entry> {
         let scene = &self.room().scene;
         let text = |text: &str| Entry { changed: scene.started, ..Entry::text(text) };
@@ -151,13 +149,13 @@ impl View<'_> {
         }
     }
 
-    /// Whether who runs programs here may use a file so.
+    /// Returns whether the container's user has this permission bit on the entry.
     fn may(&self, entry: &Entry, bit: u16) -> bool {
         let Place { user, group, groups, .. } = &self.room().scene.place;
         entry.allows((*user, *group), groups, bit)
     }
 
-    /// What is at a path, be it a link.
+    /// Returns the entry at a path without following a final symlink, like `lstat`.
     fn entry_itself(&self, path: &str) -> Result<Entry, Fault> {
         let found = match self.spot(path) {
             Spot::Disk(id, path, _) => {
@@ -168,8 +166,7 @@ impl View<'_> {
         found.ok_or(Fault::Missing)
     }
 
-    /// The path that another leads to. Where a disk has links to what is on it as well, it follows
-    /// them itself.
+    /// Resolves symlinks. A disk resolves those that stay on it by itself.
     fn follow(&self, path: &str) -> Result<String, Fault> {
         followed(path, |path| {
             let entry = match self.spot(path) {
@@ -183,7 +180,7 @@ impl View<'_> {
         })
     }
 
-    /// What holds a path, if something can be made, changed or taken away there.
+    /// Returns the parent directory of `path` if the user may write to it.
     fn folder_for(&self, path: &str) -> Result<Entry, Fault> {
         let entry = self.entry(folder_of(path))?;
         match () {
@@ -193,7 +190,7 @@ impl View<'_> {
         }
     }
 
-    /// Puts something at a path, or takes it away.
+    /// Writes the entry at `path`, or removes it for `None`.
     fn put(&mut self, path: &str, entry: Option<Entry>) -> Result<(), Fault> {
         match self.spot(path) {
             Spot::Disk(_, _, true) => Err(Fault::ReadOnly),
@@ -218,7 +215,7 @@ impl View<'_> {
                     return Err(Fault::Full);
                 }
                 match entry {
-                    // Of the image's own files is remembered that they have gone.
+                    // Only files of the image need a whiteout.
                     None if !is_of_image => _ = room.own.remove(path),
                     entry => _ = room.own.insert(path.into(), entry),
                 }
@@ -230,7 +227,7 @@ impl View<'_> {
 
     fn made(&self, kind: Kind, mode: u16, folder: &Entry) -> Entry {
         let Place { user, group, .. } = &self.room().scene.place;
-        // What is made in a folder of a group is of that group where the folder says so.
+        // A new entry in a setgid directory inherits the directory's group.
         let group = if folder.mode & 0o2000 != 0 { folder.group } else { *group };
         Entry { kind, mode, owner: *user, group, changed: self.now }
     }
@@ -323,7 +320,7 @@ impl Files for View<'_> {
     }
 
     fn remove(&mut self, path: &str) -> Result<(), Fault> {
-        // A link goes away itself, not what it leads to.
+        // The symlink itself is removed, not its target.
         let path = &whole(&self.follow(folder_of(path))?, path.rsplit('/').next().unwrap_or(""));
         let entry = self.entry_itself(path)?;
         self.folder_for(path)?;

@@ -1,8 +1,8 @@
-//! Databases and their clients: `redis-cli`, `mysql`, `psql`, `mongosh`.
+//! Database servers and their clients: `redis-cli`, `mysql`, `psql`, `mongosh`.
 //!
-//! Models what they print and refuse, as far as tutorials go. A client asks the server in its own
-//! pod at once, and any other over the pod network; on a terminal it asks for one line after
-//! another. What a server is told is kept in its files.
+//! Models their output and errors as far as tutorials need. A client reaches a server in its own
+//! pod immediately, and any other over the pod network; on a TTY it prompts for one line at a time.
+//! A server stores its data in files.
 
 mod flags;
 mod mongo;
@@ -22,56 +22,56 @@ use orrery_programs::net::{Fetch, Heard, Want};
 use orrery_programs::shell::Shell;
 use orrery_programs::{BYTES_MAX, Start, Stream, World};
 
-/// One kind of database.
+/// The behavior of one database product.
 #[derive(Debug)]
 struct Database {
-    /// The names of its clients.
+    /// The names of its client programs.
     programs: &'static [&'static str],
     port: u16,
-    /// Reads the arguments and the variables of a client.
+    /// Configures a client from its arguments and environment.
     read: fn(&mut Client, &[&str], &Shell),
-    /// The server answers a client that has this address, or none in its own pod.
+    /// Serves a query. The last argument is the client's address, or `None` within the pod.
     serve: fn(&mut View<'_>, &Query, Option<&str>) -> Reply,
-    /// What a client says that was not let in, and its exit code.
+    /// Returns the client's error output and exit code for a failed connection.
     fail: fn(&Client, &Failure) -> (Stream, String, i32),
     prompt: fn(&Client) -> String,
-    /// Whether what has been typed is a whole statement.
+    /// Returns whether the input so far is a complete statement.
     is_whole: fn(&str) -> bool,
 }
 
 const ALL: [&Database; 4] =
     [&mongo::DATABASE, &mysql::DATABASE, &postgres::DATABASE, &redis::DATABASE];
 
-/// Why a client was not let in.
+/// The reason a client could not connect.
 enum Failure {
-    /// Nobody knows the name of its server.
+    /// The server's name does not resolve.
     Unknown,
     /// No database listens at this address.
     Refused(Ipv4Addr),
     Silent(Ipv4Addr),
-    /// The server at this address says why.
+    /// The server at this address rejected the login with this message.
     Denied(Ipv4Addr, String),
 }
 
-/// A client that runs.
+/// A running database client.
 #[derive(Clone, Debug)]
 pub struct Client {
     of: &'static Database,
-    /// Empty for the server in its own container.
+    /// The server's host; empty for the local server.
     host: String,
     port: u16,
-    /// What it asks next; of typed statements, what has been typed so far.
+    /// The next query. In interactive mode, it holds the input so far.
     query: Query,
-    /// Whether its arguments say what to ask, so that it reads nothing.
+    /// True if the statements came from the arguments, so that stdin is not read.
     is_told: bool,
-    /// Whether somebody can type a password for it.
+    /// True if it can prompt for a password.
     can_ask: bool,
-    /// Whether the next line is a password.
+    /// True if the next input line is a password.
     wants_password: bool,
 }
 
 impl Client {
-    /// The client that a program is, if it is one.
+    /// Creates the client for `program`, or returns `None` if that is not a database client.
     pub fn of(view: &View<'_>, program: &str, args: &[&str], shell: &Shell) -> Option<Self> {
         let of = database(program)?;
         let can_ask = view.place().has_terminal;
@@ -84,7 +84,7 @@ impl Client {
         Some(client)
     }
 
-    /// It starts as the process `id`, with what is piped into it.
+    /// Starts the client as process `id`, with its piped input.
     pub fn start(mut self, view: &mut View<'_>, id: u32, input: Option<&str>) -> Start {
         if !self.is_told {
             let Some(input) = input else { return Start::Reads };
@@ -93,13 +93,13 @@ impl Client {
         self.go_on(view, id)
     }
 
-    /// It starts on a terminal, where somebody types its statements.
+    /// Starts the client in interactive mode.
     pub fn start_typed(mut self, view: &mut View<'_>, id: u32) -> Start {
         self.query.look.push(TYPED);
         self.go_on(view, id)
     }
 
-    /// It reads the line that it has asked for; none at the end of its input.
+    /// Handles an input line; `None` is EOF.
     pub fn read_line(mut self, view: &mut View<'_>, id: u32, line: Option<&str>) -> Start {
         let Some(line) = line.map(str::trim) else { return done(Stream::Out, "\n".to_owned(), 0) };
         if self.wants_password {
@@ -121,7 +121,7 @@ impl Client {
         self.ask_for_line(view, id, Vec::new())
     }
 
-    /// It learns what came of its query on the network.
+    /// Handles the network result of the query.
     pub fn hear(self, view: &mut View<'_>, id: u32, heard: &Heard) -> Start {
         let outcome = match heard {
             Heard::Answer(ip, answer) => match Reply::read(answer) {
@@ -135,7 +135,8 @@ impl Client {
         self.conclude(view, id, outcome)
     }
 
-    /// Takes whom to ask from an address such as `postgresql://user:password@host:5432/shop`.
+    /// Sets the connection parameters from a URL such as
+    /// `postgresql://user:password@host:5432/shop`.
     fn aim(&mut self, url: &str) {
         let url = url.split_once("://").map_or(url, |(_, rest)| rest);
         let (login, url) = url.rsplit_once('@').unwrap_or(("", url));
@@ -146,7 +147,7 @@ impl Client {
         self.set([host, port, user, password, database].map(Some));
     }
 
-    /// Takes those of host, port, user, password and database that are given.
+    /// Sets host, port, user, password and database, skipping those that are `None` or empty.
     fn set(&mut self, given: [Option<&str>; 5]) {
         let [host, port, user, password, database] = given.map(|it| it.filter(|it| !it.is_empty()));
         self.port = port.and_then(|port| port.parse().ok()).unwrap_or(self.port);
@@ -162,12 +163,12 @@ impl Client {
         }
     }
 
-    /// Its arguments say what it asks.
+    /// Sets the statements given in the arguments.
     fn tell(&mut self, text: &str) {
         (self.query.text, self.is_told) = (text.to_owned(), true);
     }
 
-    /// Sends its query, once it has a password.
+    /// Sends the query, after prompting for a password if one is needed.
     fn go_on(mut self, view: &mut View<'_>, id: u32) -> Start {
         self.wants_password &= self.can_ask;
         if self.wants_password {
@@ -191,7 +192,7 @@ impl Client {
         self.hear(view, id, &heard)
     }
 
-    /// Prints what came of its query, and asks for the next one if somebody types them.
+    /// Prints the result of the query, then exits or, in interactive mode, prompts again.
     fn conclude(mut self, view: &mut View<'_>, id: u32, outcome: Result<Reply, Failure>) -> Start {
         let Reply { database, error, out } = match outcome {
             Ok(reply) => reply,
@@ -225,8 +226,8 @@ fn database(program: &str) -> Option<&'static Database> {
     ALL.into_iter().find(|it| it.programs.contains(&program))
 }
 
-/// The server in a container answers a request, if that is a query. `from` is the client's address,
-/// unless that is in the same pod.
+/// Serves a request in the current container, or returns `None` if it is not a database query.
+/// `from` is the client's address, or `None` within the pod.
 pub fn serve(
     view: &mut View<'_>,
     request: &HttpRequest,
@@ -240,7 +241,7 @@ fn done(stream: Stream, text: String, code: i32) -> Start {
     Start::Done { said: vec![(stream, text)], code }
 }
 
-/// Makes a folder and those above it, as far as they are missing.
+/// Creates a directory and its missing parents.
 fn make_folders(files: &mut dyn Files, path: &str) {
     let ends = path.match_indices('/').map(|(at, _)| at).chain([path.len()]);
     for end in ends.filter(|end| *end > 0) {
@@ -248,7 +249,7 @@ fn make_folders(files: &mut dyn Files, path: &str) {
     }
 }
 
-/// How wide each column is.
+/// Returns the width of each column.
 fn widths(columns: &[String], rows: &[Vec<String>]) -> Vec<usize> {
     let width = |(at, column): (usize, &String)| {
         let all = rows.iter().map(|row| row[at].chars().count());

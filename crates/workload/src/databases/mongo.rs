@@ -1,7 +1,7 @@
-//! MongoDB, as `mongosh` asks it.
+//! MongoDB and `mongosh`.
 //!
-//! Models `ping`, `use`, `insertOne`, `find`, `countDocuments` and `show dbs`. Departure: everybody
-//! is let in.
+//! Models `ping`, `use`, `insertOne`, `find`, `countDocuments` and `show dbs`. Departure: there is
+//! no authentication.
 
 use super::flags::Flags;
 use super::wire::{Query, Reply};
@@ -22,7 +22,7 @@ pub const DATABASE: Database = Database {
     is_whole: |_| true,
 };
 
-/// Where the server keeps its collections.
+/// The data directory.
 const ROOT: &str = "/data/db";
 
 fn read(client: &mut Client, args: &[&str], _: &Shell) {

@@ -1,7 +1,7 @@
-//! MySQL and MariaDB, as `mysql` and `mysqladmin ping` ask them.
+//! MySQL and MariaDB, with `mysql` and `mysqladmin ping`.
 //!
-//! Models the users that the image makes of its variables. Departure: every other user has the
-//! password of root.
+//! Models the users that the image creates from its environment variables. Departure: every other
+//! user has root's password.
 
 use super::flags::Flags;
 use super::sql::{Answer, Dialect, Session};
@@ -21,7 +21,7 @@ pub const DATABASE: Database = Database {
     is_whole: |text| text.ends_with(';') || text.to_lowercase().starts_with("use "),
 };
 
-/// Where the server keeps its databases.
+/// The data directory.
 const ROOT: &str = "/var/lib/mysql";
 
 fn is_admin(query: &Query) -> bool {
@@ -111,7 +111,7 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
     Reply { database: Some(session.here), error, out }
 }
 
-/// What the client prints of an answer.
+/// Formats a statement's result as the client prints it.
 fn shown(answer: &Answer, look: &str) -> String {
     let count = |rows: usize| format!("{rows} row{}", if rows == 1 { "" } else { "s" });
     match (answer, look.contains(TYPED)) {
@@ -134,7 +134,7 @@ fn shown(answer: &Answer, look: &str) -> String {
     }
 }
 
-/// A table as `mysql` draws it in a terminal.
+/// Formats a table as `mysql` draws it on a TTY.
 fn boxed(columns: &[String], rows: &[Vec<String>]) -> String {
     let widths = widths(columns, rows);
     let line: String = widths.iter().map(|width| format!("+{}", "-".repeat(width + 2))).collect();

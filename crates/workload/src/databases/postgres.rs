@@ -1,6 +1,7 @@
-//! PostgreSQL, as `psql` and `pg_isready` ask it.
+//! PostgreSQL, with `psql` and `pg_isready`.
 //!
-//! Models the image's pg_hba.conf: clients in its pod are trusted, others need the password.
+//! Models the image's pg_hba.conf: clients in the same pod are trusted, and others need the
+//! password.
 
 use super::flags::Flags;
 use super::sql::{Answer, Dialect, Session};
@@ -20,10 +21,10 @@ pub const DATABASE: Database = Database {
     is_whole: |text| text.ends_with(';') || text.starts_with('\\'),
 };
 
-/// Why a client is not let in that would ask for a password on a terminal.
+/// The login error after which a client on a TTY prompts for a password.
 pub const NO_PASSWORD: &str = "fe_sendauth: no password supplied";
 const IS_READY: &str = "pg_isready";
-/// The folder of the socket in the server's own container.
+/// The directory of the server's Unix socket.
 const SOCKETS: &str = "/var/run/postgresql";
 
 fn read(client: &mut Client, args: &[&str], shell: &Shell) {
@@ -52,7 +53,7 @@ fn read(client: &mut Client, args: &[&str], shell: &Shell) {
     }
 }
 
-/// The server as `pg_isready` names it.
+/// Formats the server's address as `pg_isready` prints it.
 fn address(client: &Client) -> String {
     format!("{}:{}", if client.host.is_empty() { SOCKETS } else { &client.host }, client.port)
 }
@@ -93,7 +94,7 @@ fn fail(client: &Client, failure: &Failure) -> (Stream, String, i32) {
     (Stream::Err, format!("psql: error: connection to server {server} failed: {why}"), 2)
 }
 
-/// Why the server does not let a user in, if it does not.
+/// Returns the error message if the server rejects the login.
 fn refusal(view: &View<'_>, query: &Query, is_near: bool) -> Option<String> {
     let Query { user, password, .. } = query;
     let variable = |name: &str| view.variable(name).map(|value| value.as_str());
@@ -142,9 +143,9 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
     Reply { database: Some(here), error: why.unwrap_or_default(), out }
 }
 
-/// A table as `psql` prints it; numbers stand to the right.
+/// Formats a table as `psql` prints it, with numbers right-aligned.
 fn aligned(columns: &[String], rows: &[Vec<String>], is_bare: bool) -> String {
-    // What is computed has no name.
+    // A computed column has no name.
     let is_name = |text: &str| text.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
     let title = |column: &String| match column.split('(').next() {
         Some(name) if is_name(name) => name.to_owned(),

@@ -1,8 +1,8 @@
-//! Redis as `redis-cli` asks it.
+//! Redis and `redis-cli`.
 //!
-//! Models the commands of tutorials and how their answers are shown. What is stored lies in the
-//! file in which the server keeps it, so that it lives as long as the volume there. Departure:
-//! keys never expire.
+//! Models the commands used in tutorials and the formatting of their replies. Data is stored in the
+//! server's dump file, so it lives as long as the volume mounted there. Departure: keys never
+//! expire.
 
 use super::wire::{Query, Reply, SEEN};
 use super::{Client, Database, Failure, View};
@@ -23,15 +23,13 @@ pub const DATABASE: Database = Database {
     is_whole: |_| true,
 };
 
-/// What stands before each word of a command that was given as arguments.
+/// Precedes each argument of a command given on the command line.
 const WORD: char = '\u{1f}';
-/// Where a server keeps what it is told.
 const FILE: &str = "/data/dump.rdb";
 const WRONG_PASSWORD: &str = "WRONGPASS invalid username-password pair or user is disabled.";
-/// What it says when a key holds something else.
 const WRONG: &str = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
-/// An answer of the server.
+/// A reply of the server.
 enum Answer {
     Status(&'static str),
     Number(i64),
@@ -40,7 +38,7 @@ enum Answer {
     Error(String),
 }
 
-/// What is stored: keys, what kind each is of, and its parts.
+/// The keyspace: each key with its type and its elements.
 type Store = Vec<(String, String, Vec<String>)>;
 
 fn load(view: &View<'_>) -> Store {
@@ -63,7 +61,7 @@ fn save(view: &mut View<'_>, store: &Store) {
     _ = view.write(FILE, Kind::Text(text.into()));
 }
 
-/// `redis-cli [-h HOST] [COMMAND …]`.
+/// Parses `redis-cli [-h HOST] [COMMAND …]`.
 fn read(client: &mut Client, args: &[&str], shell: &Shell) {
     client.query.password = shell.get("REDISCLI_AUTH");
     let mut rest = args;
@@ -103,7 +101,7 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
         Some(words) => vec![words.split(WORD).collect()],
         None => query.text.lines().map(words).filter(|words| !words.is_empty()).collect(),
     };
-    // A client remembers the password of an AUTH as others do their database.
+    // The client keeps the password of an AUTH in `database`, which persists between queries.
     let wanted = setting(view, "requirepass");
     let mut is_in = wanted.is_empty() || [&query.password, &query.database].contains(&&wanted);
     let mut out = String::new();
@@ -121,7 +119,7 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
     Reply { database: Some(if is_in { wanted } else { String::new() }), out, ..Reply::default() }
 }
 
-/// The words of a line; what stands between quotes is one.
+/// Splits a line into arguments; a quoted string is one argument.
 fn words(line: &str) -> Vec<&str> {
     let (mut all, mut rest) = (Vec::new(), line.trim_start());
     while let Some(first) = rest.chars().next() {
@@ -133,7 +131,7 @@ fn words(line: &str) -> Vec<&str> {
     all
 }
 
-/// An answer as it is shown: with what it is where somebody looks at it, bare where it is piped.
+/// Formats a reply: annotated with its type on a TTY, raw otherwise.
 fn shown(reply: &Answer, has_terminal: bool) -> String {
     let text = |text: &str| if has_terminal { format!("\"{text}\"") } else { text.to_owned() };
     match reply {
@@ -205,7 +203,7 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Answer {
         }
         ("lrange", [_, from, to, ..]) if list(&kind).is_ok() => {
             let len = parts.len() as i64;
-            // What is negative is counted from the end.
+            // A negative index counts from the end.
             let index = |text: &str| match text.parse::<i64>().unwrap_or(0) {
                 at if at < 0 => at.saturating_add(len).max(-1),
                 at => at.min(len),
@@ -308,8 +306,7 @@ fn answer(view: &mut View<'_>, words: &[&str]) -> Answer {
     reply
 }
 
-/// A setting of the server: from its arguments, from the file that is mounted for it, or the
-/// default.
+/// Returns a server setting: from its arguments, a mounted `.conf` file, or the default.
 fn setting(view: &View<'_>, name: &str) -> String {
     let mounts = view.room().scene.mounts.iter().map(|mount| mount.at.clone());
     let files = mounts.flat_map(|folder| {

@@ -1,7 +1,7 @@
-//! A small SQL: databases, tables and rows in the files of a server, as far as tutorials go.
+//! A minimal SQL engine for tutorials: databases, tables and rows stored in a server's files.
 //!
-//! Models the statements that MySQL and PostgreSQL have in common. Invariant: nothing is kept but
-//! in files, so that data lives as long as the volume it lies on.
+//! Models the statements that MySQL and PostgreSQL have in common. Invariant: all data is in files,
+//! so it lives as long as its volume.
 
 mod tokens;
 
@@ -9,33 +9,33 @@ use self::tokens::{Token, bracketed, parts, statements};
 use orrery_programs::files::{Files, Kind};
 use orrery_sim::SharedSort;
 
-/// Whose words are used.
+/// The product whose messages and system databases are used.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Dialect {
     MySql,
     Postgres,
 }
 
-/// What comes of a statement.
+/// The result of a statement.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Answer {
-    /// Rows below the names of their columns.
+    /// Column names and rows.
     Rows(Vec<String>, Vec<Vec<String>>),
-    /// It is done: what it was, as PostgreSQL says.
+    /// Success, with a PostgreSQL-style command tag.
     Done(String),
 }
 
-/// Somebody who gives statements.
+/// A client session.
 pub struct Session<'a> {
     pub files: &'a mut dyn Files,
-    /// The folder of the databases.
+    /// The directory that holds the databases.
     pub root: &'a str,
-    /// The database that is meant where none is named.
+    /// The current database.
     pub here: String,
     pub dialect: Dialect,
 }
 
-/// A table: the names of its columns, and its rows.
+/// A table loaded from its file.
 struct Table {
     path: String,
     columns: Vec<String>,
@@ -43,8 +43,8 @@ struct Table {
 }
 
 impl Session<'_> {
-    /// Does what a text asks for, one statement after another. An error is what the server says of
-    /// the one that it refuses.
+    /// Executes the statements in `text` up to the first failure. Returns their results and the
+    /// server's error message, if any.
     pub fn run(&mut self, text: &str) -> (Vec<Answer>, Option<String>) {
         let mut answers = Vec::new();
         for statement in statements(text) {
@@ -60,7 +60,7 @@ impl Session<'_> {
     fn execute(&mut self, tokens: &[Token]) -> Result<Answer, String> {
         let keys: Vec<String> = tokens.iter().map(|it| it.text().to_lowercase()).collect();
         let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
-        // `if not exists` and `if exists` are taken at their word: nothing is said.
+        // `IF NOT EXISTS` and `IF EXISTS` suppress the error.
         let is_lenient = keys.contains(&"exists");
         let name = |skip: usize| {
             let mut rest = tokens.iter().skip(skip);
@@ -136,7 +136,7 @@ impl Session<'_> {
         }
     }
 
-    /// The databases there are.
+    /// Returns the names of all databases.
     fn databases(&self) -> Vec<String> {
         let inside = self.files.list(self.root).unwrap_or_default();
         let folders = inside.iter().filter(|(_, entry)| entry.is_folder());
@@ -147,7 +147,7 @@ impl Session<'_> {
         all
     }
 
-    /// The databases that a server always has.
+    /// Returns the databases that a server always has.
     fn own(&self) -> &'static [&'static str] {
         match self.dialect {
             Dialect::MySql => &["information_schema", "mysql", "performance_schema", "sys"],
@@ -175,7 +175,7 @@ impl Session<'_> {
         Ok(names.map(str::to_owned).collect())
     }
 
-    /// The database and the table that a name means.
+    /// Resolves a table name to its database and table.
     fn place(&self, name: &str) -> (String, String) {
         match name.split_once('.') {
             Some(("public", table)) => (self.here.clone(), table.to_owned()),
@@ -214,7 +214,7 @@ impl Session<'_> {
         let row = |line: &str| line.split('\t').map(str::to_owned).collect::<Vec<_>>();
         let mut lines = text.lines();
         let columns = lines.next().map(row).unwrap_or_default();
-        // Others may have written to the file.
+        // Another program may have written to the file, so rows are fitted to the columns.
         let row = |line: &str| {
             let mut row = row(line);
             row.resize(columns.len(), "NULL".to_owned());
@@ -227,7 +227,7 @@ impl Session<'_> {
     fn store(&mut self, table: &Table) {
         let lines = std::iter::once(&table.columns).chain(&table.rows);
         let text: String = lines.map(|row| row.join("\t") + "\n").collect();
-        // What does not fit is lost, as on a disk that is full.
+        // Data that does not fit is lost, as on a full disk.
         _ = self.files.write(&table.path, Kind::Text(text.into()));
     }
 
@@ -258,7 +258,7 @@ impl Session<'_> {
         let columns =
             parts(inner).into_iter().filter(|it| !RULES.iter().any(|rule| it[0].is(rule)));
         let columns = columns.map(|part| part[0].text().to_owned()).collect();
-        // The databases that a server always has get their folders when they are needed.
+        // The directory of a system database is created on demand.
         _ = self.files.make_folder(&format!("{}/{database}", self.root));
         let path = format!("{}/{database}/{table}.tbl", self.root);
         self.store(&Table { path, columns, rows: Vec::new() });
@@ -275,7 +275,7 @@ impl Session<'_> {
         for row in parts(&tokens[values + 1..]) {
             let Some((inner, _)) = bracketed(row) else { return Err(self.no_sense("")) };
             let given: Vec<String> = parts(inner).into_iter().map(literal).collect();
-            // A column that is left out counts up, as keys do.
+            // An omitted first column auto-increments, like a primary key.
             let next = (table.rows.len() + 1).to_string();
             let value = |(at, column): (usize, &String)| {
                 let known = match named.is_empty() {
@@ -293,7 +293,7 @@ impl Session<'_> {
         Ok(Answer::Done(format!("INSERT 0 {added}")))
     }
 
-    /// `UPDATE table SET column = value [, …] [WHERE …]`.
+    /// Executes `UPDATE table SET column = value [, …] [WHERE …]`.
     fn change(&mut self, name: &str, tokens: &[Token]) -> Result<Answer, String> {
         let mut table = self.table(name)?;
         let end = tokens.iter().position(|token| token.is("where")).unwrap_or(tokens.len());
@@ -364,7 +364,7 @@ impl Session<'_> {
         Ok(Answer::Rows(pick(&table.columns), table.rows.iter().map(pick).collect()))
     }
 
-    /// What an expression without a table comes to.
+    /// Evaluates an expression in a `SELECT` without `FROM`.
     fn computed(&self, part: &[Token]) -> String {
         match part[0].text().to_lowercase().as_str() {
             "database" | "current_database" => self.here.clone(),
@@ -382,7 +382,7 @@ impl Table {
         self.columns.iter().position(|column| column.eq_ignore_ascii_case(name))
     }
 
-    /// The rows that a `WHERE` means: its comparisons all hold.
+    /// Returns the row predicate of a `WHERE` clause: all of its comparisons must hold.
     fn condition(&self, tokens: &[Token]) -> impl Fn(&Vec<String>) -> bool + use<> {
         let from =
             tokens.iter().position(|token| token.is("where")).map_or(tokens.len(), |at| at + 1);

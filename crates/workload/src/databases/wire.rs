@@ -1,43 +1,43 @@
-//! What goes between a database's client and its server.
+//! The wire format between database clients and servers.
 //!
-//! Models no protocol: a query travels as a request does, so that it meets the same names, rules
-//! and policies. Departure: each query has a connection of its own.
+//! Models no real protocol: a query travels as an HTTP request, so it is subject to the same DNS,
+//! Service rules and network policies. Departure: each query uses its own connection.
 
 use orrery_api::{HttpRequest, HttpResponse};
 
-/// The method of a request that holds a query.
+/// The HTTP method that marks a query.
 const METHOD: &str = "QUERY";
-/// The media type of an answer that holds a reply.
+/// The media type that marks a reply.
 const REPLY: &str = "application/x-reply";
 
-/// What a client wants of its server.
+/// A client's request.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Query {
-    /// The client's program.
+    /// The name of the client program.
     pub program: String,
     pub user: String,
-    /// Empty where none is given.
+    /// Empty if none is given.
     pub password: String,
     pub database: String,
-    /// How results are to be shown: some of the letters below.
+    /// Output options: any of [`INTERACTIVE`], [`TTY_OUTPUT`] and [`NO_HEADERS`].
     pub look: String,
-    /// The statements; none to log in only.
+    /// The statements; empty to log in only.
     pub text: String,
 }
 
-/// Somebody types the statements.
+/// The user types the statements at a prompt.
 pub const TYPED: char = 'i';
 /// The results go to a terminal.
 pub const SEEN: char = 't';
-/// The names of columns are left out.
+/// Column names are omitted.
 pub const BARE: char = 'n';
 
-/// What comes of a query.
+/// A server's response.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Reply {
-    /// The database that the client is in now; none if it was not let in.
+    /// The client's current database; `None` if the login was rejected.
     pub database: Option<String>,
-    /// What went wrong, without the end of its line; empty if nothing did.
+    /// The error message without a trailing newline; empty on success.
     pub error: String,
     pub out: String,
 }
@@ -49,7 +49,7 @@ impl Query {
         HttpRequest { method: METHOD.into(), body: body.into(), ..HttpRequest::get("/") }
     }
 
-    /// The query in a request, if there is one.
+    /// Decodes the query in a request, if it holds one.
     pub fn read(request: &HttpRequest) -> Option<Self> {
         let mut parts = request.body.splitn(6, '\0').filter(|_| request.method == METHOD);
         let mut next = || parts.next().map(str::to_owned);
@@ -59,18 +59,18 @@ impl Query {
 }
 
 impl Reply {
-    /// The client is not let in.
+    /// Returns a reply that rejects the login.
     pub fn refusal(error: String) -> Self {
         Self { error, ..Self::default() }
     }
 
-    /// It has no status code, as it is not HTTP.
+    /// Encodes the reply. The status code is 0, since this is not HTTP.
     pub fn response(&self) -> HttpResponse {
         let database = self.database.as_ref().map(|name| format!("/{name}")).unwrap_or_default();
         HttpResponse::new(0, REPLY, format!("{database}\0{}\0{}", self.error, self.out))
     }
 
-    /// The reply in an answer, if there is one.
+    /// Decodes the reply in a response, if it holds one.
     pub fn read(answer: &HttpResponse) -> Option<Self> {
         let mut parts = answer.body.splitn(3, '\0').filter(|_| answer.media_type == REPLY);
         let database = parts.next()?.strip_prefix('/').map(str::to_owned);

@@ -1,4 +1,4 @@
-//! The processes of a pod that wait for somebody outside it.
+//! Network calls of a pod's processes: hands them to the caller and delivers their results.
 
 use super::Inside;
 use crate::load::Next;
@@ -7,12 +7,12 @@ use orrery_programs::Start;
 use orrery_programs::net::Heard;
 
 impl Inside {
-    /// Whether a process has asked something of others that has not been taken.
+    /// Returns whether any call is waiting to be taken.
     pub fn has_calls(&self) -> bool {
         !self.calls.made.is_empty()
     }
 
-    /// What processes have asked of others; each is told once.
+    /// Takes the new calls and marks them as in flight.
     pub fn take_calls(&mut self) -> Vec<Call> {
         for call in &self.calls.made {
             if !self.calls.loads.contains_key(&call.process) {
@@ -23,7 +23,7 @@ impl Inside {
         std::mem::take(&mut self.calls.made)
     }
 
-    /// A process learns what came of its call, if it still waits for that.
+    /// Delivers the result of a call, if its process is still waiting for it.
     pub fn hear(&mut self, call: &Call, heard: &Heard, disks: &mut Disks) {
         let waits = self.waiting.extract_if(.., |it| *it == (call.process, call.number));
         if waits.count() == 0 || !self.machine.is_outside(call.process) {

@@ -1,4 +1,4 @@
-//! The programs that somebody has started in a pod from outside, each on a channel of its own.
+//! Exec and attach: processes started in a pod from outside, each on its own channel.
 //!
 //! Models what containerd does for `exec` and `attach`.
 
@@ -9,31 +9,31 @@ use orrery_api::Str;
 use orrery_programs::{Input, Seat};
 use orrery_sim::Duration;
 
-/// What will come of a program within a time, if nobody disturbs it.
+/// The predicted state of an exec process at a deadline, assuming no interference.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Foreseen {
-    /// It will have ended.
+    /// It has exited.
     Ends(Outcome),
-    /// It will still run.
+    /// It is still running.
     Late,
-    /// It will ask something of others, on whom the rest depends.
+    /// It makes a network call, so the rest cannot be predicted.
     Asks,
 }
 
-/// How a program ends.
+/// The result of an exec process.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Outcome {
-    /// How long it takes.
+    /// The run time.
     pub takes: Duration,
-    /// Its exit code.
+    /// The exit code.
     pub code: i32,
-    /// What it prints.
+    /// Stdout and stderr combined.
     pub text: String,
 }
 
 impl Inside {
-    /// Starts a program beside the first of a container, for somebody who listens. An error is
-    /// what the runtime says of one that is not there.
+    /// Starts a process in a container and returns its channel. Fails with the runtime's error
+    /// message if the container is missing or the program cannot be executed.
     pub fn exec(
         &mut self,
         name: &str,
@@ -61,7 +61,7 @@ impl Inside {
         Ok(channel)
     }
 
-    /// The program of a channel; the first of a container is on channel 0.
+    /// Returns the process ID of a channel. Channel 0 is the container's main process.
     pub(super) fn process_of(&self, name: &str, channel: u32) -> Option<u32> {
         if channel == 0 {
             return self.rooms[self.at(name)?].as_ref().map(|room| room.first);
@@ -69,8 +69,7 @@ impl Inside {
         self.channels.iter().find(|(known, _)| *known == channel).map(|(_, id)| *id)
     }
 
-    /// How long the program of a channel will take, how it will end and what it will have printed,
-    /// unless it takes longer than `limit`.
+    /// Predicts the run time, exit code and output of a channel's process, up to `limit` ahead.
     pub fn outcome(&self, channel: u32, limit: Duration, disks: &Disks) -> Foreseen {
         let (mut ahead, mut disks) = (self.clone(), disks.clone());
         let until = self.now + limit;
@@ -88,8 +87,8 @@ impl Inside {
         Foreseen::Late
     }
 
-    /// How a program has ended that was left to itself, and what it has printed; nothing while it
-    /// runs, unless `is_late` ends it.
+    /// Returns the exit code and output of a channel's process and releases the channel. Returns
+    /// `None` while the process runs, and kills it if `timed_out`.
     pub fn ended(&mut self, channel: u32, is_late: bool) -> Option<(i32, String)> {
         let Some(code) = self.end_of(channel) else {
             if is_late {
@@ -102,23 +101,23 @@ impl Inside {
         Some((code, text))
     }
 
-    /// Nobody listens to a program any longer, which goes on.
+    /// Releases a channel and leaves its process running.
     pub fn forget(&mut self, channel: u32) {
         self.channels.retain(|(known, _)| *known != channel);
         self.told.retain(|told| told.channel != channel);
     }
 
-    /// What has been told on a channel; each is told once.
+    /// Takes the buffered output of a channel.
     pub fn take_told(&mut self, channel: u32) -> Vec<Told> {
         self.told.extract_if(.., |told| told.channel == channel).collect()
     }
 
-    /// Whether there is anything to hear on a channel.
+    /// Returns whether a channel has buffered output or its process has exited.
     pub fn has_news(&self, channel: u32) -> bool {
         self.told.iter().any(|told| told.channel == channel) || self.end_of(channel).is_some()
     }
 
-    /// How the program of a channel has ended, if it has.
+    /// Returns the exit code of a channel's process, or `None` while it runs.
     pub fn end_of(&self, channel: u32) -> Option<i32> {
         let id = self.process_of("", channel)?;
         match self.machine.end(id) {
@@ -127,12 +126,12 @@ impl Inside {
         }
     }
 
-    /// Whether the program of a channel, or one that it has started, waits for what is typed.
+    /// Returns whether a channel's process, or one of its children, is waiting for input.
     pub fn awaits(&self, name: &str, channel: u32) -> bool {
         self.process_of(name, channel).is_some_and(|id| self.machine.awaits(id).is_some())
     }
 
-    /// Writes to what a program reads; the first of a container is on channel 0.
+    /// Writes to the stdin of a channel's process. Channel 0 is the container's main process.
     pub fn write(&mut self, name: &str, channel: u32, text: &str, disks: &mut Disks) {
         if let Some(id) = self.process_of(name, channel) {
             self.machine.write(id, text);
@@ -140,7 +139,7 @@ impl Inside {
         }
     }
 
-    /// Nothing more will be written.
+    /// Closes the stdin of a channel's process.
     pub fn close(&mut self, name: &str, channel: u32, disks: &mut Disks) {
         if let Some(id) = self.process_of(name, channel) {
             self.machine.close(id);
@@ -148,7 +147,7 @@ impl Inside {
         }
     }
 
-    /// Somebody presses Ctrl+D.
+    /// Sends Ctrl+D.
     pub fn end_input(&mut self, name: &str, channel: u32, disks: &mut Disks) {
         if let Some(id) = self.process_of(name, channel) {
             self.machine.end_input(id);
@@ -156,7 +155,7 @@ impl Inside {
         }
     }
 
-    /// Somebody presses Ctrl+C.
+    /// Sends Ctrl+C.
     pub fn interrupt(&mut self, name: &str, channel: u32, disks: &mut Disks) {
         if let Some(id) = self.process_of(name, channel) {
             let (mut view, machine) = self.view(Seat::default(), disks);
@@ -165,7 +164,7 @@ impl Inside {
         }
     }
 
-    /// Somebody has left: what they have started ends.
+    /// Disconnects a channel and ends the processes started on it.
     pub fn leave(&mut self, channel: u32) {
         self.machine.hang_up(channel);
         self.channels.retain(|(known, _)| *known != channel);

@@ -1,18 +1,17 @@
-//! The words of SQL: how a text falls into statements, and these into lists and brackets.
+//! SQL tokenizer: splits text into statements, comma-separated lists and parenthesized groups.
 
-/// A piece of a statement.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Token {
-    /// A name, a keyword or a number.
+    /// An identifier, a keyword or a number.
     Word(String),
-    /// A text in quotes.
+    /// A string literal.
     Text(String),
-    /// Anything else.
+    /// Any other character.
     Mark(char),
 }
 
 impl Token {
-    /// What stands between its quotes, if it has any.
+    /// Returns the text without quotes; empty for punctuation.
     pub fn text(&self) -> &str {
         match self {
             Self::Word(text) | Self::Text(text) => text,
@@ -20,13 +19,13 @@ impl Token {
         }
     }
 
-    /// Whether it is this keyword.
+    /// Returns whether this is the keyword, ignoring case.
     pub fn is(&self, keyword: &str) -> bool {
         matches!(self, Self::Word(word) if word.eq_ignore_ascii_case(keyword))
     }
 }
 
-/// The tokens of each statement of a text.
+/// Splits a text into statements and tokenizes each.
 pub fn statements(text: &str) -> Vec<Vec<Token>> {
     let (mut all, mut chars) = (vec![Vec::new()], text.chars().peekable());
     while let Some(c) = chars.next() {
@@ -51,7 +50,7 @@ pub fn statements(text: &str) -> Vec<Vec<Token>> {
     all
 }
 
-/// The parts of a list that stand between commas outside of brackets.
+/// Splits tokens at the commas outside of parentheses.
 pub fn parts(tokens: &[Token]) -> Vec<&[Token]> {
     let (mut depth, mut from, mut all) = (0, 0, Vec::new());
     for (at, token) in tokens.iter().enumerate() {
@@ -70,7 +69,7 @@ pub fn parts(tokens: &[Token]) -> Vec<&[Token]> {
     all
 }
 
-/// What stands in the brackets with which `tokens` begin, and what comes after them.
+/// Returns the tokens inside the leading parentheses, and those that follow.
 pub fn bracketed(tokens: &[Token]) -> Option<(&[Token], &[Token])> {
     let mut depth = 0;
     for (at, token) in tokens.iter().enumerate() {
