@@ -1,6 +1,7 @@
-//! What a cluster has before anybody asks for anything, compared with a recording, both ways.
+//! Bootstrap objects: compares the objects of a new cluster with a recording of a real one. Missing
+//! and extra fields both count.
 //!
-//! [`KNOWN`] lists what differs and has to; an entry that no longer does must go.
+//! [`KNOWN_DIFFERENCES`] lists the unavoidable differences; a stale entry fails the test.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -11,23 +12,23 @@ use serde_json::Value;
 
 use orrery_testkit::recordings;
 
-/// What differs: where, how the field begins, and why.
+/// Expected differences, as (object prefix, field path prefix, reason).
 const KNOWN: [(&str, &str, &str); 8] = [
     (
         "services/default/kubernetes",
         "spec.ports.0.targetPort",
-        "the recorded server had a port of its own",
+        "the recorded server used another port",
     ),
-    ("endpointslices/default/kubernetes", "endpoints.0.addresses", "it lived at another address"),
-    ("endpointslices/default/kubernetes", "ports.0.port", "and had a port of its own"),
-    ("configmaps/", "data.ca.crt", "every cluster has a certificate of its own"),
-    ("configmaps/kube-system/kube-apiserver-legacy", "data.since", "it began on another day"),
-    ("leases/kube-system/apiserver-", "", "its name comes of that of its machine"),
-    ("leases/kube-system/kube-controller-manager", "spec.holderIdentity", "as does who holds this"),
-    ("leases/kube-system/kube-scheduler", "spec.holderIdentity", "and this"),
+    ("endpointslices/default/kubernetes", "endpoints.0.addresses", "it had another address"),
+    ("endpointslices/default/kubernetes", "ports.0.port", "it used another port"),
+    ("configmaps/", "data.ca.crt", "every cluster has its own CA certificate"),
+    ("configmaps/kube-system/kube-apiserver-legacy", "data.since", "another start date"),
+    ("leases/kube-system/apiserver-", "", "the name derives from the hostname"),
+    ("leases/kube-system/kube-controller-manager", "spec.holderIdentity", "based on the hostname"),
+    ("leases/kube-system/kube-scheduler", "spec.holderIdentity", "based on the hostname"),
 ];
 
-/// Fields that say when something was, or which one of many it is.
+/// Timestamps and identifiers that vary between runs and are not compared.
 const PASSING: [&str; 7] = [
     "creationTimestamp",
     "managedFields",
@@ -38,7 +39,7 @@ const PASSING: [&str; 7] = [
     "renewTime",
 ];
 
-/// Every field of a value that has no fields of its own, by its path.
+/// Inserts every leaf of `value` into `into`, keyed by its dotted path.
 fn flatten(value: &Value, path: &str, into: &mut BTreeMap<String, String>) {
     let below = |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
     match value {
@@ -56,7 +57,7 @@ fn flatten(value: &Value, path: &str, into: &mut BTreeMap<String, String>) {
     }
 }
 
-/// The fields of all objects of a kind, by namespace, name and path.
+/// Returns the leaf fields of `objects`, keyed by (`namespace/name`, path).
 fn fields(objects: &[Value]) -> BTreeMap<(String, String), String> {
     let mut all = BTreeMap::new();
     for object in objects {
@@ -72,7 +73,8 @@ fn fields(objects: &[Value]) -> BTreeMap<(String, String), String> {
     all
 }
 
-/// What differs between a recorded cluster and one of ours: the object, the field, and how.
+/// Compares a new simulated cluster with the recording. Returns (object, field, description) for
+/// each difference.
 fn differences(recorded: &Value) -> Vec<(String, String, String)> {
     let mut session = Session::new(Config::bare(7, 0));
     let start = session.cluster().now();
@@ -114,7 +116,7 @@ fn a_new_cluster_has_what_a_real_one_has() {
         new.map(|(object, field, how)| format!("{object} {field}: {how}")).collect();
     for (object, field, why) in KNOWN {
         if !found.iter().any(|found| found.0.starts_with(object) && found.1.starts_with(field)) {
-            wrong.push(format!("{object} {field} is as recorded now, though {why}: take it out"));
+            wrong.push(format!("{object} {field} now matches; remove its entry ({why})"));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

@@ -1,5 +1,6 @@
-//! A cluster in a cloud whose instances, disks and balancers fail at random: no disk is attached
-//! twice, nothing written is lost, and the address answers when the cloud is well again.
+//! Randomized cloud provider test: instances, disks and load balancers fail at random. Checks that
+//! no disk is attached twice, no acknowledged write is lost, and the load balancer IP responds once
+//! the cloud recovers.
 
 use orrery::cluster::{Resource, Session};
 
@@ -56,7 +57,7 @@ fn disks_and_addresses_outlive_what_befalls_the_cloud() {
             &mut session,
             "cloud ok; cloud manager start; for n in 1 2 3; do cloud add node-$n; cloud start node-$n; done",
         );
-        // Five minutes until pods are evicted, and six until a disk is taken from a lost node.
+        // Pod eviction takes five minutes, and force-detaching a disk from a lost node takes six.
         pass(&mut session, 720);
         done += &run(&mut session, "echo; kubectl get nodes,pods,volumeattachments -A");
         let log = run(&mut session, "kubectl exec deploy/notes -- cat /notes/log");

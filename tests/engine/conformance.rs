@@ -48,7 +48,8 @@ fn learners_get_the_right_answers() {
     compare("questions");
 }
 
-/// Commands that differ in one line are right in most others, so lines are held as well.
+/// Also sets a floor on matching lines: a known failure would otherwise hide regressions in the
+/// rest of that command's output.
 #[test]
 fn machines_break_and_mend_as_they_did() {
     let equal = compare("drills");
@@ -64,7 +65,7 @@ fn clouds_disks_and_metrics_do_as_they_did() {
 #[test]
 fn kubeadm_writes_and_says_what_it_did() {
     let recorded = |name: &str| fs::read_to_string(recordings("kubeadm").join(name)).expect(name);
-    // Without keys, hashes and durations, and the phase that is not in every run.
+    // Strips tokens, keys, hashes and durations, and the phase that only some runs have.
     let steady = |text: &str| -> Vec<String> {
         let marks = ["healthy after", "token", "certificate-key "];
         let cut = |line: &str| {
@@ -105,11 +106,11 @@ fn kubeadm_writes_and_says_what_it_did() {
     assert_eq!(run(&mut one, "ssh master-1 cat /var/lib/kubelet/{,instance-}config.yaml"), both);
 }
 
-/// The recordings of a folder.
+/// Returns the sorted `.case` files in the recordings directory `kind`.
 fn files(kind: &str) -> Vec<PathBuf> {
     let folder = recordings(kind);
     let files = fs::read_dir(&folder).expect("the recordings can be listed");
-    let mut files: Vec<PathBuf> = files.map(|file| file.expect("so can each").path()).collect();
+    let mut files: Vec<PathBuf> = files.map(|file| file.expect("readable").path()).collect();
     files.retain(|file| file.extension().is_some_and(|end| end == "case"));
     files.shared_sort();
     assert!(!files.is_empty(), "no recordings in {}", folder.display());

@@ -1,7 +1,8 @@
-//! A script, and the hash of its record: the same natively and in the shipped engine.
+//! Golden test of the record hash: a fixed script must produce the same hash natively and in the
+//! shipped WebAssembly engine.
 //!
-//! A change of the engine that changes what happens changes the hash. That is no mistake in
-//! itself; the test prints the new one. It is a mistake when the two disagree.
+//! Any engine change that alters the simulated history changes the hash. That is expected, and the
+//! test prints the new value. A mismatch between the two engines is a bug.
 
 use orrery::scenario::{Runner, Script, link};
 
@@ -20,7 +21,7 @@ power on node-2
 wait 30s
 ";
 
-/// What playing the script comes to.
+/// The expected record hash after running `SCRIPT`.
 const RECORD_HASH: u64 = 0x56ba_2f5c_cb49_1f03;
 
 #[test]

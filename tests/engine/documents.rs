@@ -1,4 +1,4 @@
-//! Sessions and their documents.
+//! Session documents: a saved session must reopen to the same state.
 
 use orrery::cluster::{Command, Config, Machine, Style};
 use orrery::scenario::{self, Desk, Place};
@@ -60,7 +60,7 @@ fn moments_are_found_by_their_times_where_events_are_counted_otherwise() {
         assert_eq!(opened.cluster().record_hash(), session.cluster().record_hash());
         assert_eq!(opened.head(), session.head());
     }
-    // Here events come sooner than they did where it was written: so does what was done after them.
+    // The saved event counts are now too low, so the commands that follow them run earlier.
     let opened = open(&counted(|events| format!("#{}", events * 9 / 10)));
     assert!(opened.cluster().now() <= session.cluster().now());
     assert_eq!(opened.done().len(), session.done().len());

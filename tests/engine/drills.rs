@@ -1,4 +1,4 @@
-//! Break any one thing on a machine, put it back, and the cluster returns to quiet.
+//! Troubleshooting drills: after any single fault on a machine is undone, the cluster recovers.
 
 use orrery::cluster::{Command, DrillDeed, Session};
 
@@ -9,7 +9,7 @@ use orrery::machines::drills::DRILLS;
 use orrery::programs::files::Kind;
 use orrery::sim::{HostId, Rng};
 
-/// Whether all machines become well, and new pods run.
+/// Returns whether both machines become healthy and a rollout then succeeds.
 fn recovers(session: &mut Session) -> bool {
     let is_well = |session: &Session| (0..2).all(|host| session.cluster().is_well(HostId(host)));
     let came_back = (0..60).any(|_| {
@@ -84,7 +84,7 @@ fn any_file_can_be_spoilt_and_put_back() {
             _ => format!("{before}\n\t: {{가 $X \\\n{after}"),
         };
         for text in [spoilt, text.to_string()] {
-            // The runtime makes a folder in the place of a file that it is to mount.
+            // The runtime creates a directory at the path of a missing file that it has to mount.
             run(&mut session, &format!("ssh {machine} rm -rf {path}"));
             session.execute(Command::Write { name: format!("{machine}:{path}"), text });
             run(&mut session, &format!("ssh {machine} reboot"));

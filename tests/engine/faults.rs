@@ -1,4 +1,4 @@
-//! Faults as commands: they do what they say, are serialisable, and replay the same.
+//! Fault injection commands: each takes effect, can be serialized, and replays deterministically.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ fn pass(session: &mut Session, span: Duration) {
     session.play(session.cluster().now() + span, u64::MAX);
 }
 
-/// Lets time pass until messages between members are on their way, and gives their numbers.
+/// Advances time until Raft messages are in flight, and returns their sequence numbers.
 fn messages(session: &mut Session) -> Vec<u64> {
     loop {
         let in_flight = session.cluster().in_flight();
@@ -61,7 +61,7 @@ fn single_messages_are_held_delivered_dropped_doubled_and_delayed() {
     assert_eq!(count(&session), before - 1);
     let number = messages(&mut session)[0];
     befall(&mut session, number, MessageDeed::Delay { micros: 500_000 });
-    assert!(!is_in_flight(session.cluster(), number), "it has another number now");
+    assert!(!is_in_flight(session.cluster(), number), "a delayed message is renumbered");
     befall(&mut session, u64::MAX, MessageDeed::Drop);
     pass(&mut session, Duration::from_secs(5));
     assert!(leader(session.cluster()).is_some());
@@ -72,7 +72,7 @@ fn leader(cluster: &Cluster) -> Option<u8> {
     (0..cluster.places().masters()).find(leads)
 }
 
-/// One of every fault there is.
+/// Returns a sample of commands covering the etcd member, network and timer faults.
 fn all() -> Vec<Command> {
     let member = |n: u8, deed| Command::Member { host: format!("master-{n}"), deed };
     let [a, b] = ["master-1", "master-2"].map(str::to_owned);
@@ -108,8 +108,8 @@ fn all() -> Vec<Command> {
 fn every_fault_is_written_down_and_replays_the_same() {
     let mut session = session();
     for command in all() {
-        let text = serde_json::to_string(&command).expect("it can be written");
-        let read: Command = serde_json::from_str(&text).expect("and read");
+        let text = serde_json::to_string(&command).expect("commands serialize");
+        let read: Command = serde_json::from_str(&text).expect("commands deserialize");
         assert_eq!(read, command);
         session.execute(read);
         pass(&mut session, Duration::from_millis(1500));

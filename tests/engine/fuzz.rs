@@ -1,11 +1,11 @@
-//! Whatever a person or a client sends as text is read or refused: nothing panics, nothing hangs.
+//! Parser fuzzing: any text from a user or client is parsed or rejected, without a panic or hang.
 
 use orrery::api::labels::{FieldSelector, Selector};
 use orrery::api::{Path, Quantity, parse_rfc3339};
 use orrery::manifest::{parse_json, read};
 use proptest::prelude::*;
 
-/// Texts made of what these languages are made of, and of anything else.
+/// Generates strings from the parsers' syntax fragments mixed with arbitrary characters.
 fn text() -> impl Strategy<Value = String> {
     let known = vec![
         "{",

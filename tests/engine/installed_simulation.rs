@@ -1,8 +1,9 @@
-//! Programs that are installed by manifest, under random changes and faults: addresses are never
-//! given twice, and once everything is well again, every Service and host answers.
+//! Randomized test of add-ons installed from manifests (MetalLB, ingress-nginx) under changes and
+//! faults. Checks that no IP is assigned twice, and that every Service and Ingress host responds
+//! after recovery.
 //!
-//! A life is one cluster with a balancer and an ingress controller. A failing one names its seed:
-//! `ORRERY_INSTALLED_SEED=7 cargo test installed_simulation` replays it alone.
+//! Each run is one cluster with a load balancer and an ingress controller. A failing run prints its
+//! seed; `ORRERY_INSTALLED_SEED=7 cargo test installed_simulation` replays only that run.
 
 use std::collections::BTreeMap;
 
@@ -13,12 +14,12 @@ use orrery::sim::Rng;
 
 use crate::seeds::seeds;
 
-/// How many clusters live, unless `ORRERY_INSTALLED_RUNS` says otherwise.
+/// Number of runs; `ORRERY_INSTALLED_RUNS` overrides it.
 const RUNS: u64 = 2;
-/// How much happens in each.
+/// Number of random changes per run.
 const CHANGES: usize = 25;
-/// How long it may take until everything is well again: a node is missed after 50 s, its pods are
-/// somewhere else after 5 minutes.
+/// Seconds allowed for recovery: a lost node is marked NotReady after 50 s, and its pods are
+/// rescheduled after 5 minutes.
 const CALM: u64 = 420;
 
 struct Life {
@@ -48,13 +49,13 @@ impl Life {
         super::player::pass(&mut self.session, seconds);
     }
 
-    /// Types a line and waits for its end; what it printed.
+    /// Runs a shell command to completion and returns its output.
     fn run(&mut self, line: &str) -> String {
         self.done.push(line.to_owned());
         super::player::run(&mut self.session, line)
     }
 
-    /// Something changes, or breaks.
+    /// Applies one random change or fault.
     fn change(&mut self) {
         let number = self.rng.below(4);
         let host = format!("node-{}", 1 + self.rng.below(3));
@@ -84,7 +85,7 @@ impl Life {
         self.run(&line);
     }
 
-    /// The Services by the addresses that balancers have given them.
+    /// Maps each assigned load balancer IP to its Service. Fails if two Services share an IP.
     fn given(&self) -> Result<BTreeMap<String, String>, String> {
         let mut given = BTreeMap::new();
         let services = self.session.cluster().collection(Resource::SERVICES);
@@ -100,7 +101,7 @@ impl Life {
         Ok(given)
     }
 
-    /// Whether everybody answers who should.
+    /// Checks that every LoadBalancer Service has an IP and serves the nginx page.
     fn answers(&mut self) -> Result<(), String> {
         let given = self.given()?;
         let services = self.session.cluster().collection(Resource::SERVICES);
@@ -120,14 +121,14 @@ impl Life {
                 let hops = records.filter(|record| matches!(record, Record::Hop(..)));
                 let hops = hops.map(ToString::to_string).collect::<Vec<_>>().join("\n");
                 let pods = self.run("kubectl get pods -A -o wide");
-                return Err(format!("{service} at {ip} answers {page:?}\n{hops}\n{pods}"));
+                return Err(format!("{service} at {ip} returned {page:?}\n{hops}\n{pods}"));
             }
         }
         Ok(())
     }
 }
 
-/// A whole life, and the hash of its record.
+/// Performs one run and returns its record hash.
 fn live(seed: u64) -> Result<u64, String> {
     let mut life = Life::new(seed);
     let mut result = Ok(());
@@ -152,7 +153,7 @@ fn what_is_installed_recovers() {
         let lived = live(seed);
         assert!(lived.is_ok(), "ORRERY_INSTALLED_SEED={seed}: {}", lived.unwrap_err());
         if seed == 0 {
-            assert_eq!(lived, live(seed), "the same commands make the same history");
+            assert_eq!(lived, live(seed), "the run is deterministic");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The engine as a whole, natively, as programs use it.
+//! Native integration tests of the whole engine, through its public API.
 
 mod bootstrap;
 mod cloud_simulation;

@@ -1,7 +1,7 @@
-//! What a real server said of real manifests, compared with what ours says.
+//! Manifest validation and defaulting, compared with recordings of a real API server.
 //!
-//! `tests/known_failures` lists what differs still, in lines `manifest:verdict NAME REASON` and
-//! `manifest:defaulted NAME REASON`; an entry that has come right must go.
+//! `tests/known_failures` lists the remaining differences as `manifest:verdict NAME REASON` and
+//! `manifest:defaulted NAME REASON`; a stale entry fails the test.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -41,18 +41,18 @@ fn recorded_manifests_are_judged_and_defaulted_as_they_were() {
     }
     assert!(verdicts.as_map().is_some_and(|all| !all.is_empty()), "there are recordings");
     wrong.extend(known.difference(&found).map(|(figure, name)| {
-        format!("{name}, {figure}, is as recorded now: take it out of tests/known_failures")
+        format!("{name}, {figure}, now matches the recording: remove it from tests/known_failures")
     }));
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// The figures and manifests that are known to differ.
+/// Returns the known failures as (`verdict` or `defaulted`, manifest name).
 fn known_failures() -> BTreeSet<(String, String)> {
     let lines = include_str!("../known_failures").lines();
     let entries = lines.filter_map(|line| line.strip_prefix("manifest:"));
     let entry = |line: &str| {
         let mut words = line.splitn(3, ' ');
-        let mut word = || words.next().unwrap_or_else(|| panic!("FIGURE NAME REASON: {line}"));
+        let mut word = || words.next().unwrap_or_else(|| panic!("ASPECT NAME REASON: {line}"));
         let (figure, name, _reason) = (word(), word(), word());
         (figure.to_owned(), name.to_owned())
     };

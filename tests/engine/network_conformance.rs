@@ -1,4 +1,4 @@
-//! The rules of kube-proxy and the answers of CoreDNS, compared with what the real ones gave.
+//! kube-proxy rules and CoreDNS responses, compared with recordings of the real programs.
 
 use std::fs;
 use std::path::PathBuf;
@@ -15,7 +15,7 @@ fn shown(differences: &[Difference]) -> String {
 #[test]
 fn rules_are_those_of_the_real_proxy() {
     let cases = fs::read_dir(recordings("network").join("kube-proxy")).expect("recordings");
-    let mut cases: Vec<PathBuf> = cases.map(|case| case.expect("it can be read").path()).collect();
+    let mut cases: Vec<PathBuf> = cases.map(|case| case.expect("readable").path()).collect();
     cases.shared_sort();
     assert!(!cases.is_empty(), "there are recordings");
     let mut wrong = String::new();

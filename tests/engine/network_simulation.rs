@@ -1,9 +1,8 @@
-//! Pods that ask each other under random changes, with what must always hold checked at every
-//! answer.
+//! Randomized test of Service routing and NetworkPolicy, with invariants checked on every request.
 //!
-//! A life is one cluster with two Services and three callers. Pods come and go, selectors and
-//! policies change, and callers ask. A failing life names its seed:
-//! `ORRERY_NETWORK_SEED=7 cargo test network_simulation` replays it alone.
+//! Each run is one cluster with two Services and three client pods. Pods, selectors and policies
+//! change while the clients send requests. A failing run prints its seed;
+//! `ORRERY_NETWORK_SEED=7 cargo test network_simulation` replays only that run.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -15,17 +14,17 @@ use orrery::sim::Rng;
 
 use crate::seeds::seeds;
 
-/// How many clusters live, unless `ORRERY_NETWORK_RUNS` says otherwise.
+/// Number of runs; `ORRERY_NETWORK_RUNS` overrides it.
 const RUNS: u64 = 3;
-/// How many requests each makes.
+/// Number of requests per run.
 const REQUESTS: usize = 40;
-/// How late caches may be: the endpoints of a pod that has gone are still known for so long.
+/// Allowed cache lag: a pod may still receive traffic for this many seconds after it is gone.
 const LAG: usize = 3;
 
 const SERVICES: [&str; 2] = ["web", "db"];
 const CALLERS: [&str; 3] = ["shop", "admin", "guest"];
 
-/// Whom a policy lets into the pods of a Service: nobody, one caller, or everybody.
+/// The ingress that a NetworkPolicy allows to a Service's pods: from all callers, none, or one.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 enum Door {
     #[default]
@@ -38,7 +37,7 @@ struct Life {
     session: Session,
     rng: Rng,
     doors: [Door; SERVICES.len()],
-    /// The ready pods behind each Service, as they were a second ago and before.
+    /// The ready pods behind each Service, sampled every second, oldest first.
     known: Vec<[BTreeSet<String>; SERVICES.len()]>,
     done: Vec<String>,
 }
@@ -64,7 +63,7 @@ impl Life {
         life
     }
 
-    /// Lets seconds pass, and remembers what was so in each.
+    /// Advances time, sampling the ready pods every second.
     fn pass(&mut self, seconds: usize) {
         for _ in 0..seconds {
             let end = self.session.cluster().now() + Duration::from_secs(1);
@@ -74,7 +73,7 @@ impl Life {
         }
     }
 
-    /// Types a line and waits for its end; how it ended.
+    /// Runs a shell command to completion and returns its exit code.
     fn run(&mut self, line: &str) -> i32 {
         self.done.push(line.to_owned());
         self.session.execute(Command::Type { line: line.to_owned() });
@@ -86,7 +85,7 @@ impl Life {
         command.ended.expect("it has ended").1
     }
 
-    /// Something changes.
+    /// Applies one random change to a Deployment, Service or NetworkPolicy.
     fn change(&mut self) {
         let at = self.rng.below(SERVICES.len() as u64) as usize;
         let service = SERVICES[at];
@@ -129,7 +128,7 @@ impl Life {
         self.run("kubectl apply -f door.yaml");
     }
 
-    /// Somebody asks, and what came of it has to be right.
+    /// Sends a request from a random caller to a random Service and checks the result.
     fn ask(&mut self) -> Result<(), String> {
         let caller = CALLERS[self.rng.below(CALLERS.len() as u64) as usize];
         let at = self.rng.below(SERVICES.len() as u64) as usize;
@@ -162,8 +161,8 @@ impl Life {
                 let is_known = recent.into_iter().any(|all| all[at].contains(pod.as_str()));
                 match (is_known, may) {
                     (true, true) => Ok(()),
-                    (false, _) => Err(format!("{pod} answers, which is no ready pod of {service}")),
-                    (_, false) => Err(format!("{caller} reaches {pod} past the policy")),
+                    (false, _) => Err(format!("{pod} responded but is not ready in {service}")),
+                    (_, false) => Err(format!("{caller} reached {pod} despite the policy")),
                 }
             }
             (Some(Hop::Failed(_)), code) if code != 0 => Ok(()),
@@ -172,7 +171,7 @@ impl Life {
     }
 }
 
-/// The pods that a Service leads to and that are ready.
+/// Returns the names of the ready pods that the Service selects.
 fn ready(cluster: &Cluster, service: &str) -> BTreeSet<String> {
     let selector = cluster
         .collection(Resource::SERVICES)

@@ -1,11 +1,11 @@
-//! Somebody who plays a script, and goes on from where it ends.
+//! Test helpers that run a script and then keep driving its session.
 
 use std::time::Duration;
 
 use orrery::cluster::{Command, Session};
 use orrery::scenario::{Runner, Script};
 
-/// The session at the end of a script.
+/// Runs a script and returns the resulting session.
 pub fn played(text: &str) -> Session {
     let (script, problems) = Script::parse(text);
     assert_eq!(problems, []);
@@ -14,12 +14,12 @@ pub fn played(text: &str) -> Session {
     runner.into_session()
 }
 
-/// Lets time pass.
+/// Advances simulated time.
 pub fn pass(session: &mut Session, seconds: u64) {
     session.play(session.cluster().now() + Duration::from_secs(seconds), u64::MAX);
 }
 
-/// Types a line and waits for its end; what it printed.
+/// Runs a shell command to completion and returns its output.
 pub fn run(session: &mut Session, line: &str) -> String {
     session.execute(Command::Type { line: line.to_owned() });
     while session.cluster().terminal().busy() {

@@ -1,5 +1,5 @@
-//! The reference's own scripts, replayed byte for byte: etcd-io/raft's interaction, quorum and
-//! confchange tests.
+//! Raft conformance: replays the interaction, quorum and confchange test scripts of etcd-io/raft
+//! and compares the output byte for byte.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,8 +10,8 @@ use orrery::sim::SharedSort;
 use orrery_testkit::outside;
 
 fn replay(folder: &Path, suite: Suite) -> Vec<FileResult> {
-    let files = fs::read_dir(folder.join(suite.folder())).expect("each suite has a folder");
-    let mut paths: Vec<PathBuf> = files.map(|file| file.expect("it can be read").path()).collect();
+    let files = fs::read_dir(folder.join(suite.folder())).expect("each suite has a directory");
+    let mut paths: Vec<PathBuf> = files.map(|file| file.expect("readable").path()).collect();
     paths.shared_sort();
     let replay = |path: &PathBuf| {
         let text = fs::read_to_string(path).expect("scripts are text");

@@ -1,6 +1,7 @@
-//! The same seed and commands make the same history, however often one goes back and forth in it.
+//! Deterministic replay: the same seed and commands produce the same history, regardless of
+//! seeking.
 //!
-//! What is compared is the record hash, which covers every record made so far, and the state hash.
+//! The tests compare the state hash and the record hash, which covers every record so far.
 
 use std::time::Duration;
 
@@ -9,7 +10,7 @@ use orrery::sim::Rng;
 
 const STEP: Limit = Limit { events: 1, time: Duration::from_secs(60) };
 
-/// Where a cluster is, and what it looks like there.
+/// A cluster's position and time, with its hashes at that point.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Mark {
     position: u64,
@@ -28,12 +29,12 @@ fn mark(session: &Session) -> Mark {
     }
 }
 
-/// The clusters the tests are about: one as kubeadm makes it, and a bare one.
+/// Returns the configurations under test: a kubeadm cluster and a bare one.
 fn configs() -> [Config; 2] {
     [Config::teaching(7), Config { masters: 3, ..Config::bare(7, 4) }]
 }
 
-/// What a person does in the third of a minute that ends at each of these seconds.
+/// Returns the user's commands, each with the second at which it is issued.
 fn commands(style: Style) -> Vec<(u64, Command)> {
     let typed = |line: &str| Command::Type { line: line.to_owned() };
     let host = || "node-2".to_owned();
@@ -53,13 +54,13 @@ fn commands(style: Style) -> Vec<(u64, Command)> {
     ]
 }
 
-/// Plays until a second of the session's life.
+/// Plays until `second` seconds after `start`.
 fn play_until(session: &mut Session, start: Time, second: u64) {
     session.play(start + Duration::from_secs(second), u64::MAX);
 }
 
-/// Lives two minutes, and marks many moments in them. No mark lies where a command was given:
-/// there, before and after have one position.
+/// Simulates two minutes, taking a checkpoint every three seconds. No checkpoint coincides with a
+/// command, because the states before and after a command share one position.
 fn live(config: &Config) -> (Session, Vec<Mark>) {
     let mut session = Session::new(config.clone());
     let start = session.cluster().now();
@@ -71,7 +72,8 @@ fn live(config: &Config) -> (Session, Vec<Mark>) {
             session.execute(command);
         }
         play_until(&mut session, start, second);
-        // Just behind the last event of an instant, so that position and time say the same.
+        // Stop just after the last event of an instant, so that position and time identify the same
+        // state.
         session.step(Grain::Message, STEP);
         session.play(session.cluster().now(), u64::MAX);
         marks.push(mark(&session));
@@ -86,7 +88,7 @@ fn the_same_commands_make_the_same_history() {
         assert_eq!(marks, again);
         assert_eq!(mark(&first), mark(&second));
         let (other, _) = live(&Config { seed: config.seed + 1, ..config });
-        assert_ne!(mark(&first).record_hash, mark(&other).record_hash, "luck matters");
+        assert_ne!(mark(&first).record_hash, mark(&other).record_hash, "the seed matters");
     }
 }
 
@@ -106,7 +108,7 @@ fn every_seek_arrives_at_what_was_there() {
             }
             assert_eq!(mark(&session), there);
             if rng.chance(300_000) {
-                // One event on and one back is the same place; steps are whole events.
+                // Steps are whole events, so one step forward and one back restores the state.
                 session.step(Grain::Message, STEP);
                 session.step_back(Grain::Message);
                 assert_eq!(mark(&session).record_hash, there.record_hash);
@@ -115,7 +117,7 @@ fn every_seek_arrives_at_what_was_there() {
         session.seek(head.time);
         while !session.seek_on(u64::MAX) {}
         assert_eq!(mark(&session), head);
-        assert_eq!(session.branches().len(), 1, "looking around starts no branch");
+        assert_eq!(session.branches().len(), 1, "seeking creates no branch");
     }
 }
 
@@ -132,7 +134,7 @@ fn branches_are_what_would_have_happened() {
         let branch = mark(&session);
         assert_ne!(branch.record_hash, head.record_hash);
 
-        // A session that never knew the other future.
+        // A fresh session that never ran the original branch must reach the same state.
         let mut alone = Session::new(config.clone());
         let start = alone.cluster().now();
         for (second, command) in commands(config.style) {
@@ -150,9 +152,9 @@ fn branches_are_what_would_have_happened() {
 
         session.switch(0);
         session.seek_on(u64::MAX);
-        assert_eq!(mark(&session), head, "the old future is kept");
+        assert_eq!(mark(&session), head, "the original branch is kept");
         session.switch(1);
         session.seek_on(u64::MAX);
-        assert_eq!(mark(&session), branch, "and so is the new one");
+        assert_eq!(mark(&session), branch, "the new branch is kept");
     }
 }

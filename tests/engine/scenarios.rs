@@ -1,7 +1,6 @@
-//! Our own scripts, each with the whole output it gives: `tests/scenarios/*.case`.
+//! Golden tests: runs the scripts in `tests/scenarios/*.case`, which include their expected output.
 //!
-//! `ORRERY_REWRITE=1 cargo test scenarios` writes down what they give now; the changes are to be
-//! read as such.
+//! `ORRERY_REWRITE=1 cargo test scenarios` rewrites the expected output; review the resulting diff.
 
 use std::fs;
 use std::path::Path;
@@ -15,7 +14,7 @@ fn scenarios_come_out_as_written() {
     let mut wrong = Vec::new();
     let mut played = 0;
     for file in fs::read_dir(&folder).expect("the scenarios are there") {
-        let file = file.expect("each can be listed").path();
+        let file = file.expect("a readable entry").path();
         let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
         let text = fs::read_to_string(&file).expect("scripts are text");
         let (script, problems) = Script::parse(&text);

@@ -1,4 +1,5 @@
-//! Our scheduler against recorded decisions of the real one.
+//! Scheduler conformance: compares filtering, scoring and preemption with recorded decisions of
+//! kube-scheduler.
 
 use std::fs;
 
@@ -23,7 +24,6 @@ fn preempts_as_the_real_one() {
     assert!(report.gaps.is_empty(), "{report}");
 }
 
-/// Replays a recording.
 fn replay(name: &str) -> Report {
     let text = fs::read_to_string(recordings("scheduler").join(name)).expect("a recording");
     let document: serde_yaml::Value = serde_yaml::from_str(&text).expect("recordings are JSON");

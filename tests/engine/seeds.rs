@@ -1,9 +1,9 @@
-//! Which lives a simulation plays.
+//! Seed selection for the randomized tests.
 
 use std::ops::Range;
 
-/// The seeds of the simulation of this name: as many as `runs` or `ORRERY_NAME_RUNS` says, or the
-/// one that `ORRERY_NAME_SEED` names.
+/// Returns the seeds for the simulation `name`: only `ORRERY_<name>_SEED` if set, otherwise the
+/// first `ORRERY_<name>_RUNS` seeds (default `runs`).
 pub fn seeds(name: &str, runs: u64) -> Range<u64> {
     let number = |what| {
         let value = std::env::var(format!("ORRERY_{name}_{what}")).ok()?;

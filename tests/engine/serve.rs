@@ -1,4 +1,4 @@
-//! `orrery serve` as clients meet it: over plain sockets, and with kubectl where there is one.
+//! `orrery serve`: tests over plain sockets, and with a real kubectl if one is on the `PATH`.
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
@@ -13,10 +13,10 @@ use orrery::api::parse_rfc3339;
 use orrery::serve::{Hands, Options, Server};
 use orrery::sim::Time;
 
-/// What the clock of clients shows at first.
+/// The initial wall-clock time that clients see.
 const START: Time = Time::from_secs(1_767_603_600);
 
-/// A cluster that is served until the end of the test.
+/// A server that runs on a background thread until dropped.
 struct Served {
     http: SocketAddr,
     kubeconfig: PathBuf,
@@ -33,7 +33,7 @@ impl Served {
             https_port: 0,
             http_port: 0,
             masters,
-            // So that nobody waits: what takes seconds in the simulation takes none.
+            // Run at 20 times real time to keep the tests short.
             speed_thousandths: 20_000,
             kubeconfig: folder.join("kubeconfig"),
             ..Options::default()
@@ -54,7 +54,7 @@ impl Served {
         Connection { host: self.http, stream: BufReader::new(stream) }
     }
 
-    /// Asks over a connection of its own, and gives the status code and the body.
+    /// Sends a request on a new connection and returns the status code and body.
     fn ask(&self, method: &str, target: &str, headers: &str, body: &str) -> (u16, String) {
         let mut connection = self.connect();
         connection.send(method, target, headers, body);
@@ -71,7 +71,7 @@ impl Drop for Served {
     }
 }
 
-/// A connection, as the simplest of clients has it.
+/// A minimal HTTP/1.1 and WebSocket client connection.
 struct Connection {
     host: SocketAddr,
     stream: BufReader<TcpStream>,
@@ -93,7 +93,7 @@ impl Connection {
         line.trim_end().to_owned()
     }
 
-    /// The status code and the headers, in lower case.
+    /// Reads the status code and the lowercased header lines.
     fn head(&mut self) -> (u16, Vec<String>) {
         let status = self.line();
         let code = status.split(' ').nth(1).and_then(|code| code.parse().ok());
@@ -115,7 +115,7 @@ impl Connection {
         (code, String::from_utf8(body).unwrap())
     }
 
-    /// A piece of a body that goes on.
+    /// Reads one chunk of a chunked body.
     fn chunk(&mut self) -> String {
         let len = usize::from_str_radix(&self.line(), 16).unwrap();
         let mut piece = vec![0; len + 2];
@@ -173,15 +173,15 @@ fn watches_go_on_until_they_end() {
     let mut watch = served.connect();
     watch.send("GET", &format!("{CONFIG_MAPS}?watch=1&timeoutSeconds=3"), "", "");
     assert_eq!(watch.head().0, 200);
-    // What is there comes first.
+    // A watch starts with the existing objects.
     assert!(watch.chunk().contains("\"type\":\"ADDED\""));
     served.ask("POST", CONFIG_MAPS, "", "{\"metadata\":{\"name\":\"seen\"}}");
     let seen = watch.chunk();
     assert!(seen.contains("ADDED") && seen.contains("\"name\":\"seen\"") && seen.ends_with('\n'));
     served.ask("DELETE", &format!("{CONFIG_MAPS}/seen"), "", "");
     assert!(watch.chunk().contains("\"type\":\"DELETED\""));
-    assert_eq!(watch.chunk(), "", "its time is over");
-    // Pages of the web, which say where they come from, get an event a message.
+    assert_eq!(watch.chunk(), "", "the watch timed out");
+    // A WebSocket watch requires an `Origin` header and sends one event per message.
     let target = format!("{CONFIG_MAPS}?watch=1&timeoutSeconds=2");
     for (origin, code) in [("", 403), ("Origin: http://localhost\r\n", 101)] {
         watch = served.connect();
@@ -190,8 +190,9 @@ fn watches_go_on_until_they_end() {
     }
     let (first, event) = watch.message();
     assert!(first == b'{' && event.starts_with(b"\"type\":\"ADDED\"") && event.ends_with(b"}\n"));
-    assert_eq!(watch.message(), (0x03, vec![0xe8]), "it ends well");
-    // By now 100 simulated seconds have passed, which were not half as many for clients.
+    assert_eq!(watch.message(), (0x03, vec![0xe8]), "a normal closure");
+    // By now 100 simulated seconds have passed, but timestamps follow the clients' clock, on which
+    // fewer than 50 have.
     served.ask("POST", CONFIG_MAPS, "", "{\"metadata\":{\"name\":\"late\"}}");
     let late = format!("{CONFIG_MAPS}/late");
     let (_, seen) = served.ask("GET", &late, "", "");
@@ -203,7 +204,7 @@ fn watches_go_on_until_they_end() {
 }
 
 impl Connection {
-    /// The channel of the next message over a WebSocket, and what it carries.
+    /// Reads the next WebSocket message and returns its channel and payload.
     fn message(&mut self) -> (u8, Vec<u8>) {
         let mut head = [0; 2];
         self.stream.read_exact(&mut head).unwrap();
@@ -217,9 +218,9 @@ impl Connection {
         (message.remove(0), message)
     }
 
-    /// Sends a short message over a channel.
+    /// Sends a short WebSocket message on `channel`.
     fn tell(&mut self, channel: u8, text: &str) {
-        // Clients have to mask what they send; a mask of zeros leaves it as it is.
+        // Client frames must be masked; an all-zero mask leaves the payload unchanged.
         let len = 0x80 | u8::try_from(text.len() + 1).unwrap();
         let head = [0x82, len, 0, 0, 0, 0, channel];
         self.stream.get_mut().write_all(&[&head, text.as_bytes()].concat()).unwrap();
@@ -228,7 +229,7 @@ impl Connection {
 
 const PODS: &str = "/api/v1/namespaces/default/pods";
 
-/// A cluster in which the pod `web` runs.
+/// Starts a server and waits until its pod `web` is running.
 fn with_pod(name: &str) -> Served {
     let served = Served::start(name, 1);
     let pod = "{\"metadata\":{\"name\":\"web\"},\"spec\":{\"containers\":[{\"name\":\"web\",\
@@ -248,7 +249,7 @@ fn pods_are_reached_by_websocket() {
     let mut ports = served.connect();
     ports.send("GET", &format!("{PODS}/web/portforward?ports=80,8080"), upgrade, "");
     assert_eq!(ports.head().0, 101);
-    // Each port has a channel for bytes and one for errors, and both begin with its number.
+    // Each port has a data channel and an error channel; both start with the port number.
     let [web, none] = [80u16, 8080].map(|port| port.to_le_bytes().to_vec());
     assert_eq!([ports.message(), ports.message()], [(0, web.clone()), (1, web)]);
     assert_eq!([ports.message(), ports.message()], [(2, none.clone()), (3, none)]);
@@ -259,7 +260,7 @@ fn pods_are_reached_by_websocket() {
     let answer = String::from_utf8_lossy(&answer);
     assert!(channel == 0 && answer.starts_with("HTTP/1.1 200 OK\r\n"), "{answer}");
     assert!(answer.contains("Welcome to nginx!"), "{answer}");
-    // Clients that offer no protocol, or an old one, hear nothing of a good end.
+    // With no subprotocol or an old one, the error channel reports only failures.
     let exec = format!("{PODS}/web/exec?command=sh&stdin=1&stdout=1");
     for (protocol, stdout, typed, said) in [
         ("", 1, "\0echo hi; exit 3\n", "hi\n"),
@@ -273,8 +274,8 @@ fn pods_are_reached_by_websocket() {
         let mut program = served.connect();
         program.send("GET", &exec, &format!("{UPGRADE}{protocol}"), "");
         assert_eq!(program.head().0, 101);
-        assert_eq!(program.message(), (stdout, Vec::new()), "it runs");
-        // As text, which is how the Python client sends what is typed.
+        assert_eq!(program.message(), (stdout, Vec::new()), "the command started");
+        // Send stdin as a text frame, like the Python client.
         let len = 0x80 | u8::try_from(typed.len()).unwrap();
         let head = [0x81, len, 0, 0, 0, 0];
         program.stream.get_mut().write_all(&[&head, typed.as_bytes()].concat()).unwrap();
@@ -298,7 +299,7 @@ fn pods_are_reached_by_websocket() {
 fn a_keyboard_types_into_a_container() {
     let served = with_pod("keyboard");
     let upgrade = &format!("{UPGRADE}Sec-WebSocket-Protocol: v4.channel.k8s.io\r\n");
-    // A keyboard sends key after key, and a carriage return for Enter.
+    // A TTY client sends raw keystrokes, with a carriage return for Enter.
     let mut shell = served.connect();
     shell.send("GET", &format!("{PODS}/web/exec?command=sh&stdin=1&stdout=1&tty=1"), upgrade, "");
     assert_eq!(shell.head().0, 101);
@@ -308,7 +309,7 @@ fn a_keyboard_types_into_a_container() {
         assert_eq!(shell.message(), (1, shown.as_bytes().to_vec()));
     }
     assert_eq!([shell.message().1, shell.message().1], [&b"hi\r\n"[..], b"# "]);
-    // Ctrl+D ends the program that reads, and not the shell around it.
+    // Ctrl+D ends the program that is reading stdin, not its parent shell.
     shell.tell(0, "wc -l\r");
     assert_eq!(shell.message().1, b"wc -l\r\n");
     shell.tell(0, "a\r\u{4}");
@@ -318,7 +319,7 @@ fn a_keyboard_types_into_a_container() {
     assert_eq!([shell.message().1, shell.message().1], [&b"echo on\r\n"[..], b"on\r\n"]);
 }
 
-/// What every request for a WebSocket says.
+/// The headers of a WebSocket upgrade request.
 const UPGRADE: &str = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n\
                        Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
 
@@ -332,7 +333,7 @@ fn a_client_feels_that_its_apiserver_is_gone() {
     served.hands.give("stop kube-apiserver master").unwrap();
     let mut rest = Vec::new();
     _ = watch.stream.read_to_end(&mut rest);
-    assert!(!rest.ends_with(b"0\r\n\r\n"), "the body breaks off: {rest:?}");
+    assert!(!rest.ends_with(b"0\r\n\r\n"), "the body is truncated: {rest:?}");
     assert!(served.hands.give("stop nothing").is_err());
     assert!(served.hands.give("wait 3s").is_err());
 }
@@ -370,7 +371,7 @@ fn kubectl_is_served() {
     check("get deploy web -o json", "", "\"kind\": \"Deployment\"");
     check("describe deploy web", "", "Scaled up replica set");
     check("scale deploy/web --replicas=3", "", "deployment.apps/web scaled");
-    // A log can be had only of a container that has begun.
+    // Logs are available only after the container has started.
     check("rollout status deploy/web --timeout=30s", "", "successfully rolled out");
     check("logs deploy/web", "", "[notice] 1#1: nginx/");
     check("logs -f deploy/web --all-pods --limit-bytes=300", "", "/nginx] /docker-entrypoint.sh");
@@ -396,7 +397,7 @@ fn kubectl_is_served() {
     check("auth can-i create pods", "", "yes");
     check("auth can-i create pods --as=jane", "", "no");
     check("create configmap cm --from-literal=a=b", "", "configmap/cm created");
-    // The types of a list's items kubectl looks up itself.
+    // kubectl resolves the types of a List's items on the client side.
     let list = format!("apiVersion: v1\nkind: List\nitems:\n- {}", web.replace('\n', "\n  "));
     check("apply -f -", &list, "deployment.apps/web configured");
     check("apply -f -", &list.replace("replicas", "replicaz"), "unknown field \"replicaz\"");

@@ -1,4 +1,5 @@
-//! Random sessions, and the check that a document opens to the same record at the same moment.
+//! Generators of random sessions, and the check that a saved document reopens to the same record at
+//! the same moment.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,7 +12,7 @@ use orrery::scenario::{self, Beat, Desk, Place, Runner, Script, link};
 use proptest::prelude::*;
 use proptest::test_runner::{Config as Cases, RngAlgorithm, TestRng, TestRunner};
 
-/// Something that is done in a session.
+/// A user operation on a session. Times are in microseconds.
 #[derive(Clone, Debug)]
 pub enum Deed {
     Does(Command),
@@ -22,7 +23,7 @@ pub enum Deed {
     Switches(usize),
 }
 
-/// Names and texts that are hard to write down.
+/// Generates strings that need escaping in a document.
 fn odd_text() -> impl Strategy<Value = String> {
     let parts =
         ["a", "kind: Pod", " ", "\n", "\r\n", "\0", "EOF", "%", "%0A", "한", "\t", "#", ","];
@@ -128,7 +129,7 @@ fn deed() -> impl Strategy<Value = Deed> {
     ]
 }
 
-/// Does all of it, on a cluster that has been up for a while.
+/// Applies `ops` to a cluster that has been running for 8 s.
 pub fn live(config: Config, deeds: &[Deed]) -> Session {
     let mut session = Session::new(config);
     let start = session.cluster().now();
@@ -153,7 +154,7 @@ pub fn live(config: Config, deeds: &[Deed]) -> Session {
     session
 }
 
-/// Opens a document as the page does, a few events at a time.
+/// Opens a document incrementally, 100 events at a time, like the page.
 pub fn open(text: &str) -> Session {
     let (script, problems) = Script::parse(text);
     assert_eq!(problems, [], "{text}");
@@ -170,7 +171,7 @@ pub fn open(text: &str) -> Session {
     runner.into_session()
 }
 
-/// Compares a session with what its document opens to, by way of a link. Returns the link.
+/// Asserts that `session` survives a round trip through a document and a link. Returns the link.
 pub fn check(session: &Session) -> String {
     let mut told = Beat::new("What is told");
     told.say("and why");
@@ -199,7 +200,8 @@ pub fn check(session: &Session) -> String {
     link::write(&text)
 }
 
-/// Checks `cases` sessions, the same ones every time, and stores them for the shipped engine.
+/// Round-trips `cases` deterministically generated sessions and stores them as cases for the
+/// WebAssembly engine.
 pub fn check_any(cases: u32) {
     let cases = Cases { cases, failure_persistence: None, ..Cases::default() };
     let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);

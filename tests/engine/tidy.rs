@@ -1,8 +1,9 @@
-//! House style as a test: it reads the tree as text and tokens and says where a rule is broken.
+//! Style lints as a test: scans the source tree and reports violations.
 //!
-//! `tokens` holds the rules of Rust code (lengths, forbidden names), `text`
-//! those of plain text (headers, widths, colours). Rules speak in sentences that say what to do.
-//! Invariant: a rule depends on one file's path and text alone, so that each is tested below on a
+//! `tokens` has the rules for Rust code (function length, line width, banned names) and `text`
+//! those for plain text (headers, file length, colors). Each message explains the fix.
+//!
+//! Invariant: a rule depends only on one file's path and contents, so it can be unit tested on a
 //! few lines.
 
 mod text;
@@ -14,13 +15,13 @@ use std::path::Path;
 
 use orrery::sim::SharedSort;
 
-/// A place where a rule is broken.
+/// A rule violation.
 pub struct Finding {
-    /// Path from the checkout, with `/` between its parts.
+    /// The `/`-separated path, relative to the repository root.
     pub path: String,
-    /// Counted from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// What is wrong and what to do.
+    /// The problem and how to fix it.
     pub advice: String,
 }
 
@@ -30,13 +31,13 @@ impl fmt::Display for Finding {
     }
 }
 
-/// Folders that hold nothing of ours.
+/// Directories that contain no project sources.
 const FOREIGN: [&str; 4] = ["target", "dist", "node_modules", ".git"];
 
-/// The programs that name what earlier releases offered. They are generated and never edited.
+/// Path prefix of the generated files that list the API of earlier releases. They are never edited.
 const FROZEN: &str = "tests/released/0";
 
-/// Every finding in one file.
+/// Returns all findings in one file, sorted by line.
 fn check(path: &str, text: &str) -> Vec<Finding> {
     if path.starts_with(FROZEN) {
         return Vec::new();
@@ -49,7 +50,7 @@ fn check(path: &str, text: &str) -> Vec<Finding> {
     findings
 }
 
-/// Calls `visit` with the path and text of every file of ours that is text.
+/// Calls `visit` with the path and contents of every UTF-8 file outside `SKIPPED_DIRS`.
 fn walk(folder: &Path, path: &str, visit: &mut impl FnMut(&str, &str)) {
     let mut entries: Vec<_> = fs::read_dir(folder).unwrap().map(Result::unwrap).collect();
     entries.shared_sort_by_key(fs::DirEntry::file_name);
@@ -79,7 +80,7 @@ fn the_tree_is_tidy() {
     assert!(findings.is_empty(), "{} findings\n{}", findings.len(), findings.join("\n"));
 }
 
-/// Asserts that a file draws exactly these findings, each told by its line and a part of its text.
+/// Asserts that a file produces exactly these findings, each given as (line, message substring).
 #[track_caller]
 fn expect(path: &str, text: &str, expected: &[(usize, &str)]) {
     let found = check(path, text);

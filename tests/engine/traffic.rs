@@ -1,10 +1,10 @@
-//! What pods ask of each other, hop by hop.
+//! Network traces: the hops recorded for requests to pods, Services and nodes.
 
 use orrery::cluster::Record;
 use orrery::scenario::{Runner, Script};
 use orrery::sim::RecordId;
 
-/// Plays a script on a cluster where `box` may ask and two pods `web` answer, and tells the hops.
+/// Runs `script` on a cluster with a client pod `box` and two `web` pods, and returns the hops.
 fn hops(script: &str) -> Vec<String> {
     const CLUSTER: &str = "# pods that talk
 cluster teaching

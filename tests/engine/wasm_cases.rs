@@ -1,12 +1,13 @@
-//! Stores links with what they replay to natively, for `tests/e2e/engine.spec.mjs`, which replays
-//! them in the shipped WebAssembly engine.
+//! Writes links and their native replay results for `tests/e2e/engine.spec.mjs`, which replays them
+//! in the shipped WebAssembly engine.
 
 use std::fs;
 use std::path::Path;
 
 use orrery::cluster::Session;
 
-/// Checks that `link` replays to the record of `session`, and stores both as the case `name`.
+/// Asserts that `link` replays to the record hash of `session`, and writes the link and the result
+/// as the case `name`.
 pub fn write(name: &str, session: &Session, link: &str) {
     let expected = orrery_host::replay(link).unwrap();
     let hash = format!("{:#x}", session.cluster().record_hash());

@@ -1,7 +1,8 @@
-//! The library keeps what earlier releases offered.
+//! API compatibility with earlier releases.
 //!
-//! The modules named after commits mention every public item of those releases, so this test fails
-//! to compile if one is removed. Never edit them. The tests below run the deprecated wrappers.
+//! The modules named after commits reference every public item of those releases, so this test
+//! fails to compile if one is removed. Never edit them. The tests below exercise the deprecated
+//! wrappers.
 
 #![allow(deprecated)]
 

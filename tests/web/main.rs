@@ -1,7 +1,7 @@
-//! Tests that need a real browser: one binary, compiled to wasm, run in headless Chromium.
+//! Browser tests: one binary, compiled to WebAssembly and run in headless Chromium.
 //!
-//! `cargo xtask test wasm` runs them. A file here is listed below and holds `#[wasm_bindgen_test]`
-//! functions; each mounts what it needs into an element of its own and removes it afterwards.
+//! Run them with `cargo xtask test wasm`. Each module below holds `#[wasm_bindgen_test]` functions,
+//! which mount into their own element and remove it afterward.
 
 #![cfg(target_arch = "wasm32")]
 

@@ -22,23 +22,23 @@ extern "C" {
     fn fail(panic: &str) -> Result<(), JsValue>;
 }
 
-/// Reports panics to the console and to the page's rescue dialog.
+/// Installs a hook that reports panics to the console and to the page's rescue dialog.
 #[wasm_bindgen(start)]
 fn install_panic_hook() {
     std::panic::set_hook(Box::new(|info| {
         console_error_panic_hook::hook(info);
-        // Without the page, the console has the message.
+        // Outside the page this call fails, but the console already has the message.
         let _ = fail(&info.to_string());
     }));
 }
 
-/// Handles one encoded request of the page and returns the encoded response.
+/// Handles one encoded request from the page and returns the encoded response.
 #[wasm_bindgen]
 pub fn handle(request: &[u8]) -> Vec<u8> {
     SERVER.with_borrow_mut(|server| server.handle(request))
 }
 
-/// Returns the encoded picture of the first cluster, which the build stores.
+/// Returns the encoded snapshot of the initial cluster, which the build stores.
 #[wasm_bindgen]
 pub fn preview() -> Vec<u8> {
     orrery_view::remote::encode(&orrery_host::preview())

@@ -1,23 +1,22 @@
-//! What befalls a cluster, drawn at random.
+//! Generates random commands and faults.
 
 use orrery::api::Resource;
 use orrery::cluster::{Cluster, Command, Component, MemberDeed, Tuning};
 use orrery::sim::Rng;
 
-/// Replicas a Deployment has at most: all of them together fit on the smallest cluster.
+/// Maximum replicas per Deployment, chosen so that all Deployments fit on the smallest cluster.
 const REPLICAS_MAX: u64 = 12;
-/// Deployments there are at most.
+/// Maximum number of Deployments.
 const DEPLOYMENTS_MAX: u64 = 3;
 
-/// Draws what happens next.
 #[derive(Default)]
 pub struct Deeds {
-    /// How many Deployments have been made, so that images differ.
+    /// Number of shell commands generated so far; varies the image tag.
     made: u64,
 }
 
 impl Deeds {
-    /// The next thing; `None` when a person would wait.
+    /// Returns a random command, or `None` to do nothing this turn.
     pub fn draw(&mut self, cluster: &Cluster, rng: &mut Rng) -> Option<Command> {
         if rng.chance(550_000) {
             return self.draw_line(cluster, rng);
@@ -50,7 +49,7 @@ impl Deeds {
         })
     }
 
-    /// What makes good every fault there can be.
+    /// Returns the commands that undo every fault that `generate` can inject.
     pub fn amends(cluster: &Cluster) -> Vec<Command> {
         let places = cluster.places();
         let hosts = || places.hosts().filter(|host| *host < places.balancer());
@@ -67,7 +66,7 @@ impl Deeds {
         [Command::MendAll, usual].into_iter().chain(on).chain(start).chain(well).collect()
     }
 
-    /// A line typed into the terminal, when nothing runs in it.
+    /// Returns a random kubectl command. If the terminal is busy, returns at most an interrupt.
     fn draw_line(&mut self, cluster: &Cluster, rng: &mut Rng) -> Option<Command> {
         if cluster.terminal().busy() {
             return rng.chance(200_000).then_some(Command::Interrupt);
@@ -104,7 +103,7 @@ fn master(cluster: &Cluster, rng: &mut Rng) -> String {
     places.name(places.master(at)).to_string()
 }
 
-/// What may befall a member without the loss of what it has promised to keep.
+/// Returns a random etcd member fault that loses no durable state.
 fn member_deed(rng: &mut Rng) -> MemberDeed {
     match rng.below(4) {
         0 => MemberDeed::Pause,
@@ -129,7 +128,7 @@ fn all_of(master: u8) -> [Component; 4] {
     ]
 }
 
-/// Whether the cluster has such a process; kubelets of bare clusters are stand-ins.
+/// Returns whether the cluster runs this component; bare clusters have only stub kubelets.
 fn exists(cluster: &Cluster, component: Component) -> bool {
     match component {
         Component::Kubelet(host) => cluster.has_kubelet(host),
@@ -142,7 +141,7 @@ fn pod(cluster: &Cluster, rng: &mut Rng) -> Option<String> {
     Some(pods.get(rng.below(pods.len() as u64) as usize)?.name().to_owned())
 }
 
-/// Flags of etcd; some of them it would not take.
+/// Returns random etcd flags, including combinations that etcd would reject.
 fn tuning(rng: &mut Rng) -> Tuning {
     Tuning {
         heartbeat_ms: rng.below(300) as u32,

@@ -1,4 +1,4 @@
-//! One cluster from its first moment to its last, and what was done to it.
+//! One simulation run: a cluster and the log of commands applied to it.
 
 use std::fmt;
 use std::sync::Arc;
@@ -13,12 +13,12 @@ use orrery::sim::Rng;
 use super::deeds::Deeds;
 use super::rules::{Rules, are_caches_equal, objects, unfinished};
 
-/// How long a life lasts before everything is mended.
+/// Duration of the fault injection phase.
 const LIFE: Duration = Duration::from_secs(400);
-/// Within how long a mended cluster must come to what was asked of it: a node that was lost is
-/// given up after 50 s, its pods after 300 s more, and images back off for up to 300 s.
+/// Time allowed to converge after faults are healed: a lost node is marked NotReady after 50 s, its
+/// pods are evicted 300 s later, and image pulls back off for up to 300 s.
 const REST: Duration = Duration::from_secs(900);
-/// How many events may pass until no write is on its way to a cache.
+/// Maximum number of events to wait for all watch caches to catch up with the store.
 const QUIET_EVENTS_MAX: u32 = 200_000;
 
 pub struct Life {
@@ -46,7 +46,7 @@ impl Life {
         }
     }
 
-    /// Lives on, with something happening every few seconds.
+    /// Runs the fault injection phase, issuing a random command every few seconds.
     pub fn live(&mut self) -> Step {
         let end = self.cluster.now() + LIFE;
         self.pass(Duration::from_secs(15))?;
@@ -60,7 +60,7 @@ impl Life {
         Ok(())
     }
 
-    /// Mends everything, and waits until the cluster is as it was asked to be.
+    /// Heals all faults and waits for the cluster to reach its desired state.
     pub fn settle(&mut self) -> Step {
         for command in Deeds::amends(&self.cluster) {
             self.execute(command)?;
@@ -68,11 +68,12 @@ impl Life {
         let end = self.cluster.now() + REST;
         while let Some(missing) = unfinished(&self.cluster) {
             if self.cluster.now() >= end {
-                return Err(format!("the cluster does not come to rest: {missing}"));
+                return Err(format!("the cluster did not converge: {missing}"));
             }
             self.pass(Duration::from_secs(5))?;
         }
-        // Leases are renewed for ever; there are moments when no cache is behind.
+        // Lease renewals never stop, so wait for a moment between writes when every cache is
+        // current.
         for _ in 0..QUIET_EVENTS_MAX {
             if are_caches_equal(&self.cluster)? {
                 return Ok(());
@@ -102,7 +103,7 @@ impl Life {
     }
 }
 
-/// What was done, as a person would tell it.
+/// Prints the command log and the final objects, for failure reports.
 impl fmt::Display for Life {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let start = self.cluster.config().start;
@@ -114,7 +115,7 @@ impl fmt::Display for Life {
     }
 }
 
-/// Writes what everything that was asked for is like.
+/// Writes the replicas, node name and status of every Deployment, ReplicaSet, pod and node.
 fn show(store: &Store<Stored>, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     for resource in [Resource::DEPLOYMENTS, Resource::REPLICASETS, Resource::PODS, Resource::NODES]
     {

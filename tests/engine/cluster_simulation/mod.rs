@@ -1,9 +1,9 @@
-//! Whole clusters under random commands and faults, with what must always hold checked as they go.
+//! Randomized test of whole clusters under commands and faults, with invariants checked throughout.
 //!
-//! A life is one cluster, made and driven by its seed: Deployments come, grow, roll and go, pods
-//! are deleted and end, hosts lose power, processes stop, cables are cut. At last everything is
-//! mended, and the cluster must come to what was asked of it. A failing life names its seed:
-//! `ORRERY_CLUSTER_SEED=7 cargo test cluster_simulation` replays it alone.
+//! Each run is one cluster driven by a seed: Deployments are created, scaled, rolled and deleted,
+//! pods are deleted or exit, hosts lose power, processes stop and links are cut. Finally all faults
+//! are healed and the cluster must converge to its desired state. A failing run prints its seed;
+//! `ORRERY_CLUSTER_SEED=7 cargo test cluster_simulation` replays only that run.
 
 mod deeds;
 mod life;
@@ -14,7 +14,7 @@ use orrery::cluster::Style;
 
 use crate::seeds::seeds;
 
-/// How many clusters of each style live, unless `ORRERY_CLUSTER_RUNS` says otherwise.
+/// Number of runs per cluster style; `ORRERY_CLUSTER_RUNS` overrides it.
 const RUNS: u64 = 4;
 
 fn simulate(style: Style) {

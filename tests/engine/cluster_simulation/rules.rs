@@ -1,4 +1,4 @@
-//! What must always hold in a cluster, and what must hold once it has come to rest.
+//! Cluster invariants and convergence conditions.
 
 use std::collections::BTreeMap;
 
@@ -12,14 +12,14 @@ use orrery::etcd::raft::invariants::{History, Scope, check};
 
 use super::life::Step;
 
-/// How far back logs are compared.
+/// Number of trailing Raft log entries compared.
 const DEPTH: u64 = 20;
 
-/// Checks a cluster after every event, but looks only when there is something new to see.
+/// Invariant checker. Called after every event; skips the checks whose inputs have not changed.
 #[derive(Default)]
 pub struct Rules {
     history: History,
-    /// Of each member: whether it runs, term, commit, last entry.
+    /// Each member's (running, term, commit index, last index) at the previous check.
     seen: Vec<(bool, u64, u64, u64)>,
     revision: u64,
 }
@@ -34,11 +34,11 @@ impl Rules {
         check_pods(store)
     }
 
-    /// Models the invariants of etcd's own specification of Raft, and of the Raft paper.
+    /// Models the invariants of etcd's own Raft specification and of the Raft paper.
     fn check_raft(&mut self, cluster: &Cluster) -> Step {
         let views = cluster.raft_views();
-        // Members are founded each with the whole configuration in its log; before the last has
-        // stored its own, the rules would miss it.
+        // Each member bootstraps with the full configuration in its log. Until all have persisted
+        // it, the checks would report it missing.
         let are_founded = views.iter().all(|view| view.storage().last_index() > 0);
         if views.len() < usize::from(cluster.places().masters()) || !are_founded {
             return Ok(());
@@ -59,7 +59,8 @@ impl Rules {
             }
         }
         self.seen = seen;
-        // etcd stores and sends at once, so a leader may hear of a quorum before its own disk.
+        // etcd persists and sends in parallel, so a leader may reach quorum before its own write
+        // completes.
         let scope = Scope { depth: DEPTH, leaders_store_first: false };
         match check(&mut self.history, &views, scope).first() {
             Some(violation) => Err(violation.to_string()),
@@ -68,13 +69,13 @@ impl Rules {
     }
 }
 
-/// No two pods have one uid, and what runs on a node fits on it.
+/// Checks that pod UIDs are unique and that no node exceeds its allocatable pods or CPU.
 fn check_pods(store: &Store<Stored>) -> Step {
     let mut uids = BTreeMap::new();
     let mut taken: BTreeMap<String, (i64, i64)> = BTreeMap::new();
     for pod in objects(store, Resource::PODS) {
         if let Some(other) = uids.insert(pod.uid(), pod.key()) {
-            return Err(format!("{other} and {} are one: {:?}", pod.key(), pod.uid()));
+            return Err(format!("{other} and {} share the UID {:?}", pod.key(), pod.uid()));
         }
         let Some(pod) = pod.typed::<Pod>() else { continue };
         let ended = ["Succeeded", "Failed"].contains(&pod.status.phase.as_str());
@@ -97,8 +98,8 @@ fn check_pods(store: &Store<Stored>) -> Step {
     Ok(())
 }
 
-/// What the cluster has not come to yet, `None` when it is as it was asked to be: every node is
-/// ready, every ReplicaSet has its replicas, every Deployment is rolled out.
+/// Describes the first unmet convergence condition. Returns `None` once every node is ready, every
+/// ReplicaSet has its replicas and every Deployment is rolled out.
 pub fn unfinished(cluster: &Cluster) -> Option<String> {
     if cluster.terminal().busy() {
         return Some("a command still runs".to_owned());
@@ -107,7 +108,7 @@ pub fn unfinished(cluster: &Cluster) -> Option<String> {
     let nodes = typed::<Node>(store, Resource::NODES);
     let workers = cluster.config().workers.len();
     if nodes.len() < workers {
-        return Some(format!("{} nodes of {workers} are there", nodes.len()));
+        return Some(format!("{} of {workers} nodes exist", nodes.len()));
     }
     if let Some(node) = nodes.iter().find(|node| !node.is_ready()) {
         return Some(format!("{} is not ready", node.name()));
@@ -128,7 +129,8 @@ pub fn unfinished(cluster: &Cluster) -> Option<String> {
     None
 }
 
-/// Whether every apiserver's cache is as far as the store. If so, each must hold what it holds.
+/// Returns whether every apiserver's cache has reached the store's revision. Fails if they all have
+/// but their contents differ from the store.
 pub fn are_caches_equal(cluster: &Cluster) -> Result<bool, String> {
     let Some(store) = cluster.store() else { return Ok(false) };
     let servers: Vec<_> =
@@ -141,14 +143,14 @@ pub fn are_caches_equal(cluster: &Cluster) -> Result<bool, String> {
         for server in &servers {
             let cached = server.collection(resource);
             if cached.map_or(0, |cached| cached.len()) != stored.len() {
-                return Err(format!("a cache has not all of {resource:?}, or more"));
+                return Err(format!("a cache has the wrong number of {resource:?}"));
             }
             let is_same = |object: &Object| {
                 let cached = cached.and_then(|cached| cached.get(&object.key()));
                 cached.is_some_and(|cached| cached.revision == object.revision)
             };
             if let Some(object) = stored.iter().find(|object| !is_same(object)) {
-                return Err(format!("a cache has another {resource:?} {}", object.key()));
+                return Err(format!("a cache has a stale {resource:?} {}", object.key()));
             }
         }
     }
@@ -159,10 +161,10 @@ fn typed<K: Kind>(store: &Store<Stored>, resource: Resource) -> Vec<Typed<K>> {
     objects(store, resource).iter().filter_map(Object::typed).collect()
 }
 
-/// The objects of a resource as the store has them.
+/// Reads all objects of a resource directly from the etcd store.
 pub fn objects(store: &Store<Stored>, resource: Resource) -> Vec<Object> {
     let prefix = format!("{PREFIX}{}/", resource.info().storage);
-    let found = store.range(&KeyRange::prefix(&prefix), 0, 0).expect("the present can be read");
+    let found = store.range(&KeyRange::prefix(&prefix), 0, 0).expect("a readable revision");
     let object = |kv: &std::sync::Arc<orrery::etcd::mvcc::KeyValue<Stored>>| match &kv.value {
         Stored::Object(object) => Some(object.at_revision(kv.mod_revision)),
         Stored::Text(_) => None,

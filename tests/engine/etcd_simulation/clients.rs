@@ -1,4 +1,4 @@
-//! Clients: each does one thing after another, and remembers when it asked and what it heard.
+//! Simulated etcd clients. Each issues one request at a time and records its timing and response.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,34 +10,34 @@ use orrery::sim::{Rng, SharedSort, Time};
 use super::linear::{Deed, OPERATIONS_MAX, Operation, is_linearizable};
 use super::world::Text;
 
-/// How many keys clients use.
+/// Number of keys that clients use.
 pub const KEYS: usize = 2;
-/// How long a client waits for an answer: longer than members do.
+/// Client request timeout; longer than the members' own timeout.
 pub const PATIENCE: Duration = Duration::from_secs(8);
 
-/// One client.
 #[derive(Default)]
 pub struct Client {
-    /// The number of the request under way, what it is, and its place among the operations.
+    /// The ID of the request in flight. `pending_op` has its key and its index in that key's
+    /// operations.
     pub waiting: Option<u32>,
     asked: Option<(usize, usize)>,
     next_number: u32,
-    /// The last value it saw of each key.
+    /// The last value that this client saw for each key.
     known: [u64; KEYS],
 }
 
-/// Everything clients did, key by key, with the revisions they heard.
+/// The operations of all clients by key, and the revisions in their responses.
 #[derive(Default)]
 pub struct Deeds {
     operations: [Vec<Operation>; KEYS],
-    /// When a revision was heard of, and when whoever heard it had asked.
+    /// The (request time, response time, revision) of each successful request.
     heard: Vec<(Time, Time, u64)>,
     next_value: u64,
     pub answered: u64,
 }
 
 impl Client {
-    /// Asks for something; `None` when enough has been done.
+    /// Starts a random operation. Returns `None` if the chosen key has reached `OPERATIONS_MAX`.
     pub fn ask(
         &mut self,
         now: Time,
@@ -76,14 +76,14 @@ impl Client {
         Some((self.next_number, Arc::new(request)))
     }
 
-    /// Hears an answer.
+    /// Records a response, unless its request has timed out.
     pub fn hear(&mut self, now: Time, number: u32, response: &Response<Text>, deeds: &mut Deeds) {
         if self.waiting != Some(number) {
             return;
         }
         self.waiting = None;
         let Some((key, at)) = self.asked.take() else { return };
-        // What was refused may have happened all the same.
+        // A failed request may still have taken effect, so its operation stays open.
         let Ok(reply) = &response.result else { return };
         let operation = &mut deeds.operations[key][at];
         operation.end = Some(now);
@@ -102,11 +102,11 @@ impl Client {
                     self.known[key] = *to;
                 }
             }
-            (deed, reply) => panic!("{deed:?} was answered by {reply:?}"),
+            (deed, reply) => panic!("{deed:?} got the reply {reply:?}"),
         }
     }
 
-    /// Gives up waiting.
+    /// Abandons request `number` if it is still in flight.
     pub fn give_up(&mut self, number: u32) {
         if self.waiting == Some(number) {
             (self.waiting, self.asked) = (None, None);
@@ -115,14 +115,14 @@ impl Client {
 }
 
 impl Deeds {
-    /// Whether everything could have happened one after another.
+    /// Checks that the history is linearizable and that revisions never go backward.
     pub fn check(&self) -> Result<(), String> {
         for (key, operations) in self.operations.iter().enumerate() {
             if !is_linearizable(operations) {
                 return Err(format!("{} is not linearizable: {operations:#?}", name(key)));
             }
         }
-        // Whoever asks after an answer hears of no earlier revision.
+        // A request sent after a response must not observe an older revision.
         let mut by_end = self.heard.clone();
         by_end.shared_sort_by_key(|(_, end, _)| *end);
         for (start, _, revision) in &self.heard {
@@ -130,14 +130,13 @@ impl Deeds {
             if let Some((.., newer)) =
                 before.max_by_key(|(.., r)| *r).filter(|(.., r)| r > revision)
             {
-                return Err(format!("revision {revision} was heard after {newer}"));
+                return Err(format!("revision {revision} was observed after {newer}"));
             }
         }
         Ok(())
     }
 }
 
-/// The name of a key.
 pub fn name(key: usize) -> String {
     format!("k/{key}")
 }

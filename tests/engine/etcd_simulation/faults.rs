@@ -1,4 +1,4 @@
-//! What befalls members and messages, and Raft's rules, which hold all the same.
+//! Fault injection for members and messages, and the Raft invariant check.
 
 use std::time::Duration;
 
@@ -49,7 +49,7 @@ impl World {
         }
     }
 
-    /// How many copies of a message between members arrive.
+    /// Returns how many copies of a peer message to deliver: 0 (dropped), 1, or 2 (duplicated).
     pub fn copies(&mut self, from: u16, to: u16) -> u32 {
         match self.rng.below(100) {
             _ if self.cut.contains(&(from, to)) => 0,
@@ -72,7 +72,7 @@ impl World {
         *last
     }
 
-    /// Checks the rules of Raft, when there is anything new to see.
+    /// Checks the Raft invariants if any member's state has changed.
     pub fn check_raft(&mut self) -> Step {
         let graves = self.graves.iter().map(|disk| View::stopped(disk.id(), disk.storage()));
         let views: Vec<View<'_, _>> = self

@@ -1,23 +1,24 @@
-//! Whether what clients saw of one key could have happened one operation after another.
+//! Linearizability checker for the operations on one key.
 //!
-//! Models the checker of Wing and Gong with the memory of Lowe, as porcupine has it. Invariant: an
-//! operation takes effect at one moment between its call and its answer; one that was never
-//! answered takes effect at any moment after its call, or never.
+//! Models the Wing and Gong algorithm with Lowe's memoization, as implemented by porcupine.
+//!
+//! Invariant: an operation takes effect at one instant between its call and its response. An
+//! operation without a response takes effect at any time after its call, or never.
 
 use std::collections::BTreeSet;
 
 use orrery::sim::Time;
 
-/// What was done to a key, and what came of it. Values are numbers; 0 is no value.
+/// An operation on a key, with its result. Values are numbers; 0 means that the key is absent.
 #[derive(Clone, Copy, Debug)]
 pub enum Deed {
     Put(u64),
     Get(u64),
-    /// Replaces the first value by the second; whether it was there.
+    /// The expected value, the new value, and whether the comparison succeeded.
     Replace(u64, u64, bool),
 }
 
-/// An operation; the end is `None` when no answer came.
+/// An operation with its call and response times; `end` is `None` if no response arrived.
 #[derive(Clone, Copy, Debug)]
 pub struct Operation {
     pub start: Time,
@@ -25,10 +26,10 @@ pub struct Operation {
     pub deed: Deed,
 }
 
-/// How many operations on one key can be judged.
+/// Maximum number of operations per key; the checker keeps them in a `u128` bit set.
 pub const OPERATIONS_MAX: usize = 128;
 
-/// Whether there is an order that explains everything.
+/// Returns whether some sequential order explains all results.
 pub fn is_linearizable(operations: &[Operation]) -> bool {
     assert!(operations.len() <= OPERATIONS_MAX);
     let answered = |n: usize| operations[n].end.is_some();
@@ -43,7 +44,8 @@ pub fn is_linearizable(operations: &[Operation]) -> bool {
             continue;
         }
         let left = || (0..operations.len()).filter(|n| done >> n & 1 == 0);
-        // Nothing can come after an answer that its operation must come before.
+        // An operation can go next only if it started no later than the earliest remaining
+        // response.
         let first_end = left().filter_map(|n| operations[n].end).min();
         for n in left().filter(|&n| first_end.is_none_or(|end| operations[n].start <= end)) {
             if let Some(value) = after(operations[n], value) {
@@ -54,7 +56,7 @@ pub fn is_linearizable(operations: &[Operation]) -> bool {
     false
 }
 
-/// The value after an operation; `None` when it cannot have been answered so.
+/// Returns the value after `operation`, or `None` if its result is impossible given `value`.
 fn after(operation: Operation, value: u64) -> Option<u64> {
     let is_known = operation.end.is_some();
     match operation.deed {
@@ -77,8 +79,8 @@ fn stale_reads_and_lost_writes_are_told() {
     let put = |start, end, value| operation(start, end, Deed::Put(value));
     let get = |start, end, value| operation(start, end, Deed::Get(value));
     assert!(is_linearizable(&[put(1, 5, 1), get(2, 3, 0), get(4, 6, 1)]));
-    assert!(!is_linearizable(&[put(1, 2, 1), get(3, 4, 0)]), "it is stale");
-    assert!(!is_linearizable(&[put(1, 9, 1), get(2, 3, 1), get(4, 5, 0)]), "it goes back");
+    assert!(!is_linearizable(&[put(1, 2, 1), get(3, 4, 0)]), "a stale read");
+    assert!(!is_linearizable(&[put(1, 9, 1), get(2, 3, 1), get(4, 5, 0)]), "a value reverts");
     let lost = Operation { end: None, ..put(1, 2, 1) };
     assert!(is_linearizable(&[lost, get(3, 4, 0), get(5, 6, 1)]));
     let replace = |start, done| operation(start, start + 1, Deed::Replace(1, 2, done));

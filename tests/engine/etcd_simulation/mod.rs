@@ -1,12 +1,14 @@
-//! Members of etcd with clients and watchers under random faults.
+//! Randomized test of etcd members with clients and watchers under faults.
 //!
-//! A run is one cluster driven by its seed: messages are lost, doubled and late, members crash
-//! between storing, sending and applying, are paused, cut off, removed, replaced and promoted, and
-//! their disks fill up, while clients write, read and compare, watchers follow, history is
-//! compacted and leases run out. Raft's rules are checked after every event; at the end all faults
-//! end, members must hold the same, nothing may hang on a lease any more, what clients saw must be
-//! linearizable, and watchers must have heard everything in order and once. A failing run names its
-//! seed: `ORRERY_ETCD_SEED=7 cargo test etcd_simulation` replays it alone.
+//! Each run is one cluster driven by a seed. Messages are dropped, duplicated and delayed. Members
+//! crash between persisting, sending and applying; they are paused, partitioned, removed, replaced
+//! and promoted, and their disks fill up. Meanwhile clients put, get and compare-and-swap, watchers
+//! stream events, history is compacted and leases expire.
+//!
+//! Raft's invariants are checked after every event. Finally all faults are healed: members must
+//! hold the same data, no leased key may remain, the client history must be linearizable, and
+//! watchers must have received every event once and in order. A failing run prints its seed;
+//! `ORRERY_ETCD_SEED=7 cargo test etcd_simulation` replays only that run.
 
 mod clients;
 mod faults;
@@ -19,7 +21,7 @@ use world::World;
 
 use crate::seeds::seeds;
 
-/// How many clusters run, unless `ORRERY_ETCD_RUNS` says otherwise.
+/// Number of runs; `ORRERY_ETCD_RUNS` overrides it.
 const RUNS: u64 = 2000;
 
 #[test]
@@ -32,5 +34,5 @@ fn clients_see_one_history() {
             Err(problem) => panic!("ORRERY_ETCD_SEED={seed}: {problem}\n{world}"),
         }
     }
-    assert!(done > 0, "somebody was answered");
+    assert!(done > 0, "at least one request completed");
 }

@@ -1,5 +1,5 @@
-//! The operator: replaces members, promotes learners, and starts what was added; compacts history,
-//! hangs keys on leases, and makes room where a disk is full.
+//! A simulated administrator: replaces members, promotes learners, starts added members, compacts
+//! history, attaches keys to leases and frees full disks.
 
 use std::sync::Arc;
 
@@ -11,14 +11,14 @@ use orrery::sim::{Address, HostId};
 
 use super::world::{PEER_PORT, Text, World};
 
-/// What keys begin with that hang on leases.
+/// Prefix of the keys attached to leases.
 const LEASED: &str = "l/";
 
 impl World {
-    /// Asks something of the leader. Whatever comes of it is seen later.
+    /// Sends a random administrative request to the leader, without waiting for the response.
     pub fn operate(&mut self) {
         let Some(leader) = self.leader() else { return };
-        let membership = self.hosts[leader].member().expect("it leads").state().membership.clone();
+        let membership = self.hosts[leader].member().expect("a leader").state().membership.clone();
         let members: Vec<_> = membership.iter().cloned().collect();
         let any = self.rng.below(members.len() as u64) as usize;
         let request = match self.rng.below(8) {
@@ -38,7 +38,7 @@ impl World {
                 Request::MemberAdd { peer_urls, address: Some(address(host)), is_learner }
             }
             4 => {
-                // What nobody has looked at yet must stay.
+                // Revisions that the test has not recorded yet must not be compacted.
                 let newest = self.canon.keys().last().copied().unwrap_or(0);
                 Request::Compact { revision: newest.saturating_sub(self.rng.below(20)) }
             }
@@ -49,7 +49,7 @@ impl World {
         self.ask_as_operator(leader, Arc::new(request));
     }
 
-    /// Hears what came of something it asked for, and goes on from there.
+    /// Follows up on a response: attaches a key to a new lease, or frees disks and disarms alarms.
     pub fn told(&mut self, response: Response<Text>) {
         let request = match response.result {
             Ok(Reply::Granted { id, .. }) => {
@@ -67,25 +67,25 @@ impl World {
         }
     }
 
-    /// Sees to it that no disk is full.
+    /// Clears the full-disk fault on every host.
     pub fn make_room(&mut self) {
         (0..self.hosts.len()).for_each(|at| self.befall_member(at, Fault::FullDisk(false)));
     }
 
-    /// Whether a member still has something that hangs on a lease.
+    /// Returns whether the member on `host` still has a leased key.
     pub fn is_leased(&self, host: usize) -> bool {
         let Some(member) = self.hosts[host].member() else { return false };
         let leased = member.state().store.range(&KeyRange::prefix(LEASED), 0, 1);
         leased.is_ok_and(|found| !found.kvs.is_empty())
     }
 
-    /// Empties the disks of those that were removed, and starts those that were added.
+    /// Wipes the disks of removed members and starts added ones.
     pub fn tend(&mut self) {
         let states = self.hosts.iter().filter_map(|host| host.member());
         let Some(newest) = states.max_by_key(|member| member.state().applied) else { return };
         let (membership, cluster) = (newest.state().membership.clone(), newest.cluster());
         for at in 0..self.hosts.len() {
-            // One that was removed before it heard of anything waits for ever.
+            // A member removed before it received any message would wait forever.
             let id = self.hosts[at].member().map(|member| member.node().id());
             if id.is_some_and(|id| membership.is_removed(id)) {
                 self.stop(at, false);
@@ -116,7 +116,7 @@ impl World {
     }
 }
 
-/// Where the member on a host is reached by the others.
+/// Returns the peer address of the member on `host`.
 pub fn address(host: usize) -> Address {
     Address::new(HostId(host as u16), PEER_PORT)
 }
@@ -125,7 +125,7 @@ pub fn url(host: usize) -> String {
     format!("https://10.0.0.{host}:{PEER_PORT}")
 }
 
-/// A founder.
+/// Returns the initial cluster member for `host`.
 pub fn founder(host: usize) -> Arc<MemberInfo> {
     Arc::new(MemberInfo {
         id: host as u64 + 1,

@@ -1,4 +1,5 @@
-//! Watchers: each follows one member at a time, and goes on with another where it was.
+//! Simulated watch clients. Each watches one member at a time and resumes on another from its last
+//! revision.
 
 use std::collections::BTreeMap;
 
@@ -7,16 +8,15 @@ use orrery::etcd::rpc::{Cancelled, Error, Events, Request, WatchOptions};
 
 use super::world::Text;
 
-/// One watcher.
 pub struct Watcher {
     pub range: KeyRange,
-    /// The number of its watch and the member's host, while it has one.
+    /// The request ID and host of the active watch, if any.
     pub open: Option<(u32, usize)>,
     next_number: u32,
-    /// The first revision it has not heard of.
+    /// The first revision not yet received.
     next: u64,
-    /// What it heard: by revision, how many events. Where it had to leave out some, they are
-    /// missing up to the revision noted.
+    /// Number of events received per revision. `gaps` lists the revision ranges skipped because of
+    /// compaction.
     heard: BTreeMap<u64, usize>,
     gaps: Vec<(u64, u64)>,
 }
@@ -33,7 +33,7 @@ impl Watcher {
         }
     }
 
-    /// Asks the member on a host to go on where it was.
+    /// Returns a request that resumes the watch on `host` from the next revision.
     pub fn resume(&mut self, host: usize) -> (u32, Request<Text>) {
         self.next_number += 1;
         self.open = Some((self.next_number, host));
@@ -41,7 +41,7 @@ impl Watcher {
         (self.next_number, Request::Watch { range, from, options: WatchOptions::default() })
     }
 
-    /// Hears events, or why there will be no more.
+    /// Handles a batch of events, or the cancellation of the watch.
     pub fn hear(
         &mut self,
         number: u32,
@@ -71,14 +71,15 @@ impl Watcher {
         }
         for (revision, count) in by_revision {
             if revision < self.next || self.heard.insert(revision, count).is_some() {
-                return Err(format!("revision {revision} was told twice, or in parts"));
+                return Err(format!("revision {revision} was delivered twice or split"));
             }
         }
         self.next = self.next.max(events.revision + 1);
         Ok(())
     }
 
-    /// Whether it heard all of `history` up to where it came, and nothing else.
+    /// Checks that the watcher received exactly the matching events of `history` up to its current
+    /// revision, apart from compacted ranges.
     pub fn check(&self, history: &BTreeMap<u64, EventList<Text>>) -> Result<(), String> {
         let in_gap = |revision: u64| self.gaps.iter().any(|(a, b)| (*a..=*b).contains(&revision));
         for (revision, events) in history.range(2..self.next) {
@@ -86,7 +87,7 @@ impl Watcher {
             let heard = self.heard.get(revision).copied().unwrap_or(0);
             if heard != wanted && !(in_gap(*revision) && heard == 0) {
                 return Err(format!(
-                    "of revision {revision}, {heard} of {wanted} events were told"
+                    "of revision {revision}, {heard} of {wanted} events were delivered"
                 ));
             }
         }

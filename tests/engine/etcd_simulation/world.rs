@@ -1,4 +1,4 @@
-//! The world of a run: hosts with members, the wires between them, and what befalls them.
+//! The state and event loop of one run: hosts and their members, the network, and fault scheduling.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -18,15 +18,16 @@ use super::operator::{address, founder};
 use super::watchers::Watcher;
 
 pub const PEER_PORT: u16 = 2380;
-/// The hosts of clients come after this; then that of the operator, then those of watchers.
+/// The first client host ID. The operator's and the watchers' IDs follow.
 const CLIENTS: u16 = 100;
 const OPERATOR: u16 = 200;
 const WATCHERS: u16 = 300;
-/// How long a run lives before all faults end, and how long it may take to come to rest then.
+/// Duration of the fault injection phase. `SETTLE_TIMEOUT` is the time allowed to converge
+/// afterward.
 const LIFE: Duration = Duration::from_secs(14);
 const REST: Duration = Duration::from_secs(40);
 
-/// A value that is a number.
+/// A numeric stored value.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Text(pub u64);
 
@@ -75,7 +76,7 @@ pub enum Event {
 
 pub struct World {
     pub hosts: Vec<Host>,
-    /// The disks of members that were removed: whoever has not heard of that counts on them.
+    /// The disks of removed members. Members unaware of the removal still count them toward quorum.
     pub graves: Vec<Disk<Text>>,
     pub rng: Rng,
     pub known: Arc<[Arc<MemberInfo>]>,
@@ -85,7 +86,7 @@ pub struct World {
     out: Outbox<Message<Text>, Timer, Record>,
     told: Told,
     pub cut: BTreeSet<(u16, u16)>,
-    /// When the last message of a stream between two hosts arrives.
+    /// Arrival time of the last message on each ordered stream, by (sender, receiver).
     pub streams: BTreeMap<(u16, u16), Time>,
     pub is_faulty: bool,
     clients: Vec<Client>,
@@ -93,7 +94,7 @@ pub struct World {
     watchers: Vec<Watcher>,
     pub history: History,
     pub seen: Vec<(u64, bool, u64, u64, u64)>,
-    /// What happened at each revision, as the first member to come there says.
+    /// The events of each revision, taken from the first member to apply it.
     pub canon: BTreeMap<u64, EventList<Text>>,
     next_operation: u32,
     pub log: Vec<String>,
@@ -154,13 +155,13 @@ impl World {
         world
     }
 
-    /// Lives on under faults.
+    /// Runs the fault injection phase.
     pub fn live(&mut self) -> Step {
         self.pass(LIFE)
     }
 
-    /// Ends all faults, waits until all members hold the same, and judges what was seen. Says how
-    /// many requests were answered.
+    /// Heals all faults, waits for the members to converge, and checks the client and watcher
+    /// histories. Returns the number of completed requests.
     pub fn settle(&mut self) -> Result<u64, String> {
         self.is_faulty = false;
         self.cut.clear();
@@ -174,7 +175,7 @@ impl World {
         let end = self.now + REST;
         while !self.is_settled() {
             if self.now >= end {
-                return Err("the cluster does not come to rest".to_owned());
+                return Err("the cluster did not converge".to_owned());
             }
             self.pass(Duration::from_secs(1))?;
         }
@@ -185,7 +186,7 @@ impl World {
 
     fn is_settled(&self) -> bool {
         let Some(leader) = self.leader() else { return false };
-        let state = self.hosts[leader].member().expect("it leads").state();
+        let state = self.hosts[leader].member().expect("a running leader").state();
         let is_quiet = self.clients.iter().all(|client| client.waiting.is_none());
         is_quiet
             && !self.is_leased(leader)
@@ -260,13 +261,13 @@ impl World {
         self.check_raft()
     }
 
-    /// Notes what a member says happened, or compares it with what others said.
+    /// Adds the member's new revisions to `canonical_events`.
     fn remember(&mut self, at: usize) -> Step {
         let Ok(member) = &self.hosts[at].state else { return Ok(()) };
         let store = &member.state().store;
         let known = self.canon.keys().last().copied().unwrap_or(1);
         let Ok(since) = store.since(known.min(store.revision())) else {
-            return Err("history was compacted before it was looked at".to_owned());
+            return Err("history was compacted before it was recorded".to_owned());
         };
         for events in since {
             self.canon.insert(events[0].revision, events.clone());
@@ -347,7 +348,7 @@ impl World {
         self.input_at(self.now, HostId(host as u16), input);
     }
 
-    /// A watcher sees whether its member is still there, and goes on elsewhere if not.
+    /// Resumes watcher `n` on a random running member, unless its own member is still running.
     fn follow(&mut self, n: usize) {
         let pause = 300 + self.rng.below(500);
         self.later(pause, Event::Follow(n));
@@ -382,7 +383,7 @@ impl World {
         self.queue.push(self.now, Event::Input(at, incarnation, Input::Start));
     }
 
-    /// Starts a host on whose disk a member is.
+    /// Starts the host if its disk belongs to a member.
     fn start_used(&mut self, at: usize) {
         if self.hosts[at].disk().is_some_and(|disk| disk.id() != 0) {
             self.start(at);
@@ -402,7 +403,7 @@ impl World {
     }
 }
 
-/// What was done, and how the members are.
+/// Prints the action log and each member's state, for failure reports.
 impl fmt::Display for World {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.log.iter().try_for_each(|line| writeln!(f, "  {line}"))?;

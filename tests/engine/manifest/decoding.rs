@@ -1,4 +1,4 @@
-//! Texts on their way into the API server: read, then decoded.
+//! API server decoding: parses YAML and decodes it against the schema of a type.
 
 use orrery::api::decode::{Decoded, decode, examine};
 use orrery::api::{Resource, Value, schema};
@@ -99,7 +99,7 @@ fn brings_into_canonical_form() {
     check("HTTPGetAction", "port: http", r#"{"port":"http"}"#);
 }
 
-/// Type, text, and what the API server says.
+/// Invalid inputs, as (type, YAML, the API server's error message).
 #[rustfmt::skip]
 const BAD: &[(&str, &str, &str)] = &[
     ("Deployment", "spec: {replicas: two}", "json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32"),
@@ -169,7 +169,7 @@ const BAD: &[(&str, &str, &str)] = &[
     ("ConfigMap", "binaryData: {a: 'not base64!'}", "illegal base64 data at input byte 3"),
     ("ConfigMap", "binaryData: {a: 1}", "json: cannot unmarshal number into Go struct field ConfigMap.binaryData of type []uint8"),
     ("ResourceQuota", "spec: {hard: {pods: many}}", "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"),
-    // The first mistake counts, but one that stops decoding counts more.
+    // The first error is reported, unless a later one aborts decoding.
     ("Pod", "spec: {activeDeadlineSeconds: x, hostNetwork: x}", "json: cannot unmarshal string into Go struct field PodSpec.spec.activeDeadlineSeconds of type int64"),
     ("Pod", "spec: {containers: [{image: 1, resources: {limits: {cpu: x}}}]}", "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"),
     ("Pod", "[]", "json: cannot unmarshal array into Go value of type v1.Pod"),
@@ -180,7 +180,7 @@ const BAD: &[(&str, &str, &str)] = &[
 fn tells_mistakes_in_the_words_of_the_api_server() {
     for (ty, text, said) in BAD {
         let decoded = decoded(ty, text);
-        let mistake = decoded.mistake().unwrap_or_else(|| panic!("{ty} takes {text:?}"));
+        let mistake = decoded.mistake().unwrap_or_else(|| panic!("{ty} accepts {text:?}"));
         assert_eq!(mistake.text, *said, "{ty} {text:?}");
     }
 }

@@ -1,16 +1,16 @@
-//! Texts at random, read by us and by libyaml: both take or refuse them, mean the same, and
-//! complain in the same words at the same place.
+//! Differential test of the YAML parser against libyaml on random input. Both must produce the same
+//! value, or the same error at the same position.
 
 use orrery::api::Value;
 use orrery::manifest::{Pos, read};
 use proptest::prelude::*;
 
-/// What libyaml makes of a text: a value, or its complaint and the rest of it.
+/// Parses `text` with libyaml, returning the value or the full error message.
 fn libyaml(text: &str) -> Result<serde_yaml::Value, String> {
     serde_yaml::from_str(text).map_err(|error| error.to_string())
 }
 
-/// Whether both mean the same, as far as both read the same YAML.
+/// Returns whether the values are equal, ignoring differences between the YAML dialects.
 fn agrees(ours: &Value, theirs: &serde_yaml::Value) -> bool {
     use serde_yaml::Value as Theirs;
     match (ours, theirs) {
@@ -19,15 +19,15 @@ fn agrees(ours: &Value, theirs: &serde_yaml::Value) -> bool {
         (Value::Str(a), Theirs::String(b)) => a == b,
         (Value::Int(a), Theirs::Number(b)) => b.as_f64() == Some(*a as f64),
         (Value::Float(a), Theirs::Number(b)) => b.as_f64() == Some(*a),
-        // YAML 1.1 knows more words and numbers.
+        // YAML 1.1 has more spellings of booleans and numbers.
         (Value::Bool(_) | Value::Int(_) | Value::Float(_), Theirs::String(_)) => true,
-        // Under a tag that go-yaml does not know, scalars are text.
+        // go-yaml reads a scalar with an unknown tag as a string.
         (Value::Str(_), Theirs::Tagged(_)) => true,
         (_, Theirs::Tagged(tagged)) => agrees(ours, &tagged.value),
         (Value::List(a), Theirs::Sequence(b)) => {
             a.len() == b.len() && a.iter().zip(b).all(|(a, b)| agrees(a, b))
         }
-        // Keys that are no text, merge keys and tagged ones mean different things.
+        // The two parsers treat non-string keys, merge keys and tagged keys differently.
         (Value::Map(_), Theirs::Mapping(b)) if !b.keys().all(is_plain_key) => true,
         (Value::Map(a), Theirs::Mapping(b)) => {
             a.len() == b.len()
@@ -45,7 +45,7 @@ fn is_plain_key(key: &serde_yaml::Value) -> bool {
     matches!(key, serde_yaml::Value::String(key) if key != "<<" && is_text(key))
 }
 
-/// Complaints about what libyaml alone does not take, or takes alone.
+/// Returns whether `message` is an error that only one of the two parsers raises.
 fn is_beyond_compare(complaint: &str) -> bool {
     [
         "exceeded max depth",
@@ -73,7 +73,7 @@ fn is_beyond_compare(complaint: &str) -> bool {
     .any(|known| complaint.contains(known))
 }
 
-/// Pieces that YAML texts are made of, the dangerous ones among them.
+/// YAML fragments from which inputs are built, including the error-prone ones.
 #[rustfmt::skip]
 const PIECES: &[&str] = &[
     "a", "b: ", "c:", ":", "- ", "-", "  ", "    ", " ", "\n", "\n", "\n  ", "\n    ", "\n- ",
@@ -92,10 +92,10 @@ proptest! {
 
     #[test]
     fn agrees_with_libyaml(text in pieces()) {
-        // Both readers cut a text into documents in ways of their own.
+        // The two parsers split a stream into documents differently.
         prop_assume!(!text.contains("---") && !text.trim_start().starts_with('{'));
-        // In brackets, a question mark ends a plain scalar for go-yaml alone, which also has an
-        // escape more.
+        // Only go-yaml ends a plain scalar at `?` inside a flow collection and accepts the `\'`
+        // escape.
         prop_assume!(!text.contains("\\'"));
         prop_assume!(!(text.contains('?') && text.contains(['[', '{'])));
         compare(&text)?;
@@ -116,7 +116,8 @@ fn compare(text: &str) -> Result<(), TestCaseError> {
             prop_assert!(theirs.contains(said) || apart, "{text:?}: {ours:?} is not {theirs:?}");
             let Pos { line, column } = ours.at.from;
             let place = format!("{said} at line {line} column {column}");
-            // At the end of a text without a last line break, we stay in the text.
+            // Without a final newline, our error position stays inside the text, so the last line
+            // is not compared.
             let last = text.matches('\n').count() as u32 + 1;
             let told = theirs.starts_with(&format!("{said} at line")) && line < last;
             prop_assert!(!told || theirs.starts_with(&place), "{text:?}: {place} not {theirs}");
@@ -124,11 +125,11 @@ fn compare(text: &str) -> Result<(), TestCaseError> {
         (None, Err(theirs)) => {
             let unread = first.is_some_and(|document| document.rest.is_some());
             let apart = is_beyond_compare(&theirs) || unread;
-            prop_assert!(apart, "{text:?}: only they refuse: {theirs}");
+            prop_assert!(apart, "{text:?}: only libyaml rejects: {theirs}");
         }
         (Some(ours), Ok(theirs)) => {
             let apart = is_beyond_compare(&ours.message);
-            prop_assert!(apart, "{text:?}: only we refuse: {ours:?} {theirs:?}");
+            prop_assert!(apart, "{text:?}: only we reject: {ours:?} {theirs:?}");
         }
     }
     Ok(())

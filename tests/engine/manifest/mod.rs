@@ -1,5 +1,5 @@
-//! Reading, decoding and printing manifests, against recordings of kubectl, against libyaml, and
-//! against chance.
+//! Manifest parsing, decoding and printing, tested against kubectl recordings, libyaml and random
+//! input.
 
 mod decoding;
 mod libyaml;
@@ -9,7 +9,8 @@ mod recordings;
 use proptest::prelude::ProptestConfig;
 use proptest::test_runner::RngSeed;
 
-/// The same cases every time; `PROPTEST_CASES` and `PROPTEST_SEED` ask for more and others.
+/// Returns a proptest configuration with a fixed seed. `PROPTEST_CASES` raises the number of cases
+/// and `PROPTEST_SEED` changes the seed.
 fn random() -> ProptestConfig {
     let default = ProptestConfig::default();
     let seed = std::env::var("PROPTEST_SEED").map_or(1, |seed| seed.parse().unwrap());

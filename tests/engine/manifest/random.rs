@@ -1,11 +1,11 @@
-//! No text makes anything here panic: texts at random, and manifests with random damage.
+//! Manifest fuzzing: random text and randomly mutated manifests must never cause a panic.
 
 use proptest::prelude::*;
 
 use orrery::api::{Fields, Resource, Value, decode};
 use orrery::manifest::{Pos, Span, complete, diagnose, parse_json, read, to_yaml};
 
-/// Everything that is done with a text.
+/// Runs `text` through parsing, decoding, printing, diagnostics and completion.
 fn survives(text: &str, line: u32, column: u32) {
     let (documents, _) = read(text);
     for document in &documents {
@@ -29,7 +29,7 @@ fn survives(text: &str, line: u32, column: u32) {
     let _ = parse_json(text);
 }
 
-/// What texts of manifests are made of, and what breaks them.
+/// Manifest fragments, valid and invalid, from which inputs are built.
 #[rustfmt::skip]
 const PIECES: &[&str] = &[
     "apiVersion: v1\n", "kind: Pod\n", "kind: Deployment\napiVersion: apps/v1\n", "metadata:\n",
@@ -75,7 +75,7 @@ items:
 - {"apiVersion": "v1", "kind": "ConfigMap", "binaryData": {"a": "eA=="}}
 "#;
 
-/// A number as JSON text keeps it: whole ones are integers.
+/// Returns `number` after a JSON round trip, which turns whole numbers into integers.
 fn number(number: f64) -> Value {
     parse_json(&Value::Float(number).to_json()).unwrap()
 }
@@ -155,7 +155,7 @@ proptest! {
     }
 }
 
-/// A place in the manifest, a length to take out there, and what to put in.
+/// Generates an edit of `MANIFEST`: (offset, bytes to remove, replacement).
 fn damage() -> impl Strategy<Value = (usize, usize, &'static str)> {
     (0..MANIFEST.len(), 0usize..4, prop::sample::select(PIECES))
 }

@@ -1,4 +1,5 @@
-//! Recordings of real kubectl as referee: what it prints is read and printed again byte for byte.
+//! Tests against recordings of real kubectl: its YAML output must parse and print back byte for
+//! byte, and decoding errors must match.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,7 +16,7 @@ fn file(folder: &Path, name: &str) -> String {
     std::fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()))
 }
 
-/// Puts back what the recordings replaced by words that would need no quotes.
+/// Replaces the recordings' placeholders, which would print unquoted, with realistic values.
 fn denormalised(text: &str) -> String {
     text.replace("\"TIME\"", "\"2026-01-02T03:04:05Z\"").replace("\"RV\"", "\"123\"")
 }
@@ -68,7 +69,7 @@ fn prints_recorded_yaml_byte_for_byte() {
     assert!(count >= 20, "{count}");
 }
 
-/// The commands of a case with their outputs.
+/// Returns each command of a `.case` file with its output.
 fn commands(case: &str) -> Vec<(String, String)> {
     let mut found: Vec<(String, String)> = Vec::new();
     for line in case.lines() {
@@ -100,8 +101,8 @@ fn reads_every_manifest() {
     }
 }
 
-/// What the API server says to a document when it decodes it strictly; nothing when it takes it or
-/// when its kind is not served here.
+/// Returns the API server's strict decoding error for a document, or `None` if the document is
+/// valid or its kind is not served.
 fn refusal(value: &Value) -> Option<String> {
     let resource = Resource::of_kind(value.at("apiVersion").text(), value.at("kind").text())?;
     match decode(resource, value) {
@@ -127,11 +128,12 @@ fn decodes_in_the_words_of_the_api_server() {
     for entry in std::fs::read_dir(recordings("kubectl")).unwrap() {
         refused += decodes_case(&entry.unwrap().path());
     }
-    println!("{refused} refusals");
+    println!("{refused} rejected");
     assert!(refused >= 15, "{refused}");
 }
 
-/// Checks each `create -f FILE` and `apply -f FILE` of a case, and returns how many were refused.
+/// Checks each `create -f FILE` and `apply -f FILE` of a case, and returns the number of rejected
+/// documents.
 fn decodes_case(case: &Path) -> usize {
     let text = std::fs::read_to_string(case).unwrap();
     let (mut files, mut refused) = (BTreeMap::new(), 0);

@@ -1,4 +1,4 @@
-//! A cluster of our Raft.
+//! A cluster of our Raft nodes, driven by the recorded actions.
 
 use std::sync::Arc;
 
@@ -10,7 +10,6 @@ use orrery::sim::Rng;
 
 use super::{Deed, Number, Seen, Setup};
 
-/// The cluster.
 pub struct Ours {
     setup: Setup,
     members: Vec<OurMember>,
@@ -49,12 +48,12 @@ impl Ours {
             log_level: Level::None,
             ..Config::new(id)
         };
-        RawNode::new(config, storage, Rng::new(id)).expect("it is set up well")
+        RawNode::new(config, storage, Rng::new(id)).expect("a valid config")
     }
 }
 
 impl OurMember {
-    /// Stores and applies what the member asks for, and takes its messages.
+    /// Processes every pending `Ready` (persists and applies it) and returns the outgoing messages.
     fn work(&mut self) -> Vec<Message<Number>> {
         let mut mail = Vec::new();
         while self.node.has_ready() {
@@ -62,7 +61,7 @@ impl OurMember {
             let storage = self.node.storage_mut();
             if let Some(snapshot) = ready.snapshot.take() {
                 (self.conf, self.applied) = (snapshot.conf_state.clone(), snapshot.last.index);
-                storage.apply_snapshot(snapshot).expect("it is newer than what there is");
+                storage.apply_snapshot(snapshot).expect("the snapshot is newer");
             }
             storage.append(&ready.entries);
             if let Some(state) = ready.hard_state {
@@ -78,7 +77,8 @@ impl OurMember {
             }
             mail.append(&mut ready.messages);
             self.node.advance();
-            // Who needs a snapshot gets one of what is applied now, as with the crate's storage.
+            // Like the crate's storage, offer lagging followers a snapshot at the current applied
+            // index.
             if let Some(term) = self.node.term_at(self.applied).filter(|_| self.applied > 0) {
                 let last = EntryId { term, index: self.applied };
                 let snapshot = Snapshot { last, conf_state: self.conf.clone(), data: () };
@@ -88,15 +88,15 @@ impl OurMember {
         mail
     }
 
-    /// Stores a snapshot of what was applied.
+    /// Stores a snapshot at the applied index.
     fn snapshot(&mut self) {
-        // There may be one already.
+        // A snapshot at this index may already exist.
         let _ = self.node.storage_mut().create_snapshot(self.applied, self.conf.clone(), ());
     }
 }
 
 impl Ours {
-    /// Begins to do something; refusals are as good as anything.
+    /// Starts an action. Errors are ignored, since a rejection is a valid outcome.
     pub fn begin(&mut self, deed: &Deed) {
         let setup = self.setup;
         match deed {
@@ -126,13 +126,13 @@ impl Ours {
         }
     }
 
-    /// Lets every leader show that it leads.
+    /// Ticks every leader, so that it sends heartbeats.
     pub fn beat(&mut self) {
         let nodes = self.members.iter_mut().map(|member| &mut member.node);
         nodes.filter(|node| node.leader() == node.id()).for_each(RawNode::tick);
     }
 
-    /// Delivers messages until there are none, but for those between members that are cut.
+    /// Delivers messages until none are left, dropping those between the pairs in `cut`.
     pub fn exhaust(&mut self, cut: &[(u64, u64)]) {
         let is_cut = |a: u64, b: u64| cut.contains(&(a.min(b), a.max(b)));
         loop {
@@ -148,7 +148,6 @@ impl Ours {
         }
     }
 
-    /// The state of every member.
     pub fn seen(&self) -> Vec<Seen> {
         let number = |payload: &Payload<Number>| match payload {
             Payload::Data(number) => Some(number.0),

@@ -1,25 +1,24 @@
-//! The lines of the recording.
+//! Parser for `tests/recordings/raft.txt`.
 
 use orrery::etcd::raft::ConfChangeType;
 
 use super::{Deed, Seen, Setup};
 
-/// One of them.
+/// One line of the recording.
 pub enum Line {
-    /// Another cluster begins.
+    /// The start of a new cluster.
     Cluster(Setup),
-    /// From now on these members do not hear each other.
+    /// The pairs of members that are partitioned from now on.
     Cut(Vec<(u64, u64)>),
-    /// Something is done.
     Do(Deed),
-    /// What is different of a member then.
+    /// A member's ID and its state change after the preceding action.
     Seen(u64, Change),
 }
 
-/// What is different of a member: words as they stand in the line.
+/// A member's state change, as the unparsed tokens of its line.
 pub struct Change(Vec<String>);
 
-/// Reads a line; one that is not understood is a fault of the recording.
+/// Parses a line. Panics if it is malformed.
 pub fn read(line: &str) -> Line {
     let mut words = line.split(' ');
     let first = words.next().unwrap_or_default();
@@ -45,7 +44,7 @@ pub fn read(line: &str) -> Line {
         "compact" => Deed::Compact(at(0)),
         "restart" => Deed::Restart(at(0)),
         "change" => Deed::Change(at(0), rest[1..].iter().map(|word| change(word)).collect()),
-        _ => panic!("no such line: {line}"),
+        _ => panic!("unrecognized line: {line}"),
     })
 }
 
@@ -60,11 +59,11 @@ fn change(word: &str) -> (ConfChangeType, u64) {
 }
 
 fn number(text: &str) -> u64 {
-    text.parse().unwrap_or_else(|_| panic!("{text:?} is no number"))
+    text.parse().unwrap_or_else(|_| panic!("{text:?} is not a number"))
 }
 
 impl Change {
-    /// Puts it into what was seen of the member before.
+    /// Applies this change to the member's previous state.
     pub fn apply(&self, seen: &mut Seen) {
         let ids = |text: &str| text.split(',').filter(|id| !id.is_empty()).map(number).collect();
         seen.role.clone_from(&self.0[0]);

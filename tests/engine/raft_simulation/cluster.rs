@@ -1,4 +1,4 @@
-//! The members of a run, the mail between them, and what befalls them.
+//! One run's members, the messages in flight between them, and the random events that drive them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,13 +15,14 @@ use super::Kind;
 use super::member::{Command, Machine, Mail, Member, Outcome};
 use super::setup::draw_config;
 
-/// How many members there can be.
+/// Maximum number of members.
 const MEMBERS: u64 = 6;
 
-/// Within how many rounds, without faults, a cluster must agree on something new.
+/// Maximum number of fault-free rounds in which the cluster must commit a new entry.
 const ROUNDS_TO_SETTLE: u64 = 400;
 
-/// What can happen, to the member at some position where it happens to one, and how often.
+/// A random event. It receives the index of a member, which cluster-wide events ignore; `EVENTS`
+/// gives each a weight.
 type Event = fn(&mut Cluster, usize) -> Step;
 
 const EVENTS: &[(u64, Event)] = &[
@@ -48,10 +49,10 @@ pub struct Cluster {
     rng: Rng,
     members: Vec<Member>,
     mail: Vec<Mail>,
-    /// The pairs between which nothing gets through, the sender first.
+    /// The (sender, receiver) pairs whose messages are dropped.
     cut: Set<(u64, u64)>,
     history: History,
-    /// For each read under way, the highest commit index when it was asked for.
+    /// The highest commit index at the start of each pending read, by request ID.
     reads: BTreeMap<u64, u64>,
     next_number: u64,
 }
@@ -88,7 +89,7 @@ impl Cluster {
         }
     }
 
-    /// Lets one thing happen, and checks everything.
+    /// Runs one random event and checks all invariants.
     pub fn random_step(&mut self) -> Step {
         let at = self.rng.below(self.members.len() as u64) as usize;
         let total = EVENTS.iter().map(|(weight, _)| weight).sum();
@@ -103,7 +104,7 @@ impl Cluster {
         self.check()
     }
 
-    /// Ends all faults, and waits until the cluster has agreed on something new.
+    /// Heals all faults and waits for the cluster to commit a new entry.
     pub fn settle(&mut self) -> Step {
         self.heal()?;
         (0..self.members.len()).try_for_each(|at| self.start(at))?;
@@ -124,15 +125,15 @@ impl Cluster {
         }
     }
 
-    /// Whether members that were removed have brought the cluster where Raft's own rules do not
-    /// lead out again.
+    /// Returns whether removed members may have left the cluster in a state that Raft cannot
+    /// recover from. There are two cases.
     ///
-    /// Without pre-votes and quorum checks, they go on standing for election, and raise the terms
-    /// of learners above that of a leader which those never answer again.
+    /// Without PreVote and CheckQuorum, removed members keep campaigning and raise the terms of
+    /// learners above the leader's, after which those learners never respond to it.
     ///
-    /// Or nobody can be elected: whoever may stand has a log that too many voters of its
-    /// configuration are ahead of. A leader that is no longer a voter leaves this behind when it
-    /// stops leading before the others have learned that, and have its last entries.
+    /// Or no member can win an election: every eligible candidate's log is behind those of too many
+    /// voters in its configuration. A leader that is no longer a voter causes this if it steps down
+    /// before the others have learned of that change and received its last entries.
     fn is_beyond_help(&self) -> bool {
         let config = &self.members[0].config;
         if !config.pre_vote && !config.check_quorum {
@@ -147,7 +148,8 @@ impl Cluster {
         })
     }
 
-    /// Whether one leads, all its members have applied the whole log, and all agree.
+    /// Returns whether there is a leader and all its members have applied its whole log to the same
+    /// state.
     fn is_settled(&self) -> bool {
         let nodes = || self.members.iter().filter_map(|m| Some((m, m.node()?)));
         let leader = nodes().filter(|(_, node)| node.role() == Role::Leader);
@@ -185,7 +187,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Lets the member at `at` do something, or the next one that has something to do.
+    /// Runs one unit of work on the member at `at`, or on the next member that has any.
     fn work(&mut self, at: usize) -> Step {
         let count = self.members.len();
         for at in (at..at + count).map(|at| at % count) {
@@ -241,12 +243,13 @@ impl Cluster {
         };
         let shown = message.to_string();
         let (from, to, kind) = (message.from, message.to, message.kind);
-        // Answers to members that are no longer, and proposals nobody takes, are refused.
+        // `step` rejects responses from removed members and dropped proposals; both are expected.
         let _ = node.step(message);
         if let Some(line) = node.halted() {
             return Err(format!("{line}, on {shown}"));
         }
-        // The receiver's own answer may be lost, and nothing else would ever be sent to it.
+        // Report the snapshot as delivered. The receiver's response may be lost, and the leader
+        // would then never send to it again.
         let sender = self.members[from as usize - 1].node_mut();
         if let Some(node) = sender.filter(|_| kind == MessageType::MsgSnap) {
             node.report_snapshot(to, true);
@@ -291,7 +294,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Proposes a change that fits the configuration its leader knows.
+    /// Proposes a random configuration change that is valid for the leader's current configuration.
     fn change_members(&mut self, at: usize) -> Step {
         let rng = &mut self.rng;
         let Some(node) = self.members[at].node_mut() else {
@@ -369,7 +372,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Cuts a random part of the members off from the rest, one way or both.
+    /// Partitions a random subset of the members from the rest, in one or both directions.
     fn cut_some(&mut self) -> Step {
         let (part, one_way) = (self.rng.next_u64(), self.rng.chance(300_000));
         let ids = || 1..=self.members.len() as u64;
@@ -430,7 +433,7 @@ impl Cluster {
     }
 }
 
-/// Everybody's state, and the mail under way.
+/// Prints each member's state and the messages in flight, for failure reports.
 impl fmt::Display for Cluster {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for member in &self.members {

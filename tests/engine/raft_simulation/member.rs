@@ -1,4 +1,4 @@
-//! A member of a simulated cluster: a node, its disk and the machine it is applied to.
+//! A member of a simulated Raft cluster: a node, its storage and its state machine.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -11,11 +11,11 @@ use orrery::etcd::raft::{
 };
 use orrery::sim::{Fingerprint, Rng};
 
-/// What is proposed: a number.
+/// A proposal payload.
 #[derive(Clone, Copy, Debug)]
 pub struct Command(pub u64);
 
-/// The machine: everything applied to it, as a hash, and up to which index that is.
+/// The state machine: a hash of all applied commands, and the applied index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Machine {
     pub hash: u64,
@@ -40,14 +40,14 @@ impl EntryData for Command {
     }
 }
 
-/// A member, running or not.
+/// A running or stopped member.
 pub struct Member {
     pub id: u64,
     pub config: Config,
     pub state: State,
     pub machine: Machine,
     pub conf_state: ConfState,
-    /// What is left if the power fails now: without writes that need not have been synced.
+    /// The storage that would survive a power loss now: it omits writes that required no sync.
     synced: Storage<Command>,
 }
 
@@ -63,7 +63,7 @@ pub struct Running {
     apply_work: VecDeque<Mail>,
 }
 
-/// How far the last `Ready` is done.
+/// The next stage in processing the current `Ready`.
 enum Phase {
     Idle,
     Store(Ready<Command>),
@@ -71,12 +71,12 @@ enum Phase {
     Apply(Ready<Command>),
 }
 
-/// What a piece of work gives to the rest of the world.
+/// The messages and read states that one unit of work produces.
 #[derive(Default)]
 pub struct Outcome {
     pub mail: Vec<Mail>,
     pub reads: Vec<ReadState>,
-    /// Whether there was anything to do.
+    /// False if the member had nothing to do.
     pub worked: bool,
 }
 
@@ -115,7 +115,7 @@ impl Member {
         }
     }
 
-    /// Starts again from what is stored, and from nothing else.
+    /// Starts a stopped member from its persisted state alone.
     pub fn start(&mut self, rng: Rng) {
         let State::Stopped(storage) = &self.state else {
             return;
@@ -125,7 +125,7 @@ impl Member {
         self.machine = snapshot.map_or_else(Machine::default, |snapshot| snapshot.data);
         let config =
             Config { applied: snapshot.map_or(0, |snapshot| snapshot.last.index), ..self.config };
-        let node = RawNode::new(config, storage.clone(), rng).expect("what is stored is sound");
+        let node = RawNode::new(config, storage.clone(), rng).expect("the storage is valid");
         self.state = State::Running(Box::new(Running {
             node,
             phase: Phase::Idle,
@@ -134,7 +134,7 @@ impl Member {
         }));
     }
 
-    /// Stops at once. Writes that need not have been synced may be lost.
+    /// Crashes the member. With `loses_unsynced`, writes that required no sync are lost.
     pub fn stop(&mut self, loses_unsynced: bool) {
         let storage = match loses_unsynced {
             true => self.synced.clone(),
@@ -144,7 +144,8 @@ impl Member {
         self.state = State::Stopped(storage);
     }
 
-    /// Makes a snapshot of the machine, and forgets all but the last few entries before it.
+    /// Snapshots the state machine and compacts the log, keeping `keep` entries before the
+    /// snapshot.
     pub fn snapshot(&mut self, keep: u64) {
         let (machine, conf_state) = (self.machine, self.conf_state.clone());
         let Some(node) = self.node_mut() else {
@@ -161,7 +162,7 @@ impl Member {
         }
     }
 
-    /// Does the next piece of work there is.
+    /// Performs the next unit of work, if any.
     pub fn work(&mut self, rng: &mut Rng) -> Result<Outcome, String> {
         let State::Running(running) = &mut self.state else {
             return Ok(Outcome::default());
@@ -206,7 +207,7 @@ impl Member {
                     self.install(snapshot);
                 }
                 self.apply(&ready.committed_entries)?;
-                self.node_mut().expect("it runs").advance();
+                self.node_mut().expect("the node is running").advance();
                 Outcome::worked()
             }
         })
@@ -261,13 +262,13 @@ impl Member {
         Ok(self.respond(work.responses))
     }
 
-    /// Delivers what a node says to itself, and hands out the rest.
+    /// Steps the responses addressed to this node and returns the others for sending.
     fn respond(&mut self, responses: Vec<Mail>) -> Outcome {
         let mut outcome = Outcome::worked();
         for message in responses {
             if message.to == self.id {
-                let node = self.node_mut().expect("it runs");
-                // Only a vote for itself can be refused: when it was removed meanwhile.
+                let node = self.node_mut().expect("the node is running");
+                // Only a self-vote can be rejected, if the node has been removed in the meantime.
                 let _ = node.step(message);
             } else {
                 outcome.mail.push(message);
@@ -282,13 +283,13 @@ impl Member {
         entries: &[Entry<Command>],
         snapshot: Option<&Arc<Snapshot<Command>>>,
     ) {
-        let storage = self.node_mut().expect("it runs").storage_mut();
+        let storage = self.node_mut().expect("the node is running").storage_mut();
         if let Some(state) = state {
             storage.set_hard_state(state);
         }
         if let Some(snapshot) = snapshot {
             let stored = storage.apply_snapshot(Arc::clone(snapshot));
-            stored.expect("a node asks only for newer snapshots");
+            stored.expect("a node only persists newer snapshots");
         }
         storage.append(entries);
     }
@@ -299,7 +300,7 @@ impl Member {
     }
 
     fn apply(&mut self, entries: &[Entry<Command>]) -> Result<(), String> {
-        // A snapshot may have been installed while this waited: then it is in there.
+        // Skip entries covered by a snapshot that was installed while they were queued.
         let installed = self.machine.index;
         for entry in entries.iter().filter(|entry| entry.index > installed) {
             self.machine.index = entry.index;
@@ -309,7 +310,7 @@ impl Member {
                 self.machine.hash = hash.finish();
             }
             if let Some(change) = entry.payload.conf_change() {
-                let node = self.node_mut().expect("it runs");
+                let node = self.node_mut().expect("the node is running");
                 let applied = node.apply_conf_change(&change);
                 let id = self.id;
                 self.conf_state = applied.map_err(|error| format!("{error}, at {id}: {entry}"))?;
@@ -320,7 +321,7 @@ impl Member {
                 data: self.machine,
             };
             let newest = SnapshotSource::Offered(Arc::new(newest));
-            self.node_mut().expect("it runs").set_snapshot_source(newest);
+            self.node_mut().expect("the node is running").set_snapshot_source(newest);
         }
         Ok(())
     }

@@ -1,10 +1,10 @@
-//! Clusters of nodes under random faults, with every rule checked after every step.
+//! Randomized test of Raft clusters under faults, with every invariant checked after every step.
 //!
-//! A run is one cluster with a configuration, a network and faults drawn from its seed: messages
-//! are lost, doubled and overtaken, nodes stop between storing, sending and applying and lose what
-//! was not synced, partitions come and go, members are added, demoted and removed. At last all
-//! faults end, and the cluster must agree on something new. A failing run names its seed:
-//! `ORRERY_RAFT_SEED=7 cargo test raft_simulation` replays it alone.
+//! Each run is one cluster whose configuration, network and faults derive from a seed. Messages are
+//! dropped, duplicated and reordered; nodes crash between persisting, sending and applying, and
+//! lose unsynced writes; partitions form and heal; members are added, demoted and removed. Finally
+//! all faults are healed and the cluster must commit a new entry. A failing run prints its seed;
+//! `ORRERY_RAFT_SEED=7 cargo test raft_simulation` replays only that run.
 
 mod cluster;
 mod member;
@@ -15,16 +15,16 @@ use orrery::sim::Rng;
 
 use crate::seeds::seeds;
 
-/// How many clusters each of the four tests runs, unless `ORRERY_RAFT_RUNS` says otherwise.
+/// Number of runs in each of the four tests; `ORRERY_RAFT_RUNS` overrides it.
 const RUNS: u64 = 2500;
 
-/// How many random steps most clusters take, and each so-manieth takes instead: what goes wrong
-/// goes wrong soon, or after a long time.
+/// Random steps per run. One run in `LONG_EVERY` takes `LONG_STEPS` instead, because bugs usually
+/// appear either early or only after a long time.
 const STEPS: u64 = 300;
 const LONG_STEPS: u64 = 3000;
 const LONG_EVERY: u64 = 25;
 
-/// Which clusters a test is about.
+/// The variant of cluster under test. Its `Debug` text is mixed into the random seed.
 #[derive(Clone, Copy, Debug)]
 struct Kind {
     is_async: bool,

@@ -1,11 +1,11 @@
-//! How the members of a run are set up: drawn, so that every limit and switch is tried.
+//! Random Raft configurations, so that the runs cover every limit and option.
 
 use orrery::etcd::raft::{Config, Level, Limits, ReadOnlyOption, UNLIMITED};
 use orrery::sim::Rng;
 
 use super::Kind;
 
-/// The configuration that all members of one cluster share, but for their ids.
+/// Returns a random configuration, which all members of a cluster share apart from the ID.
 pub fn draw_config(kind: Kind, rng: &mut Rng) -> Config {
     let check_quorum = rng.chance(500_000);
     let lease_based = check_quorum && rng.chance(200_000);

@@ -1,29 +1,28 @@
-//! Rules of plain text: headers, widths and lengths, colours, notes to oneself.
+//! Plain-text lints: module headers, file length, literal colors and to-do markers.
 //!
-//! Models nothing of Kubernetes. Invariant: these rules read lines, never the meaning of code.
+//! Invariant: these rules read lines and never interpret code.
 
 use super::Finding;
 
 const LINES_MAX: usize = 500;
 const COLUMNS_MAX: usize = 100;
-/// The one style sheet that may name colours.
+/// The only stylesheet that may contain literal colors.
 const TOKENS: &str = "style/tokens.css";
-/// Spelt in two halves so that this file does not find itself.
+/// To-do markers, each split in two so that this file does not match itself.
 const MARKERS: [&str; 3] = [concat!("TO", "DO"), concat!("FIX", "ME"), concat!("XX", "X")];
-/// What we write by hand; recordings and locks may hold any word.
+/// Extensions of source files. Recordings and lock files are not checked for markers.
 const WRITTEN: [&str; 7] = [".rs", ".css", ".html", ".js", ".mjs", ".toml", ".sh"];
 const COLOUR_FUNCTIONS: [&str; 10] =
     ["rgb(", "rgba(", "hsl(", "hsla(", "hwb(", "lab(", "lch(", "oklab(", "oklch(", "color("];
-/// The names people reach for; the other hundred are caught by the eye.
+/// The common CSS color names; the rest are left to code review.
 const COLOUR_NAMES: [&str; 20] = [
     "aqua", "black", "blue", "brown", "cyan", "gold", "gray", "green", "grey", "lime", "magenta",
     "navy", "orange", "pink", "purple", "red", "silver", "teal", "white", "yellow",
 ];
 
-/// What a written file opens with when a program wrote it: its lengths are that program's affair.
+/// The header of generated files, which are exempt from the length limit.
 const GENERATED: &str = "//! @generated";
 
-/// Returns all findings of this module's rules.
 pub fn check(path: &str, text: &str) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut report = |line: usize, advice: String| {
@@ -42,7 +41,7 @@ pub fn check(path: &str, text: &str) -> Vec<Finding> {
     findings
 }
 
-/// Whether a text is, or calls for, a colour of its own.
+/// Returns whether `token` is a hex color or starts with a CSS color function.
 pub fn is_colour(word: &str) -> bool {
     let hex = word.strip_prefix('#').is_some_and(|digits| {
         matches!(digits.len(), 3 | 4 | 6 | 8) && digits.chars().all(|c| c.is_ascii_hexdigit())
@@ -50,7 +49,7 @@ pub fn is_colour(word: &str) -> bool {
     hex || COLOUR_FUNCTIONS.iter().any(|function| word.starts_with(function))
 }
 
-/// Whether a column lies beyond the widest a line may be.
+/// Returns whether `column` exceeds the maximum line width.
 pub fn is_beyond_margin(column: usize) -> bool {
     column > COLUMNS_MAX
 }
@@ -60,7 +59,7 @@ fn markers(text: &str, report: &mut impl FnMut(usize, String)) {
         let is_part = |c: char| c.is_alphanumeric() || c == '_';
         let found = line.split(|c| !is_part(c)).find(|word| MARKERS.contains(word));
         if let Some(word) = found {
-            report(at + 1, format!("`{word}`: do it now, or say in a sentence why it stays out"));
+            report(at + 1, format!("`{word}`: do it now, or explain in a comment why not"));
         }
     }
 }
@@ -78,7 +77,8 @@ fn length(text: &str, report: &mut impl FnMut(usize, String)) {
     }
 }
 
-/// Reads a style sheet as pieces between `{`, `;` and `}`; what ends in `{` is a selector.
+/// Reports literal colors in a stylesheet. Splits it at `{`, `;` and `}`; a piece ending in `{` is
+/// a selector and is skipped.
 fn colours(text: &str, report: &mut impl FnMut(usize, String)) {
     let text = without_comments(text);
     let mut start = 0;
@@ -94,7 +94,7 @@ fn colours(text: &str, report: &mut impl FnMut(usize, String)) {
                     let line = 1 + text[..first + offset].matches('\n').count();
                     report(
                         line,
-                        format!("`{word}`: name the colour in {TOKENS} and use var(--it)"),
+                        format!("`{word}`: define the color in {TOKENS} and use var(--name)"),
                     );
                 }
             }
@@ -103,7 +103,8 @@ fn colours(text: &str, report: &mut impl FnMut(usize, String)) {
     }
 }
 
-/// The words of a value with their offsets; a function keeps its opening bracket.
+/// Splits a CSS value into tokens with their offsets. A function name keeps its opening
+/// parenthesis.
 fn words(value: &str) -> Vec<(usize, &str)> {
     let mut words = Vec::new();
     let mut start = None;
@@ -122,7 +123,7 @@ fn words(value: &str) -> Vec<(usize, &str)> {
     words
 }
 
-/// The same text with comments blanked out, line ends kept.
+/// Removes CSS comments, keeping their newlines so that line numbers are unchanged.
 fn without_comments(text: &str) -> String {
     let mut clean = String::with_capacity(text.len());
     let mut rest = text;

@@ -1,6 +1,6 @@
-//! Rules of Rust code: function length, line width, and names that the engine may not use.
+//! Rust lints: function length, line width, and names banned from the engine.
 //!
-//! The rules read tokens rather than a syntax tree, so that they also see inside macros such as
+//! The rules read tokens rather than a syntax tree, so they also apply inside macros such as
 //! `view!`.
 
 use std::collections::BTreeSet;
@@ -13,10 +13,10 @@ use super::{Finding, text};
 
 const FUNCTION_LINES_MAX: usize = 70;
 const LONG: &str = "// long: ";
-/// The sources of the page's library.
+/// The source directory of the page crate.
 const PAGE: &str = "page/src/";
 
-/// Names that would let the clock, chance or sharing into the engine.
+/// Names that would bring nondeterminism or shared mutable state into the engine, with the reason.
 const BANNED: &[(&str, &str)] = &[
     ("HashMap", "its order differs from run to run; use BTreeMap or sim::Map"),
     ("HashSet", "its order differs from run to run; use BTreeSet or sim::Set"),
@@ -24,11 +24,10 @@ const BANNED: &[(&str, &str)] = &[
     ("SystemTime", "the engine reads no clock; time is an argument"),
     ("RefCell", "components are plain data; change them through `&mut`"),
 ];
-/// Where those names are at home: the page, programs, what measures them, and what follows a clock.
+/// Paths where banned names are allowed: the page, binaries, benchmarks and real-time code.
 const UNBANNED: [&str; 6] =
     ["page/", "src/bin/", "crates/bench/", "crates/web/", "src/serve/", "xtask/"];
 
-/// Returns all findings of this module's rules.
 pub fn check(path: &str, text: &str) -> Vec<Finding> {
     let Ok(tokens) = TokenStream::from_str(text) else {
         return vec![Finding { path: path.to_owned(), line: 1, advice: "not Rust".to_owned() }];
@@ -58,7 +57,7 @@ impl Reader<'_> {
         self.findings.push(Finding { path: self.path.to_owned(), line, advice });
     }
 
-    /// Reads one level of tokens and those inside.
+    /// Checks a token stream, recursing into groups.
     fn read(&mut self, tokens: TokenStream) {
         let mut tokens = tokens.into_iter().peekable();
         let mut previous = String::new();
@@ -97,7 +96,7 @@ impl Reader<'_> {
         }
     }
 
-    /// `tokens` begin after the word `fn`.
+    /// Checks a function's length. `tokens` starts after the `fn` keyword.
     fn function(&mut self, first_line: usize, mut tokens: Tokens) {
         let Some(TokenTree::Ident(name)) = tokens.next() else {
             return;
@@ -120,7 +119,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Whether one of the comments and attributes above a line is a reason for its length.
+    /// Returns whether the comments and attributes above `line` include a `LONG` marker with a
+    /// reason.
     fn has_reason(&self, line: usize) -> bool {
         let above = self.lines[..line - 1].iter().rev().map(|line| line.trim_start());
         above
@@ -133,7 +133,7 @@ impl Reader<'_> {
             match token {
                 TokenTree::Ident(ident) if ident == "ignore" => self.report(
                     ident.span().start().line,
-                    "an ignored test proves nothing; mend it, or make it a known failure that \
+                    "an ignored test proves nothing; fix it, or make it a known failure that \
                      fails once it passes"
                         .to_owned(),
                 ),
@@ -153,11 +153,12 @@ impl Reader<'_> {
         }
     }
 
-    /// Texts are left whole, so that they can be searched for; everything else has a margin.
+    /// Reports lines that are too wide. Lines with string literals are exempt, so that strings stay
+    /// searchable.
     fn widths(&mut self) {
         for at in 0..self.lines.len() {
             let line = self.lines[at];
-            // To the compiler the words of a doc comment are a text as well.
+            // The tokenizer turns doc comments into string literals, but they are not exempt.
             let is_comment = line.trim_start().starts_with("//");
             let is_text = self.lines_wide_by_text.contains(&(at + 1)) && !is_comment;
             if text::is_beyond_margin(line.chars().count()) && !is_text {
@@ -171,7 +172,7 @@ impl Reader<'_> {
 mod tests {
     use super::super::expect;
 
-    /// Like `expect`, with the header that every file has on a line 0 of its own.
+    /// Calls `expect` with a module comment prepended; line numbers are relative to `code`.
     #[track_caller]
     fn check(path: &str, code: &str, expected: &[(usize, &str)]) {
         let below: Vec<_> = expected.iter().map(|(line, part)| (line + 1, *part)).collect();
