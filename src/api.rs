@@ -1,4 +1,4 @@
-//! Kubernetes' API: types, the field table, defaults, validation, requests and responses.
+//! The Kubernetes API: types, the field table, defaulting, validation, requests and responses.
 
 pub use orrery_api::*;
 #[doc(inline)]

@@ -1,4 +1,4 @@
-//! Clusters, the commands that act on them, and sessions that go back and forth in time.
+//! Clusters, the commands that act on them, and sessions that can be rewound and replayed.
 
 pub use orrery_cluster::*;
 

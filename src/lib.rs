@@ -1,8 +1,8 @@
-//! Orrery: a clockwork Kubernetes.
+//! Orrery: a deterministic simulation of Kubernetes v1.36.
 //!
-//! A whole cluster as a value: etcd replicated by Raft, apiservers, schedulers, controllers and a
-//! kubelet on every node, as a deterministic simulation of Kubernetes v1.36. The same seed and
-//! commands give the same record, byte for byte; time can be played, stepped and taken back.
+//! A whole cluster is one value: etcd replicated by Raft, apiservers, schedulers, controllers and a
+//! kubelet on every node. The same seed and commands produce the same records, byte for byte, and
+//! time can be played, stepped and rewound.
 //!
 //! ```
 //! use std::time::Duration;
@@ -14,12 +14,12 @@
 //! let mut session = Session::new(Config::teaching(7));
 //! session.play(session.cluster().now() + Duration::from_secs(20), u64::MAX);
 //!
-//! // A Deployment as a person would make it, and a minute.
+//! // Create a Deployment with kubectl, then run for a minute.
 //! let line = "kubectl create deployment web --image=nginx --replicas=3".into();
 //! session.execute(Command::Type { line });
 //! session.play(session.cluster().now() + Duration::from_secs(60), u64::MAX);
 //!
-//! // Why is each pod where it is? The record knows what the scheduler decided, and why.
+//! // The timeline records each scheduling decision with its reasons.
 //! let mut decisions = 0;
 //! for (_, record) in session.timeline().from(RecordId::NONE) {
 //!     if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
@@ -30,23 +30,23 @@
 //! assert_eq!(decisions, 3);
 //! ```
 //!
-//! # Where to begin
+//! # Where to start
 //!
-//! - [`cluster`]: clusters, what a person can do to them, and sessions that go back and forth;
-//! - [`scenario`]: the same as a script with the outputs that are expected;
-//! - [`timeline`]: what happened, each record with its causes;
-//! - [`api`] and [`manifest`]: Kubernetes' objects, and YAML as it reads it;
-//! - [`etcd::raft`]: Raft alone, without a clock or a network;
+//! - [`cluster`]: clusters, user commands, and sessions that can be rewound;
+//! - [`scenario`]: scripts of such commands with their expected output;
+//! - [`timeline`]: the event history, each record with its causes;
+//! - [`api`] and [`manifest`]: Kubernetes objects, and YAML parsed as Kubernetes parses it;
+//! - [`etcd::raft`]: standalone Raft, without a clock or a network;
 //! - `serve`: a cluster for real clients, such as kubectl.
 //!
 //! # Features
 //!
-//! - `cli`, on by default: the command `orrery`, with all that follows;
-//! - `serve`: clusters behind HTTPS and HTTP; brings an HTTP server, TLS and an async runtime.
+//! - `cli` (default): the `orrery` binary; enables `serve`;
+//! - `serve`: serves clusters over HTTPS and HTTP; adds an HTTP server, TLS and an async runtime.
 //!
-//! Set `default-features = false` for the simulation alone.
+//! Set `default-features = false` to get only the simulation.
 //!
-//! Each component is a crate of its own, `orrery-NAME`; this crate re-exports them.
+//! Each component is a separate crate, `orrery-NAME`, which this crate re-exports.
 
 pub mod api;
 pub mod cluster;

@@ -1,7 +1,7 @@
 //! The page's view models, and the engine that fills them.
 //!
-//! The page downloads its examples. Native programs have no files to download, so the items here
-//! hold a compiled-in copy of `examples/`.
+//! The page downloads its examples. Native programs cannot, so the items here use a compiled-in
+//! copy of `examples/`.
 
 pub use orrery_view::*;
 
@@ -75,7 +75,7 @@ pub mod library {
         built_in().manifests()
     }
 
-    /// Returns the file that links call `name`.
+    /// Returns the example file that links refer to as `name`.
     pub fn named(name: &str) -> Option<FileView> {
         built_in().named(name)
     }
@@ -105,17 +105,17 @@ pub mod relay {
     pub struct Relay(pub(super) orrery_view::relay::Relay);
 
     impl Relay {
-        /// Creates a relay that waits for the engine of this seed.
+        /// Creates a relay that waits for an engine with this seed.
         pub fn new(seed: u64) -> Self {
             Self(orrery_view::relay::Relay::with_library(seed, &super::library::built_in()))
         }
 
-        /// Connects the engine, which then gets the queued intents.
+        /// Connects the engine, which then receives the queued intents.
         pub fn connect(&mut self, engine: Box<dyn super::host::Host>) {
             self.0.connect(engine);
         }
 
-        /// Does nothing: a connected engine is complete.
+        /// Does nothing: `connect` already completes the setup.
         #[deprecated(note = "`connect` is enough")]
         pub fn complete(&mut self) {}
     }

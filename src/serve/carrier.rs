@@ -1,7 +1,8 @@
-//! Carries requests into the simulation and answers out of it, while time passes.
+//! The bridge between real connections and the simulation: feeds requests in, routes responses out,
+//! and advances simulated time.
 //!
-//! Invariant: the cluster belongs to one thread. It falls behind the wall clock rather than keep
-//! anyone waiting for a backlog of simulated time.
+//! Invariant: one thread owns the cluster. It falls behind the wall clock instead of making clients
+//! wait for a backlog of simulated time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,63 +16,62 @@ use orrery_api::{self as api, HttpRequest, HttpResponse, Str};
 use orrery_cluster::{Cluster, Command, Word};
 use orrery_sim::{Duration, Time};
 
-/// What connections want.
+/// A message to the simulation thread.
 #[derive(Debug)]
 pub enum Ask {
-    /// A request, over a line of its own connection.
+    /// An HTTP request.
     Request {
-        /// The line.
+        /// The line number, which identifies the connection in the simulation.
         line: u16,
-        /// As whom the connection is known.
+        /// The user that the connection is authenticated as.
         user: &'static str,
-        /// What is asked.
         request: Arc<HttpRequest>,
-        /// Where the answer goes.
+        /// The channel that receives the response.
         reply: Sender<Piece>,
     },
-    /// More for what a connection has asked, as a message over a WebSocket.
+    /// More input for the current request on a line, such as a WebSocket message.
     Input(u16, String),
-    /// The connection is gone.
+    /// The connection on this line has closed.
     HangUp(u16),
-    /// A person does something to the cluster.
+    /// A user command, such as an injected fault.
     Do(Command),
 }
 
-/// A piece of an answer.
+/// One part of a response.
 #[derive(Debug)]
 pub enum Piece {
-    /// The answer; its body goes on if it says so.
+    /// The response. More chunks follow if its `streams` flag is set.
     Answer(Arc<HttpResponse>),
-    /// More of the body.
+    /// More of a streamed body.
     Frames(Str),
-    /// The end of a body that went on.
+    /// The end of a streamed body.
     End,
 }
 
-/// Pieces of one answer that may wait to be written. A watcher that does not read is cut.
+/// The maximum number of queued chunks per response. A watcher that stops reading is disconnected.
 pub const PIECES_MAX: usize = 1024;
-/// Events that are handled between two looks at what connections want.
+/// The maximum number of simulation events processed between two polls of the inbox.
 const SLICE_EVENTS: u64 = 5000;
-/// The longest time without a look at what has changed.
+/// The longest time to block on the inbox.
 const NAP: WallTime = WallTime::from_millis(5);
-/// Simulated time that is made up for; what is more is let go.
+/// The maximum simulated time to catch up on; any excess is skipped.
 const BACKLOG_MAX: Duration = Duration::from_millis(500);
 
-/// The cluster, the clock it follows, and who waits for an answer.
+/// The cluster, the clock that drives it, and the requests in flight.
 pub struct Carrier {
     cluster: Cluster,
     clock: Clock,
-    /// The clock of clients, as they compare it with times of the cluster.
+    /// The mapping between the clients' clock and the cluster's, attached to each request.
     theirs: api::Clock,
     asks: Receiver<Ask>,
-    /// By line: the number of the request under way, and where its answer goes.
+    /// The number and response channel of the request in flight, by line.
     waiting: BTreeMap<u16, (u32, Sender<Piece>)>,
     next: u32,
     heard: u64,
 }
 
 impl Carrier {
-    /// A carrier for a cluster whose time passes at a speed from now on.
+    /// Creates a bridge that runs `cluster` at the given speed, starting now.
     pub fn new(cluster: Cluster, speed_thousandths: u32, asks: Receiver<Ask>) -> Self {
         let clock = Clock::new(cluster.now(), speed_thousandths);
         let heard = cluster.outside().kept().end;
@@ -79,19 +79,18 @@ impl Carrier {
         Self { cluster, clock, theirs, asks, waiting: BTreeMap::new(), next: 1, heard }
     }
 
-    /// The cluster.
     pub fn cluster(&self) -> &Cluster {
         &self.cluster
     }
 
-    /// Goes on until `stop` says so.
+    /// Runs the event loop until `stop` is set.
     pub fn run(&mut self, stop: &AtomicBool) {
         while !stop.load(Ordering::Relaxed) {
             match self.asks.recv_timeout(self.nap()) {
                 Ok(ask) => {
                     self.pass();
                     self.take(ask);
-                    // Whoever else waits is taken in at the same moment.
+                    // All other queued messages are handled at the same simulated time.
                     while let Ok(ask) = self.asks.try_recv() {
                         self.take(ask);
                     }
@@ -104,7 +103,7 @@ impl Carrier {
         }
     }
 
-    /// How long nothing happens, as far as is known.
+    /// Returns the wall time until the next simulation event, capped at `POLL_INTERVAL`.
     fn nap(&self) -> WallTime {
         match self.cluster.next_event() {
             Some(next) => self.clock.until(next).min(NAP),
@@ -112,7 +111,7 @@ impl Carrier {
         }
     }
 
-    /// Lets the simulated time pass that has passed by the clock.
+    /// Advances the simulation toward the clock's time, by at most `SLICE_EVENTS` events.
     fn pass(&mut self) {
         let target = self.clock.now();
         if self.cluster.run_until(target, SLICE_EVENTS, &mut ()) < SLICE_EVENTS {
@@ -146,13 +145,14 @@ impl Carrier {
         self.cluster.execute(&Arc::new(command), &mut ());
     }
 
-    /// Carries on what has come for connections.
+    /// Forwards new simulation output to the connections that wait for it.
     fn carry_out(&mut self) {
         let outside = self.cluster.outside();
         let kept = outside.kept();
         let mut cut: Vec<u16> = Vec::new();
         if self.heard < kept.start {
-            // So much came at once that some of it was not kept: nobody knows whose it was.
+            // The buffer overflowed and the recipients of the lost output are unknown, so all are
+            // cut.
             cut.extend(self.waiting.keys());
         }
         for heard in outside.since(self.heard) {
@@ -179,21 +179,21 @@ impl Carrier {
         }
         self.heard = kept.end;
         for line in cut {
-            // Whoever waits finds the other end gone.
+            // Dropping the sender makes the connection's receiver see a closed channel.
             self.waiting.remove(&line);
             self.cluster.execute(&Arc::new(Command::HangUp { line }), &mut ());
         }
     }
 }
 
-/// Simulated time by the wall clock.
+/// A clock that derives simulated time from the wall clock.
 struct Clock {
     speed_thousandths: u32,
-    /// A moment, and the simulated time it was then.
+    /// A wall-clock instant and the simulated time at that instant.
     since: (Moment, Time),
 }
 
-#[expect(clippy::disallowed_types, reason = "here the wall clock is what time follows")]
+#[expect(clippy::disallowed_types, reason = "simulated time follows the wall clock here")]
 type Moment = std::time::Instant;
 
 impl Clock {
@@ -211,7 +211,7 @@ impl Clock {
         self.since = (Moment::now(), time);
     }
 
-    /// How long it takes until `time`.
+    /// Returns the wall time left until the simulated `time`.
     fn until(&self, time: Time) -> WallTime {
         let left = time.since(self.now()).as_micros();
         let micros = left * 1000 / u128::from(self.speed_thousandths);

@@ -1,7 +1,8 @@
-//! Papers: an authority, the server's certificate, and the administrator's.
+//! The PKI of a served cluster: a CA, the serving certificate and the admin client certificate.
 //!
-//! Models what `kubeadm init` leaves in /etc/kubernetes/pki, made anew for every run. Whom a client
-//! certificate names is known by the certificate itself, as there is only one.
+//! Models the files that `kubeadm init` writes to /etc/kubernetes/pki, regenerated on every run.
+//! There is only one client certificate, so it is recognized by comparison and its subject is not
+//! parsed.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -15,24 +16,24 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{RootCertStore, ServerConfig};
 
-/// The user that the administrator's certificate names.
+/// The user name in the admin client certificate.
 pub const ADMIN: &str = "kubernetes-admin";
-/// Whoever shows no certificate.
+/// The user name of clients without a certificate.
 pub const ANONYMOUS: &str = "system:anonymous";
 
-/// What is issued for one run.
+/// The certificates and keys of one run.
 pub struct Papers {
-    /// How TLS is spoken.
+    /// The TLS server configuration.
     pub server: Arc<ServerConfig>,
-    /// The authority's certificate, in PEM.
+    /// The CA certificate, in PEM.
     pub authority: String,
-    /// The administrator's certificate and key, in PEM.
+    /// The admin client certificate and key, in PEM.
     pub admin: (String, String),
     admin_certificate: CertificateDer<'static>,
 }
 
 impl Papers {
-    /// Who shows these certificates, which have been verified.
+    /// Returns the user for a peer certificate chain that has already been verified.
     pub fn user(&self, shown: Option<&[CertificateDer<'_>]>) -> &'static str {
         let first = shown.and_then(|shown| shown.first());
         match first.is_some_and(|shown| *shown == self.admin_certificate) {
@@ -42,9 +43,9 @@ impl Papers {
     }
 }
 
-/// Issues everything for a server that is found at `address`.
+/// Generates all certificates for a server at `address`.
 pub fn issue(address: IpAddr) -> Result<Papers, String> {
-    let told = |error: &dyn std::fmt::Display| format!("cannot make certificates: {error}");
+    let told = |error: &dyn std::fmt::Display| format!("cannot generate certificates: {error}");
     let told_rcgen = |error: rcgen::Error| told(&error);
     let mut params = CertificateParams::default();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -70,7 +71,7 @@ pub fn issue(address: IpAddr) -> Result<Papers, String> {
 
     #[expect(
         deprecated,
-        reason = "its successor is a C library that takes longer than we do to build"
+        reason = "its successor is a C library that takes longer to build than Orrery"
     )]
     let provider = Arc::new(ring::default_provider());
     let mut roots = RootCertStore::empty();

@@ -1,7 +1,7 @@
-//! One connection: its requests one after another, each asked of the simulation.
+//! HTTP/1.1 connection handling: forwards each request to the simulation in turn.
 //!
-//! Invariant: a client takes no more than its share: so many bytes of headers and body, so long for
-//! them, and one request at a time.
+//! Invariant: each client is limited in header and body size, in the time it takes to send them,
+//! and to one request at a time.
 
 use std::io;
 use std::sync::Arc;
@@ -29,15 +29,14 @@ use super::websocket;
 use orrery_api::{HttpRequest, HttpResponse, Reason, Status, Str};
 use orrery_manifest::BYTES_MAX;
 
-/// How long a client may take for its headers, and do nothing between two requests.
+/// The timeout for reading headers, which also limits the idle time between requests.
 const HEADERS_MAX: Duration = Duration::from_secs(90);
-/// How long it may take for a body.
+/// The timeout for reading a request body.
 const BODY_MAX: Duration = Duration::from_secs(30);
-/// How long the simulation may take for an answer. Models --request-timeout.
+/// The timeout for the simulation's response. Models --request-timeout.
 const ANSWER_MAX: Duration = Duration::from_secs(60);
-/// How many bytes of headers there may be.
 const HEADER_BYTES_MAX: usize = 64 << 10;
-/// The headers that the API looks at.
+/// The request headers that are forwarded to the simulated apiserver.
 const HEARD: [&str; 7] = [
     "accept",
     "authorization",
@@ -48,18 +47,17 @@ const HEARD: [&str; 7] = [
     "user-agent",
 ];
 
-/// Who is at the other end of a connection.
+/// The client of a connection.
 pub struct Caller {
-    /// The line into the simulation.
+    /// The connection's line into the simulation.
     pub line: Line,
-    /// As whom it is known.
+    /// The authenticated user.
     pub user: &'static str,
-    /// Whether it has to have meant this machine by name: a page of the web that resolved to it
-    /// has not.
+    /// Whether the `Host` header must name localhost, which blocks DNS rebinding from web pages.
     pub local_only: bool,
 }
 
-/// Serves a connection to its end.
+/// Serves a connection until it closes.
 pub async fn serve<S>(stream: S, caller: Caller)
 where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
@@ -75,7 +73,7 @@ where
         .max_buf_size(HEADER_BYTES_MAX)
         .serve_connection(TokioIo::new(Patient::new(stream)), service)
         .with_upgrades();
-    // However it ends, there is nobody to tell.
+    // A connection error has no recipient: the client is gone.
     _ = connection.await;
 }
 
@@ -85,7 +83,7 @@ async fn answer(
 ) -> io::Result<Response<Reply>> {
     let (sender, mut pieces) = mpsc::channel(PIECES_MAX);
     if caller.local_only && !means_this_machine(&request) {
-        let text = "plain HTTP is for this machine: use localhost or 127.0.0.1";
+        let text = "plain HTTP is local only: use localhost or 127.0.0.1";
         return Ok(refuse(&Status::new(403, Reason::Forbidden, text), pieces));
     }
     let mut upgrade = websocket::Upgrade::of(&mut request);
@@ -127,7 +125,7 @@ async fn answer(
             Ok(reply::of_bytes(media_type, bytes))
         }
         Ok(Some(Piece::Answer(answer))) => Ok(reply::of(&answer, pieces)),
-        // The connection to the apiserver is gone: so is this.
+        // The simulated connection to the apiserver was lost, so the real one is reset.
         Ok(_) => Err(io::ErrorKind::ConnectionReset.into()),
         Err(_) => {
             let text = "Timeout: request did not complete within requested timeout";
@@ -136,14 +134,14 @@ async fn answer(
     }
 }
 
-/// Whether a request was sent to this machine by a name that it always has.
+/// Returns whether the `Host` header is `localhost` or a loopback address.
 fn means_this_machine(request: &Request<Incoming>) -> bool {
     let host = request.headers().get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let name = host.rsplit_once(':').map_or(host, |(name, _)| name);
     matches!(name, "localhost" | "127.0.0.1" | "[::1]")
 }
 
-/// The request as data.
+/// Reads the body and converts the request to the simulation's type.
 async fn read(request: Request<Incoming>) -> Result<HttpRequest, Status> {
     let (parts, body) = request.into_parts();
     let body = match timeout(BODY_MAX, Limited::new(body, BYTES_MAX).collect()).await {
@@ -152,8 +150,8 @@ async fn read(request: Request<Incoming>) -> Result<HttpRequest, Status> {
             let text = format!("Request entity too large: limit is {BYTES_MAX}");
             return Err(Status::new(413, Reason::RequestEntityTooLarge, text));
         }
-        Ok(Err(_)) => return Err(Status::bad_request("the body of the request ended too early")),
-        Err(_) => return Err(Status::new(408, Reason::Timeout, "the body took too long")),
+        Ok(Err(_)) => return Err(Status::bad_request("the request body is truncated")),
+        Err(_) => return Err(Status::new(408, Reason::Timeout, "timed out reading the body")),
     };
     let heard = HEARD.iter().flat_map(|name| {
         let values = parts.headers.get_all(*name).into_iter();
@@ -166,7 +164,7 @@ async fn read(request: Request<Incoming>) -> Result<HttpRequest, Status> {
         name == "content-type" && value.starts_with("application/vnd.kubernetes.protobuf")
     });
     let body = match binary {
-        // In the simulation bodies are text.
+        // The simulation only handles text bodies, so protobuf is converted to JSON.
         Some((_, media_type)) if !body.is_empty() => {
             *media_type = Str::new_static("application/json");
             let value = protobuf::decode(&body).map_err(Status::bad_request)?;
@@ -184,7 +182,7 @@ async fn read(request: Request<Incoming>) -> Result<HttpRequest, Status> {
     })
 }
 
-/// A refusal that does not come from the simulation.
+/// Builds a `Status` response for an error that occurs outside the simulation.
 fn refuse(status: &Status, pieces: mpsc::Receiver<Piece>) -> Response<Reply> {
     let body = status.to_value().to_json() + "\n";
     let response = HttpResponse::new(status.code, "application/json", body);

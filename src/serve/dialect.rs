@@ -1,9 +1,10 @@
-//! What messages over a WebSocket mean: one protocol or another, as text or as bytes.
+//! WebSocket subprotocols for exec, attach, port-forward, logs and watches: negotiation and binary
+//! or base64 framing.
 //!
 //! Models k8s.io/streaming/pkg/httpstream/wsstream, cri-streaming's websocket.go of remotecommand
 //! and portforward, and apiserver/pkg/util/proxy/streamtranslator.go. In the simulation a message
-//! is a piece of text that begins with its channel; where it is bytes that are carried, to and from
-//! ports, each is the character of its number.
+//! is a string that starts with its channel number. Port-forward bytes are stored as the characters
+//! with the same code points.
 
 use hyper::StatusCode;
 use tokio_tungstenite::tungstenite::Message;
@@ -13,10 +14,10 @@ use orrery_api::base64;
 use orrery_api::channel::{ERROR, STDERR, STDOUT};
 use orrery_manifest as manifest;
 
-/// The protocol that can also tell that a channel is closed: it is taken wherever it is offered.
+/// The subprotocol that can also signal a closed channel. It is preferred whenever it is offered.
 const NEWEST: &str = "v5.channel.k8s.io";
-/// The others, of which the first that a client offers is taken. The empty one is that of clients
-/// which offer none.
+/// The other exec and attach subprotocols; the client's first supported offer wins. The empty
+/// string stands for clients that offer none.
 const PROGRAMS: [&str; 5] = [
     "",
     "channel.k8s.io",
@@ -27,35 +28,34 @@ const PROGRAMS: [&str; 5] = [
 const PORTS: [&str; 4] = ["", "v4.channel.k8s.io", "v4.base64.channel.k8s.io", spdy::PROTOCOL];
 const LOGS: [&str; 3] = ["", "binary.k8s.io", "base64.binary.k8s.io"];
 
-/// What a WebSocket is for.
+/// The kind of stream that a WebSocket carries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Purpose {
-    /// A program in a container; the first channel it can say something on.
+    /// Exec or attach, with the first channel that the server can write to.
     Program(char),
-    /// Ports of a pod.
     Ports,
-    /// What a container has printed.
+    /// Container logs.
     Log,
-    /// A watch, if it is one.
+    /// Any other request; it is upgraded only if it is a watch.
     Watch,
 }
 
-/// How messages are to be written and read.
+/// The negotiated subprotocol, which determines how messages are encoded and decoded.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Dialect {
     purpose: Purpose,
-    /// The protocol that was agreed on; empty for none.
+    /// The subprotocol's name; empty if the client offered none.
     pub protocol: String,
 }
 
-/// Whether a query switches something on.
+/// Returns whether the boolean query parameter `name` is true.
 pub fn is_on(query: &str, name: &str) -> bool {
     let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
     pairs.filter(|pair| pair.0 == name).any(|(_, value)| !matches!(value, "0" | "false" | "False"))
 }
 
 impl Purpose {
-    /// What a request to `path` with a query wants one for.
+    /// Returns the stream kind of a request with this path and query.
     pub fn of(path: &str, query: &str) -> Self {
         let is_on = |name: &str| is_on(query, name);
         match path.rsplit('/').next() {
@@ -68,7 +68,8 @@ impl Purpose {
         }
     }
 
-    /// Whether an answer, by its code and whether it goes on, goes on as a WebSocket.
+    /// Returns whether a response with this status code and streaming flag is upgraded to a
+    /// WebSocket.
     pub fn goes_on(&self, code: u16, streams: bool) -> bool {
         match self {
             Self::Program(_) | Self::Ports => code == 101,
@@ -79,10 +80,10 @@ impl Purpose {
 }
 
 impl Dialect {
-    /// What is spoken with a client that offers these protocols, or how it is turned away.
+    /// Picks a subprotocol from the client's offers, or returns the status code of the rejection.
     pub fn agreed(purpose: Purpose, offers: &[&str]) -> Result<Self, StatusCode> {
         let known: &[&str] = match purpose {
-            // Whatever a single offer is, it is taken; of several nobody knows which.
+            // A watch accepts any single offer, and rejects several as ambiguous.
             Purpose::Watch => match offers {
                 [] => &[""],
                 [_] => offers,
@@ -99,23 +100,23 @@ impl Dialect {
         Ok(Self { purpose, protocol: (*protocol).to_owned() })
     }
 
-    /// The message before all others.
+    /// Returns the message that the server sends first, if any.
     pub fn greeting(&self) -> Option<Message> {
         match self.purpose {
-            // Without it, clients of programs that say nothing would not know that they run.
+            // This empty message lets clients detect that a silent process has started.
             Purpose::Program(channel) => Some(self.written(String::from(channel).into_bytes())),
             Purpose::Log => Some(self.written(Vec::new())),
             Purpose::Ports | Purpose::Watch => None,
         }
     }
 
-    /// The messages that carry a piece of what the simulation tells.
+    /// Encodes simulation output as WebSocket messages.
     pub fn told(&self, text: &str) -> Vec<Message> {
         match self.purpose {
             Purpose::Watch => text.split_inclusive('\n').map(Message::text).collect(),
             Purpose::Log => vec![self.written(text.as_bytes().to_vec())],
             Purpose::Program(_) if text.starts_with(ERROR) && !self.protocol.starts_with('v') => {
-                // Old clients know no documents: they hear what went wrong, if anything did.
+                // Before v4 the error channel carries no `Status`, only the message of a failure.
                 let end = manifest::parse_json(&text[1..]).unwrap_or_default();
                 let why = end.at("message").text();
                 let failed = end.at("status").text() != "Success";
@@ -129,7 +130,7 @@ impl Dialect {
         }
     }
 
-    /// What a message from a client tells the simulation; `None` for what nobody listens to.
+    /// Decodes a client message into simulation input. Returns `None` if it is invalid or ignored.
     pub fn heard(&self, message: &[u8]) -> Option<String> {
         if matches!(self.purpose, Purpose::Log | Purpose::Watch) {
             return None;
@@ -154,7 +155,7 @@ impl Dialect {
         Some(text)
     }
 
-    /// Whether what comes and goes are connections of their own.
+    /// Returns whether the WebSocket tunnels SPDY.
     pub fn tunnels(&self) -> bool {
         self.protocol == spdy::PROTOCOL
     }
@@ -163,7 +164,8 @@ impl Dialect {
         self.protocol.contains("base64.")
     }
 
-    /// Bytes as a message. Where they are for a channel, its number comes first.
+    /// Frames bytes as a binary or base64 message. For channel protocols the first byte is the
+    /// channel.
     fn written(&self, mut bytes: Vec<u8>) -> Message {
         if !self.is_base64() {
             return Message::binary(bytes);
@@ -208,7 +210,7 @@ mod tests {
     #[test]
     fn messages_are_written_and_read_in_each_protocol() {
         let dialect =
-            |purpose, protocol: &str| Dialect::agreed(purpose, &[protocol]).expect("it is spoken");
+            |purpose, protocol: &str| Dialect::agreed(purpose, &[protocol]).expect("supported");
         let success = "\u{3}{\"status\":\"Success\"}";
         let failure = "\u{3}{\"status\":\"Failure\",\"message\":\"exit 3\"}";
         let check = |protocol: &str, text: &str, expected: &[Message]| {

@@ -1,6 +1,6 @@
-//! What a person does to a cluster that is served: lines of a script, given while it runs.
+//! Runtime control of a served cluster: executes script directives, such as faults, while it runs.
 //!
-//! Invariant: a line that makes no sense does nothing, and is told why.
+//! Invariant: an invalid line has no effect and returns an error message.
 
 use std::sync::mpsc::SyncSender;
 
@@ -8,11 +8,11 @@ use super::Options;
 use super::carrier::Ask;
 use orrery_scenario::{Action, Script};
 
-/// Where a person's lines go.
+/// A handle that sends script directives to a served cluster.
 #[derive(Clone)]
 pub struct Hands {
     asks: SyncSender<Ask>,
-    /// What the cluster is made of, as a script says it.
+    /// The script header that declares the cluster's machines, so that directives can name them.
     setup: String,
 }
 
@@ -23,8 +23,7 @@ impl Hands {
         Self { asks, setup }
     }
 
-    /// Does what a line such as `stop kube-apiserver master-1` says. An error says what is wrong
-    /// with it.
+    /// Executes a directive such as `stop kube-apiserver master-1`, or returns why it is invalid.
     pub fn give(&self, line: &str) -> Result<(), String> {
         let (script, problems) = Script::parse(&format!("{}{line}\n", self.setup));
         if let Some(problem) = problems.first() {
@@ -33,10 +32,10 @@ impl Hands {
         let action = script.steps.into_iter().next_back().map(|step| step.action);
         match action {
             Some(Action::Do(command)) => {
-                let gone = |_| "the cluster is gone".to_owned();
+                let gone = |_| "the cluster has stopped".to_owned();
                 self.asks.send(Ask::Do(command)).map_err(gone)
             }
-            _ => Err("here only what is done to machines, processes and cables counts".to_owned()),
+            _ => Err("only machine, process and network directives are supported here".to_owned()),
         }
     }
 }

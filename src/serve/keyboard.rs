@@ -1,31 +1,31 @@
-//! The terminal between a real keyboard and a program in a container.
+//! The TTY line discipline between a real client and a process in a container.
 //!
-//! Models the line discipline of Linux in canonical mode. Clients send each key as it is pressed;
-//! the simulation takes whole lines. So keys are echoed and erased here, and the echo that a
-//! simulated shell gives of a whole line is left out.
+//! Models the Linux line discipline in canonical mode. Clients send each key press, but the
+//! simulation takes whole lines. This module therefore echoes and erases keys itself, and
+//! suppresses the simulated shell's echo of each line.
 
 use std::collections::VecDeque;
 
 use orrery_api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT};
 
-/// How many bytes a line may have. Models N_TTY_BUF_SIZE.
+/// The maximum line length in bytes. Models N_TTY_BUF_SIZE.
 const LINE_MAX: usize = 4095;
-/// How many lines may be typed ahead and still be shown only once.
+/// The maximum number of typed-ahead lines whose echo is suppressed.
 const AHEAD_MAX: usize = 1024;
 const ESCAPE: char = '\u{1b}';
 /// Ctrl+U and Ctrl+W.
 const ERASE_LINE: char = '\u{15}';
 const ERASE_WORD: char = '\u{17}';
 
-/// What has been typed.
+/// The input state of one TTY session.
 #[derive(Debug, Default)]
 pub struct Keyboard {
     line: String,
-    /// The key before, as far as it changes what the next one means.
+    /// The effect of the previous key on the next one.
     before: Before,
-    /// Lines that were sent, as a shell would echo them.
+    /// Submitted lines, in the form in which the shell will echo them.
     ahead: VecDeque<String>,
-    /// Whether the last thing that the program printed was a prompt.
+    /// Whether the process's last output was a prompt.
     has_asked: bool,
 }
 
@@ -35,12 +35,12 @@ enum Before {
     Other,
     Return,
     Escape,
-    /// Within what an arrow or a function key sends.
+    /// Inside the escape sequence of an arrow or function key.
     Sequence,
 }
 
 impl Keyboard {
-    /// Takes a message of the client. Returns what is echoed, and what goes on to the program.
+    /// Processes a client message. Returns the echo and the input for the process.
     pub fn press(&mut self, message: String) -> (Option<String>, Option<String>) {
         let Some(keys) = message.strip_prefix(STDIN) else { return (None, Some(message)) };
         let (mut echo, mut input) = (String::new(), String::new());
@@ -50,8 +50,8 @@ impl Keyboard {
         (on(STDOUT, echo), on(STDIN, input))
     }
 
-    /// Whether a message of the program is to be shown: it is not if it is empty, or only repeats
-    /// a line.
+    /// Returns whether to forward a message from the process. Empty output and the echo of a
+    /// submitted line are dropped.
     pub fn shows(&mut self, message: &str) -> bool {
         let Some(text) = message.strip_prefix(STDOUT) else { return true };
         if text.is_empty() {
@@ -100,10 +100,10 @@ impl Keyboard {
         }
     }
 
-    /// Takes the line back to its first `kept` bytes.
+    /// Truncates the line to `kept` bytes and erases the rest on the screen.
     fn erase(&mut self, kept: usize, echo: &mut String) {
         for erased in self.line.drain(kept..) {
-            // Hangul, and the scripts of China and Japan, take two columns.
+            // Hangul, Chinese and Japanese characters are two columns wide.
             let is_wide = matches!(erased, '\u{1100}'..='\u{115f}' | '\u{2e80}'..='\u{d7a3}');
             *echo += &"\u{8} \u{8}".repeat(1 + usize::from(is_wide));
         }

@@ -1,4 +1,4 @@
-//! The kubeconfig by which kubectl and client libraries find the cluster.
+//! Writes the kubeconfig that kubectl and client libraries use to reach the served cluster.
 
 use std::fs;
 use std::io::Write as _;
@@ -8,13 +8,13 @@ use std::path::Path;
 use super::certificates::{ADMIN, Papers};
 use orrery_api::base64;
 
-/// Writes it to `path`, which nobody else may read.
+/// Writes the kubeconfig to `path`, readable only by its owner.
 pub fn write(path: &Path, server: SocketAddr, papers: &Papers) -> Result<(), String> {
     let told = |error: std::io::Error| format!("{}: {error}", path.display());
     if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         fs::create_dir_all(folder).map_err(told)?;
     }
-    // One that others could read is not written over but replaced.
+    // An existing file may have wider permissions, so it is replaced instead of overwritten.
     if path.exists() {
         fs::remove_file(path).map_err(told)?;
     }
@@ -27,7 +27,7 @@ pub fn write(path: &Path, server: SocketAddr, papers: &Papers) -> Result<(), Str
 }
 
 fn text(server: SocketAddr, papers: &Papers) -> String {
-    // Who listens everywhere is found here as well.
+    // A server on the unspecified address is also reachable on loopback.
     let host = if server.ip().is_unspecified() { "127.0.0.1".into() } else { host(server) };
     let port = server.port();
     let [authority, certificate, key] = [&papers.authority, &papers.admin.0, &papers.admin.1]

@@ -1,4 +1,5 @@
-//! Accepting connections, as many as there are lines into the simulation.
+//! The TCP accept loops. Each connection holds one of `LINES_MAX` lines: numbered connections into
+//! the simulation.
 
 use std::future::Future;
 use std::net::SocketAddr;
@@ -15,24 +16,23 @@ use super::certificates::{ADMIN, ANONYMOUS, Papers};
 use super::connection::{self, Caller};
 use orrery_cluster::LINES_MAX;
 
-/// How long a client may take to shake hands.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(10);
 
-/// The lines into the simulation that are free.
+/// The pool of free lines.
 #[derive(Clone)]
 pub struct Lines {
     free: Arc<Mutex<Vec<u16>>>,
     asks: SyncSender<Ask>,
 }
 
-/// A line that a connection has taken; it hangs up when it is dropped.
+/// A line held by a connection. Dropping it hangs up and returns it to the pool.
 pub struct Line {
     number: u16,
     lines: Lines,
 }
 
 impl Lines {
-    /// All lines, free; what comes over them goes to `asks`.
+    /// Creates a pool in which all lines are free and send to `sender`.
     pub fn new(asks: SyncSender<Ask>) -> Self {
         Self { free: Arc::new(Mutex::new((0..LINES_MAX).rev().collect())), asks }
     }
@@ -45,17 +45,16 @@ impl Lines {
 }
 
 impl Line {
-    /// Its number.
     pub fn number(&self) -> u16 {
         self.number
     }
 
-    /// One more line for the same client, if there is one.
+    /// Takes another line from the same pool, if one is free.
     pub fn another(&self) -> Option<Self> {
         self.lines.take()
     }
 
-    /// Asks something; false if nobody listens any longer, or too many ask at once.
+    /// Sends a message to the simulation. Returns false if it has stopped or the queue is full.
     pub fn ask(&self, ask: Ask) -> bool {
         self.lines.asks.try_send(ask).is_ok()
     }
@@ -64,8 +63,8 @@ impl Line {
 impl Drop for Line {
     fn drop(&mut self) {
         let (number, lines) = (self.number, self.lines.clone());
-        // The queue may be full for a moment, and a line may be given away only after it was hung
-        // up: so this waits, on a thread that may.
+        // A line may be reused only after its hang-up is queued, and the queue may be full, so the
+        // send runs on a thread that can block.
         let hang_up = move || {
             if lines.asks.send(Ask::HangUp(number)).is_ok() {
                 lines.free.lock().unwrap_or_else(PoisonError::into_inner).push(number);
@@ -78,7 +77,7 @@ impl Drop for Line {
     }
 }
 
-/// Serves HTTPS: who shows the administrator's certificate is the administrator.
+/// Serves HTTPS. A client that presents the admin certificate is authenticated as the admin.
 pub async fn serve_tls(listener: TcpListener, papers: Arc<Papers>, lines: Lines) {
     let acceptor = TlsAcceptor::from(papers.server.clone());
     accept(&listener, &lines, |stream, line| {
@@ -94,7 +93,8 @@ pub async fn serve_tls(listener: TcpListener, papers: Arc<Papers>, lines: Lines)
     .await;
 }
 
-/// Serves HTTP. Who can only be on this machine is the administrator, as behind `kubectl proxy`.
+/// Serves plain HTTP. On loopback every client is the admin, as with `kubectl proxy`; on any other
+/// address it is anonymous.
 pub async fn serve_plain(listener: TcpListener, is_local: bool, lines: Lines) {
     let user = if is_local { ADMIN } else { ANONYMOUS };
     accept(&listener, &lines, |stream, line| async move {
@@ -111,11 +111,11 @@ async fn accept<F: Future<Output = ()> + Send + 'static>(
     loop {
         let accepted: Result<(TcpStream, SocketAddr), _> = listener.accept().await;
         let Ok((stream, _)) = accepted else {
-            // Out of file descriptors, most likely: some will be closed.
+            // The process is probably out of file descriptors, so wait for some to close.
             tokio::time::sleep(Duration::from_millis(50)).await;
             continue;
         };
-        // What is one too many is closed again.
+        // Connections over the limit are closed.
         let Some(line) = lines.take() else { continue };
         _ = stream.set_nodelay(true);
         tokio::spawn(serve(stream, line));

@@ -1,11 +1,13 @@
-//! `orrery serve`: the cluster behind real sockets, for real clients.
+//! `orrery serve`: exposes a simulated cluster to real clients over real sockets.
 //!
-//! HTTPS with client certificates and plain HTTP as behind `kubectl proxy`; simulated time follows
-//! the wall clock at a chosen speed. A request is a command of the simulation that goes past the
-//! load balancer to an apiserver as the packets of every client do, so that a broken master is
-//! felt. Native only; the one room that knows sockets, threads and clocks.
+//! Serves HTTPS with client certificates, and plain HTTP like `kubectl proxy`. Simulated time
+//! follows the wall clock at a configurable speed. Each request becomes a simulation command and
+//! travels through the load balancer to an apiserver like any other client's packets, so master
+//! failures affect it. Native only; this is the only module that uses sockets, threads and real
+//! clocks.
 //!
-//! Invariant: nothing of the wall clock reaches the simulation but when commands are given.
+//! Invariant: the wall clock affects the simulation only through the times at which commands
+//! arrive.
 
 mod carrier;
 mod certificates;
@@ -33,26 +35,26 @@ pub use hands::Hands;
 use orrery_cluster::{Cluster, Command, Config, Machine, Style};
 use orrery_sim::{Duration, Time};
 
-/// What to serve, and where.
+/// The configuration of a [`Server`].
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// Where to listen.
+    /// The listen address.
     pub address: IpAddr,
-    /// The port for HTTPS; 0 for any.
+    /// The HTTPS port; 0 picks a free one.
     pub https_port: u16,
-    /// The port for HTTP; 0 for any.
+    /// The HTTP port; 0 picks a free one.
     pub http_port: u16,
-    /// How many thousandths of a simulated second pass in a second.
+    /// Simulated milliseconds per wall-clock second.
     pub speed_thousandths: u32,
-    /// How many masters there are: 1, 3 or 5.
+    /// The number of masters: 1, 3 or 5.
     pub masters: u8,
-    /// How many workers there are.
+    /// The number of workers.
     pub workers: u16,
-    /// Where all luck comes from.
+    /// The random seed.
     pub seed: u64,
-    /// Where the kubeconfig goes.
+    /// The path that the kubeconfig is written to.
     pub kubeconfig: PathBuf,
-    /// Manifests that are applied at the beginning: names and texts.
+    /// Manifests to apply at startup, as (file name, content).
     pub manifests: Vec<(String, String)>,
 }
 
@@ -72,7 +74,7 @@ impl Default for Options {
     }
 }
 
-/// A cluster that is served.
+/// A simulated cluster with HTTPS and HTTP listeners.
 pub struct Server {
     carrier: Carrier,
     hands: Hands,
@@ -83,8 +85,8 @@ pub struct Server {
 }
 
 impl Server {
-    /// Boots a cluster up to `now`, the time of the wall clock, listens, and writes the kubeconfig.
-    /// An error says what could not be done.
+    /// Boots a cluster up to the wall-clock time `now`, binds the listeners, and writes the
+    /// kubeconfig.
     pub fn start(options: &Options, now: Time) -> Result<Self, String> {
         let cluster = boot(options, now);
         let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -98,7 +100,7 @@ impl Server {
         let lines = listener::Lines::new(asks);
         let bind = |port| {
             let address = SocketAddr::new(options.address, port);
-            let told = |error| format!("cannot listen at {address}: {error}");
+            let told = |error| format!("cannot listen on {address}: {error}");
             runtime.block_on(tokio::net::TcpListener::bind(address)).map_err(told)
         };
         let (tls, plain) = (bind(options.https_port)?, bind(options.http_port)?);
@@ -113,34 +115,35 @@ impl Server {
         Ok(Self { carrier, hands, https, http, _runtime: runtime })
     }
 
-    /// Where HTTPS is served, and where HTTP.
+    /// Returns the HTTPS and HTTP addresses, in that order.
     pub fn addresses(&self) -> (SocketAddr, SocketAddr) {
         (self.https, self.http)
     }
 
-    /// What a person does to the cluster with, also while it runs.
+    /// Returns a handle for sending commands to the cluster, also while it runs.
     pub fn hands(&self) -> Hands {
         self.hands.clone()
     }
 
-    /// Lets time pass and requests be answered until `stop` says so.
+    /// Runs the simulation and serves requests until `stop` is set.
     pub fn run(mut self, stop: &AtomicBool) {
         self.carrier.run(stop);
     }
 
-    /// What the terminal of the cluster shows: how applying the manifests went.
+    /// Returns the output of the cluster's terminal, which shows the result of applying the
+    /// manifests.
     pub fn screen(&self) -> String {
         let lines = self.carrier.cluster().terminal().screen().lines();
         lines.map(|(_, line)| line.text.to_string() + "\n").collect()
     }
 }
 
-/// Requests that may wait to be taken in before their connections have to.
+/// The capacity of the queue from connections to the simulation thread.
 const ASKS_MAX: usize = 256;
-/// How long a cluster has been running when it is first seen: enough for its nodes to be ready.
+/// The age of a cluster when serving starts: long enough for its nodes to be Ready.
 const BOOT: Duration = Duration::from_secs(60);
 
-/// A cluster that was switched on a while before `now`, and has its manifests.
+/// Creates a cluster that started `BOOT_TIME` before `now`, and applies the manifests to it.
 fn boot(options: &Options, now: Time) -> Cluster {
     let small =
         |n| Machine { cpu: "2".into(), memory: "4Gi".into(), ..Machine::new(format!("node-{n}")) };

@@ -1,17 +1,17 @@
-//! OpenAPI documents as real clients get them: with the sentences of the API reference.
+//! Adds the API reference descriptions to the OpenAPI documents served to real clients.
 //!
-//! Models kube-openapi. In the simulation nobody reads these sentences, and a page may not have
-//! loaded them; here they are added on the way out.
+//! Models kube-openapi. Simulated clients do not read descriptions and the page may not have loaded
+//! them, so they are added only to outgoing responses.
 
 use orrery_api::Value;
 use orrery_manifest::{descriptions, parse_json};
 
-/// Whether there is an OpenAPI document at a path.
+/// Returns whether `path` is that of an OpenAPI document.
 pub fn is_at(path: &str) -> bool {
     path == "/openapi/v2" || path.starts_with("/openapi/v3/")
 }
 
-/// A document with what is said of its types and their fields.
+/// Parses a document and adds the descriptions of its types and fields.
 pub fn described(document: &str) -> Value {
     let mut document = parse_json(document).unwrap_or_default();
     let path = match document.at("definitions").is_null() {

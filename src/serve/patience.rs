@@ -1,6 +1,6 @@
-//! Patience with clients that do not read.
+//! A write timeout for clients that stop reading.
 //!
-//! Invariant: a write that makes no progress for [`WRITE_MAX`] fails, and its connection with it.
+//! Invariant: a write that makes no progress for [`WRITE_TIMEOUT`] fails and closes its connection.
 
 use std::future::Future;
 use std::io;
@@ -11,18 +11,16 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 
-/// How long a client may read nothing of what there is for it.
 const WRITE_MAX: Duration = Duration::from_secs(30);
 
-/// A stream that loses patience.
+/// A stream whose writes fail after stalling for `WRITE_TIMEOUT`.
 pub struct Patient<S> {
     stream: S,
-    /// Since a write could make no progress.
+    /// The timer of the current stall; `None` while writes make progress.
     stalled: Option<Pin<Box<Sleep>>>,
 }
 
 impl<S> Patient<S> {
-    /// Patience with who is at the other end of `stream`.
     pub fn new(stream: S) -> Self {
         Self { stream, stalled: None }
     }

@@ -1,4 +1,4 @@
-//! Bodies of answers: whole, or piece by piece as the simulation tells more.
+//! HTTP responses for hyper, with a complete body or one streamed from the simulation.
 
 use std::io;
 use std::pin::Pin;
@@ -12,11 +12,10 @@ use tokio::sync::mpsc::Receiver;
 use super::carrier::Piece;
 use orrery_api::HttpResponse;
 
-/// A body.
 pub enum Reply {
-    /// All of it, until it has been taken.
+    /// A complete body; `None` once it has been sent.
     Whole(Option<Bytes>),
-    /// What comes.
+    /// A body that arrives in chunks.
     Pieces(Receiver<Piece>),
 }
 
@@ -33,7 +32,7 @@ impl Body for Reply {
             Self::Pieces(pieces) => pieces.poll_recv(cx).map(|piece| match piece {
                 Some(Piece::Frames(text)) => Some(Ok(Frame::data(text.as_bytes().to_vec().into()))),
                 Some(Piece::End | Piece::Answer(_)) => None,
-                // The line was cut: so is this.
+                // The simulated connection was cut, so the real one is reset.
                 None => Some(Err(io::ErrorKind::ConnectionReset.into())),
             }),
         }
@@ -53,14 +52,14 @@ impl Body for Reply {
     }
 }
 
-/// An answer of bytes.
+/// Builds a 200 response with `bytes` as its body.
 pub fn of_bytes(media_type: &'static str, bytes: Vec<u8>) -> Response<Reply> {
     let mut response = Response::new(Reply::Whole(Some(bytes.into())));
     response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(media_type));
     response
 }
 
-/// The answer as hyper writes it; what is more of its body comes from `pieces`.
+/// Converts a simulated response to hyper's type. A streamed body is read from `chunks`.
 pub fn of(answer: &HttpResponse, pieces: Receiver<Piece>) -> Response<Reply> {
     let body = match answer.streams {
         true => Reply::Pieces(pieces),
@@ -76,7 +75,7 @@ pub fn of(answer: &HttpResponse, pieces: Receiver<Piece>) -> Response<Reply> {
         headers.insert(RETRY_AFTER, answer.retry_after_secs.into());
     }
     for warning in answer.warnings.iter() {
-        // Quoted as a header has it; what no header can hold is left out.
+        // Warnings are quoted strings, and a header cannot hold control characters.
         let quoted = warning.replace('\\', "\\\\").replace('"', "\\\"");
         let plain: String = quoted.chars().filter(|c| !c.is_control()).collect();
         if let Ok(value) = HeaderValue::from_bytes(format!("299 - \"{plain}\"").as_bytes()) {

@@ -1,8 +1,9 @@
-//! WebSockets: programs in containers, whose input and output go both ways, and what else streams,
-//! for browsers, which can read it no other way.
+//! WebSocket upgrades: bidirectional streams for exec, attach and port-forward, and logs and
+//! watches for browser clients.
 //!
-//! Models the handshakes of golang.org/x/net/websocket as apiserver/pkg/endpoints/handlers/watch.go
-//! and wsstream ask for them. What messages mean is in [`super::dialect`].
+//! Models the golang.org/x/net/websocket handshakes as used by
+//! apiserver/pkg/endpoints/handlers/watch.go and wsstream. Message encoding is in
+//! [`super::subprotocol`].
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,14 +33,15 @@ use super::reply::Reply;
 use super::spdy;
 use orrery_api::{HttpRequest, HttpResponse, base64};
 
-/// How long a message from a client may be.
+/// The maximum size of a client message, in bytes.
 const MESSAGE_MAX: usize = 1 << 20;
-/// How long a client may take to begin, and to hear that it has ended.
+/// The timeout for completing the upgrade, and for the closing handshake.
 const PATIENCE: Duration = Duration::from_secs(10);
-/// A protocol that is none: a token follows, for browsers, which cannot set headers.
+/// The prefix of the pseudo-subprotocol that carries a bearer token for browsers, which cannot set
+/// headers.
 const BEARER: &str = "base64url.bearer.authorization.k8s.io.";
 
-/// A request to go on as a WebSocket.
+/// A client's request to upgrade to a WebSocket.
 pub struct Upgrade {
     upgraded: OnUpgrade,
     accept: String,
@@ -48,7 +50,7 @@ pub struct Upgrade {
 }
 
 impl Upgrade {
-    /// What `request` asks for, if it asks for a WebSocket.
+    /// Parses the upgrade headers. Returns `None` if `request` is not a WebSocket upgrade.
     pub fn of(request: &mut Request<Incoming>) -> Option<Self> {
         let headers = request.headers_mut();
         if !says(headers, UPGRADE, "websocket") || !says(headers, CONNECTION, "upgrade") {
@@ -66,7 +68,7 @@ impl Upgrade {
         } else if key.is_none() || !is_known {
             Err(StatusCode::BAD_REQUEST)
         } else if purpose == Purpose::Watch && !headers.contains_key(ORIGIN) {
-            // Upstream serves watches by a handler that is meant for pages of the web alone.
+            // Upstream's watch handler is meant for browsers and requires an `Origin` header.
             Err(StatusCode::FORBIDDEN)
         } else {
             Dialect::agreed(purpose, &offers)
@@ -75,18 +77,18 @@ impl Upgrade {
         Some(Self { upgraded: hyper::upgrade::on(request), accept, purpose, dialect })
     }
 
-    /// Whether the client wants connections of their own in it.
+    /// Returns whether the client negotiated a SPDY tunnel.
     pub fn tunnels(&self) -> bool {
         self.dialect.as_ref().is_ok_and(Dialect::tunnels)
     }
 
-    /// Whether `answer` is one that goes on as a WebSocket.
+    /// Returns whether the simulation's response allows the upgrade.
     pub fn takes(&self, answer: &HttpResponse) -> bool {
         self.purpose.goes_on(answer.code, answer.streams)
     }
 
-    /// Goes on as a WebSocket that carries `answer` and `pieces` out, and what comes in to the
-    /// simulation.
+    /// Completes the handshake and spawns a task that sends `simulated` and `chunks` to the client
+    /// and forwards its input to the simulation.
     pub fn accept(
         self,
         answer: &HttpResponse,
@@ -115,7 +117,7 @@ impl Upgrade {
             headers.insert(SEC_WEBSOCKET_ACCEPT, accept);
         }
         if dialect.tunnels() {
-            // What was asked first has been answered.
+            // The first request only checked access; each forwarded connection gets its own.
             caller.line.ask(Ask::HangUp(caller.line.number()));
             tokio::spawn(async move {
                 if let Some(socket) = open(self.upgraded).await {
@@ -136,14 +138,14 @@ impl Upgrade {
     }
 }
 
-/// Whether a header names something, whatever the case of its letters.
+/// Returns whether a comma-separated header contains `token`, ignoring case.
 fn says(headers: &HeaderMap, name: HeaderName, what: &str) -> bool {
     let values = headers.get_all(name).into_iter().filter_map(|value| value.to_str().ok());
     values.flat_map(|value| value.split(',')).any(|value| value.trim().eq_ignore_ascii_case(what))
 }
 
-/// The protocols that a client offers. A token among them goes where tokens belong.
-/// Models apiserver/pkg/authentication/request/websocket/protocol.go.
+/// Returns the offered subprotocols, moving a bearer token among them to the `Authorization`
+/// header. Models apiserver/pkg/authentication/request/websocket/protocol.go.
 fn take_token(headers: &mut HeaderMap) -> Vec<String> {
     let offers = headers.get_all(SEC_WEBSOCKET_PROTOCOL).into_iter();
     let offers = offers.filter_map(|offer| offer.to_str().ok()).flat_map(|offer| offer.split(','));
@@ -163,7 +165,7 @@ fn take_token(headers: &mut HeaderMap) -> Vec<String> {
     protocols
 }
 
-/// The WebSocket that a connection has become.
+/// Waits for the upgrade and wraps the connection as a WebSocket.
 async fn open(upgraded: OnUpgrade) -> Option<WebSocketStream<TokioIo<Upgraded>>> {
     let Ok(Ok(upgraded)) = timeout(PATIENCE, upgraded).await else { return None };
     let config = WebSocketConfig::default()
@@ -197,7 +199,7 @@ async fn carry(
                 Some(Piece::End) | None => break,
             },
             message = socket.next() => {
-                // Dropping the caller hangs up.
+                // Returning drops the peer, which hangs up its line.
                 let Some(heard) = hear(message, &dialect) else { return };
                 let (echo, input) = match (heard, &mut keyboard) {
                     (Some(text), Some(keyboard)) => keyboard.press(text),
@@ -216,17 +218,18 @@ async fn carry(
             }
         }
     }
-    // Anything but this a client takes for a connection that broke.
+    // Clients treat any other close code as a broken connection.
     let normal = CloseFrame { code: CloseCode::Normal, reason: "".into() };
     _ = timeout(PATIENCE, socket.close(Some(normal))).await;
-    // The client answers, and the connection ends.
+    // The connection ends after the client's close frame.
     while let Ok(Some(Ok(_))) = timeout(PATIENCE, socket.next()).await {}
 }
 
-/// What a message of a client tells, if anything; `None` if there will be no more.
+/// Decodes a client message. Returns `None` once the socket is closed, and `Some(None)` for an
+/// ignored message.
 fn hear(message: Option<Result<Message, Error>>, dialect: &Dialect) -> Option<Option<String>> {
     Some(match message?.ok()? {
-        // Text is as good as bytes: some clients send what they have.
+        // Some clients send text frames instead of binary ones.
         Message::Text(text) => dialect.heard(text.as_bytes()),
         Message::Binary(bytes) => dialect.heard(&bytes),
         Message::Close(_) => return None,

@@ -1,8 +1,7 @@
-//! `index.html` and what it names, put together in one folder.
+//! Assembles `index.html` and the files it references into one directory.
 //!
-//! Its links with `data-trunk` say which files the page is made of, in the terms of Trunk, so that
-//! `trunk serve` works as well. Addresses become relative. Invariant: a link that is not understood
-//! stops the build with its text.
+//! Its `data-trunk` links list the page's files in Trunk's syntax, so `trunk serve` works too. URLs
+//! become relative. Invariant: an unsupported link fails the build with an error that quotes it.
 
 use std::fs;
 use std::path::Path;
@@ -12,10 +11,10 @@ use crate::modules::Bound;
 use crate::{Result, tools};
 
 const LINK: &str = "<link data-trunk ";
-/// The element of `index.html` that gets the names of the files with a digest.
+/// The `index.html` element that receives the content-hashed file names.
 const DOWNLOADS: &str = "id=\"downloads\"";
 
-/// Adds the engine, its preview and the examples to the page in `folder`, and names them in its
+/// Adds the engine, its preview and the examples to the page in `dir`, and lists them in its
 /// `index.html`.
 pub fn add_downloads(engine: &Bound, folder: &Path) -> Result<()> {
     copy_directory(&engine.directory, &folder.join("lazy"))?;
@@ -38,7 +37,7 @@ pub fn add_downloads(engine: &Bound, folder: &Path) -> Result<()> {
     write(&file, page.replacen(DOWNLOADS, &attributes, 1))
 }
 
-/// Puts the page's module and everything that `index.html` links to into `folder`.
+/// Copies the page's module and everything that `index.html` links to into `dir`.
 pub fn add_page(module: &Bound, folder: &Path) -> Result<()> {
     let name = &module.name;
     copy_directory(&module.directory, folder)?;
@@ -46,7 +45,7 @@ pub fn add_page(module: &Bound, folder: &Path) -> Result<()> {
     let mut page = String::new();
     let mut rest = template.as_str();
     while let Some(start) = rest.find(LINK) {
-        let end = start + rest[start..].find('>').ok_or("index.html: a link has no end")? + 1;
+        let end = start + rest[start..].find('>').ok_or("index.html: unclosed link tag")? + 1;
         page.push_str(&rest[..start]);
         page.push_str(&place(&rest[start..end], name, folder)?);
         rest = &rest[end..];
@@ -56,32 +55,31 @@ pub fn add_page(module: &Bound, folder: &Path) -> Result<()> {
     write(&folder.join("index.html"), page)
 }
 
-/// Tells the page in `folder` its address. Previews of links need it: only whole addresses count
-/// there.
+/// Writes the site's URL into the page in `dir`. Link previews need an absolute image URL.
 pub fn settle(folder: &Path, address: &str) -> Result<()> {
     const PICTURE: &str = "content=\"embed/card.png\"";
     if !address.starts_with("http") || address.contains(['"', '<']) {
-        return Err(format!("--site wants the page's address, such as https://…/, not {address}"));
+        return Err(format!("--site needs the page's URL, such as https://…/, not {address}"));
     }
     let file = folder.join("index.html");
     let whole = format!("content=\"{}/embed/card.png\"", address.trim_end_matches('/'));
     write(&file, read(&file)?.replace(PICTURE, &whole))
 }
 
-/// Does what a link asks for, and returns what stands in its place.
+/// Processes a `data-trunk` link and returns the HTML that replaces it.
 fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
     let value = |attribute: &str| {
         let from = link.find(&format!(" {attribute}=\""))? + attribute.len() + 3;
         link[from..].split('"').next()
     };
-    let unknown = || format!("index.html: `cargo xtask` does not understand {link}");
+    let unknown = || format!("index.html: `cargo xtask` does not support {link}");
     let source = tools::root().join(value("href").ok_or_else(unknown)?);
     let file_name = source.file_name().unwrap_or_default().to_string_lossy().into_owned();
     let target = folder.join(value("data-target-path").unwrap_or_default());
     Ok(match value("rel").ok_or_else(unknown)? {
         "inline" => format!("<style>{}</style>", read(&source)?),
-        // Chromium asks for an icon's file again whenever the address changes, which it does with
-        // every command. So the page holds its icon; the file is for the pages beside it.
+        // Chromium refetches an icon file whenever the URL changes, which happens on every command,
+        // so the icon is inlined. The file is for the other pages.
         "icon" => {
             copy(&source, &folder.join(&file_name))?;
             format!("<link rel=\"icon\" href=\"{}\" />", data_address(&read(&source)?))
@@ -94,7 +92,7 @@ fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
             copy_directory(&source, &target)?;
             String::new()
         }
-        // Needed for the first paint, so ahead of everything else.
+        // The first paint needs the module, so it is preloaded.
         "rust" => format!(
             "<link rel=\"modulepreload\" href=\"./{name}.js\" />\
              <link rel=\"preload\" href=\"./{name}_bg.wasm\" as=\"fetch\" \
@@ -104,7 +102,7 @@ fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
     })
 }
 
-/// An SVG picture as an address that holds it.
+/// Returns an SVG image as a `data:` URL.
 fn data_address(svg: &str) -> String {
     let line = svg.split_whitespace().collect::<Vec<_>>().join(" ");
     let escaped = line.chars().map(|letter| match letter {
@@ -114,7 +112,7 @@ fn data_address(svg: &str) -> String {
     format!("data:image/svg+xml,{}", escaped.collect::<String>())
 }
 
-/// What starts the page.
+/// Returns the script tag that starts the page.
 fn start(name: &str) -> String {
     format!("<script type=\"module\">orrery.start(\"./{name}.js\",\"./{name}_bg.wasm\")</script>")
 }

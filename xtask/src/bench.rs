@@ -1,13 +1,13 @@
-//! `cargo xtask bench`: the figures of `orrery bench`, here and in a headless browser.
+//! `cargo xtask bench`: runs the benchmarks of `orrery bench`, natively or in a headless browser.
 //!
-//! Both print one line a figure, `NAME VALUE UNIT`; names of the browser end in `-browser`.
-//! Invariant: what is measured is what is shipped (native release, the page's own profile).
+//! Both print one line per result, `NAME VALUE UNIT`; browser names end in `-browser`. Invariant:
+//! benchmarks run on the shipped builds (native release, and the page's profile).
 
 use crate::console::run;
 use crate::modules::Profile;
 use crate::{Result, page, size, tools, unknown};
 
-/// `cargo xtask bench`.
+/// Runs `cargo xtask bench`.
 pub fn run_benches(args: &[String]) -> Result<()> {
     let (flags, names): (Vec<_>, Vec<_>) = args.iter().partition(|arg| arg.starts_with('-'));
     if let Some(flag) = flags.iter().find(|flag| **flag != "--browser") {

@@ -1,8 +1,8 @@
-//! `cargo xtask test`: every test there is, in the order in which failures are cheapest to learn.
+//! `cargo xtask test`: runs all tests, ordered so that cheap failures come first.
 //!
-//! Invariant: a step is listed once, in `STEPS`, runs alone as well as with the others, and shares
-//! compiled dependencies with its neighbours where it can. The engine is built three times: for the
-//! native tests, for the shipped page, and by `cargo install`.
+//! Invariant: each step is listed once, in `STEPS`, can run alone, and shares compiled dependencies
+//! with the other steps where possible. The engine is built three times: for the native tests, for
+//! the shipped page, and by `cargo install`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -13,13 +13,13 @@ use crate::modules::Profile;
 use crate::tools::Bindgen;
 use crate::{Result, install, page, size, tools, unknown};
 
-/// The longest all wasm tests together may take in the browser.
+/// The timeout for all wasm tests together, in seconds.
 const WASM_TESTS_SECONDS_MAX: &str = "300";
-/// The longest one end-to-end file may take: about three times what the longest takes on a slow
-/// machine. Within it every wait for the page has a limit of its own.
+/// The timeout for one end-to-end file, in milliseconds: about three times the longest run on a
+/// slow machine. Each wait inside a file has its own timeout.
 const SPEC_MS_MAX: &str = "600000";
-/// How ChromeDriver is to start Chromium: as any user, root included, without a screen, and
-/// without calls to its maker.
+/// The flags with which ChromeDriver starts Chromium: headless, usable as root, and without
+/// background network traffic.
 const CHROMIUM_FLAGS: [&str; 8] = [
     "--headless=new",
     "--no-sandbox",
@@ -36,7 +36,7 @@ struct Step {
     name: &'static str,
     title: &'static str,
     needs_page: bool,
-    /// Its argument is what a person wrote after `--`.
+    /// The step's function, which receives the arguments after `--`.
     run: fn(&[String]) -> Result<()>,
 }
 
@@ -46,10 +46,10 @@ const STEPS: [Step; 6] = [
     Step { name: "wasm", title: "tests in the browser", needs_page: false, run: wasm },
     Step { name: "install", title: "downstream use", needs_page: false, run: install::prove },
     Step { name: "size", title: "size of the page", needs_page: true, run: size },
-    Step { name: "e2e", title: "the page from end to end", needs_page: true, run: e2e },
+    Step { name: "e2e", title: "end-to-end tests", needs_page: true, run: e2e },
 ];
 
-/// `cargo xtask test`.
+/// Runs `cargo xtask test`.
 pub fn run_steps(args: &[String]) -> Result<()> {
     let split = args.iter().position(|arg| arg == "--").unwrap_or(args.len());
     let (names, filter) = (&args[..split], args.get(split + 1..).unwrap_or_default());
@@ -57,7 +57,7 @@ pub fn run_steps(args: &[String]) -> Result<()> {
         return Err(unknown("test", name));
     }
     if !filter.is_empty() && names.len() != 1 {
-        return Err("what follows -- goes to one step; name that step before it".to_owned());
+        return Err("arguments after -- need exactly one step name before it".to_owned());
     }
     let chosen = |step: &&Step| names.is_empty() || names.iter().any(|name| name == step.name);
     let steps: Vec<&Step> = STEPS.iter().filter(chosen).collect();
@@ -69,19 +69,19 @@ pub fn run_steps(args: &[String]) -> Result<()> {
     let mut timings = Vec::new();
     for step in steps {
         if let Some(page) = page.take_if(|_| step.needs_page) {
-            // The wall time is only what is left to wait for; the CPU time is the whole build's.
+            // The wall time covers only the remaining wait; the CPU time covers the whole build.
             timings.push(timed("the shipped page", || page.finish(&page::dist()))?);
         }
         let title = format!("{} ({})", step.title, step.name);
         timings.push(timed(&title, || (step.run)(filter)).map_err(|error| {
-            format!("{error}\n\n{} failed; again: cargo xtask test {}", step.title, step.name)
+            format!("{error}\n\n{} failed; rerun: cargo xtask test {}", step.title, step.name)
         })?);
     }
     println!("\n== all passed\n{}\n{}  total", timings.join("\n"), total.read());
     Ok(())
 }
 
-/// Runs one step and returns its line of the summary.
+/// Runs one step and returns its summary line.
 fn timed(title: &str, work: impl FnOnce() -> Result<()>) -> Result<String> {
     println!("\n== {title}");
     let stopwatch = Stopwatch::start();
@@ -94,7 +94,7 @@ fn timed(title: &str, work: impl FnOnce() -> Result<()>) -> Result<String> {
 fn lint(_filter: &[String]) -> Result<()> {
     cargo("fmt --all --check")?;
     tools::wasm_target()?;
-    // The page and its tests mean something in wasm only, everything else natively only.
+    // The page and its tests are linted for wasm only, everything else natively only.
     cargo("clippy --all-targets -- --deny warnings")?;
     cargo(
         "clippy --all-targets --package xtask --package schema --package compress \
@@ -145,7 +145,7 @@ fn e2e(filter: &[String]) -> Result<()> {
         entries.flatten().map(|entry| entry.path()).filter(wanted).collect();
     specs.sort();
     if specs.is_empty() {
-        return Err(format!("no file tests/e2e/*.spec.mjs is called like {filter:?}"));
+        return Err(format!("no tests/e2e/*.spec.mjs file matches {filter:?}"));
     }
     // These native tests store the cases that `engine.spec.mjs` replays in the shipped engine.
     let cases = tools::target()?.join("tmp/wasm-cases");
@@ -163,10 +163,10 @@ fn cargo(arguments: &str) -> Result<()> {
     run(tools::cargo().args(arguments.split_whitespace()))
 }
 
-/// Writes the file that tells ChromeDriver which Chromium to start, and how.
+/// Writes the WebDriver capabilities file with Chromium's path and flags.
 fn capabilities(chromium: &Path) -> Result<PathBuf> {
     let file = tools::scratch()?.join("webdriver.json");
-    // Rust's debug form of these texts is JSON's as long as they are plain ASCII paths and flags.
+    // `Debug` output is valid JSON as long as the path and flags are plain ASCII.
     let json = format!(
         "{{\"goog:chromeOptions\": {{\"binary\": {:?}, \"args\": {CHROMIUM_FLAGS:?}}}}}",
         chromium.to_string_lossy()

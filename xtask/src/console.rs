@@ -1,14 +1,14 @@
-//! What the person at the terminal sees: what is being done now and how long it took.
+//! Progress output, timing, and running child processes.
 //!
-//! Invariant: nothing that can last longer than a moment happens without a line before it, and a
-//! child's own output is passed on untouched.
+//! Invariant: every slow operation prints a line before it starts, and a child's output is passed
+//! through unchanged.
 
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use crate::Result;
 
-/// Says what is being done, does it, and says how long it took.
+/// Prints `title`, runs `work`, and prints how long it took.
 pub fn step<T>(what: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     println!("-- {what} ...");
     let stopwatch = Stopwatch::start();
@@ -17,10 +17,10 @@ pub fn step<T>(what: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     Ok(outcome)
 }
 
-/// Runs a command with its output shown; its failure is a sentence that names it.
+/// Runs a command with inherited output. The error message names the command.
 pub fn run(command: &mut Command) -> Result<()> {
     let shown = shown(command);
-    // Nothing we call may wait for an answer that nobody is there to type.
+    // Stdin is closed so that no child blocks on a prompt.
     let status = command
         .stdin(Stdio::null())
         .status()
@@ -28,14 +28,14 @@ pub fn run(command: &mut Command) -> Result<()> {
     if status.success() { Ok(()) } else { Err(format!("`{shown}` failed ({status})")) }
 }
 
-/// What a command prints on its standard output, trimmed; `None` when it is missing or fails.
+/// Returns a command's trimmed stdout, or `None` if it is missing or fails.
 pub fn output(command: &mut Command) -> Option<String> {
     let output = command.stdin(Stdio::null()).stderr(Stdio::null()).output();
     let output = output.ok().filter(|output| output.status.success())?;
     Some(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-/// Runs a command with its errors shown, and returns its standard output.
+/// Runs a command with inherited stderr and returns its stdout.
 pub fn capture(command: &mut Command) -> Result<String> {
     let shown = shown(command);
     let output = command.stdin(Stdio::null()).stderr(Stdio::inherit()).output();
@@ -46,16 +46,15 @@ pub fn capture(command: &mut Command) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// Measures wall time and, on Linux, two CPU times: that of the child processes which end
-/// meanwhile, and that of the whole machine. Only the second counts Chromium's renderers, which
-/// nobody waits for; it also counts a build in the background.
+/// A timer for wall time and, on Linux, two CPU times: that of children that exit meanwhile, and
+/// that of the whole machine. Only the latter includes Chromium's renderers, which are never waited
+/// for; it also includes background builds.
 pub struct Stopwatch {
     start: Instant,
     cpu_seconds: Option<[f64; 2]>,
 }
 
 impl Stopwatch {
-    /// Starts measuring.
     pub fn start() -> Self {
         Self { start: Instant::now(), cpu_seconds: cpu_seconds() }
     }

@@ -42,7 +42,7 @@ pub fn remove_directory(directory: &Path) -> Result<()> {
     if directory.exists() { fs::remove_dir_all(directory).map_err(at(directory)) } else { Ok(()) }
 }
 
-/// Returns a digest for a file name, so that caches may keep the file for ever.
+/// Returns a content hash for a file name, so that the file can be cached indefinitely.
 pub fn digest(content: &[u8]) -> String {
     let mut hasher = DefaultHasher::new();
     hasher.write(content);

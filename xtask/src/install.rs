@@ -1,6 +1,6 @@
-//! `cargo xtask test install`: Orrery as downstream users get it, outside the checkout.
+//! `cargo xtask test install`: tests Orrery as downstream users get it, outside the checkout.
 //!
-//! Type-checks a program that depends on the library by git, installs the command from a git URL,
+//! Type-checks a program with a git dependency on the library, installs the binary from a git URL,
 //! and runs a real kubectl against `orrery serve`.
 
 use std::env;
@@ -14,14 +14,14 @@ use crate::console::{output, run, step};
 use crate::files::{copy, remove_directory, write};
 use crate::{Result, tools};
 
-/// The documentation of the library, which begins with an example.
+/// The library's root file, whose documentation starts with an example.
 const DOCUMENTATION: &str = include_str!("../../src/lib.rs");
 const SCRIPT: &str = "# A pod runs\ncluster teaching\n$ kubectl run web --image=nginx\nwait 20s\n\
                       $ kubectl get pod web --no-headers\nexpect Running\n";
-/// What kubectl applies.
+/// The manifest that kubectl applies.
 const MANIFEST: &str = "examples/deployment.yaml";
 
-/// Runs them all.
+/// Runs all downstream checks.
 pub fn prove(_filter: &[String]) -> Result<()> {
     let home = tools::scratch()?.join("install");
     remove_directory(&home)?;
@@ -31,7 +31,7 @@ pub fn prove(_filter: &[String]) -> Result<()> {
     let script = home.join("pod.case");
     write(&script, SCRIPT)?;
     run(Command::new(&orrery).current_dir(&home).arg("run").arg(&script))?;
-    // As with `| head`: the script is played to its end although nobody reads on.
+    // As with `| head`, the script must run to completion although stdout is closed.
     let (reader, unread) = io::pipe().map_err(|error| error.to_string())?;
     drop(reader);
     run(Command::new(&orrery).current_dir(&home).arg("run").arg(&script).stdout(unread))?;
@@ -40,20 +40,20 @@ pub fn prove(_filter: &[String]) -> Result<()> {
         None if env::var_os("CI").is_some() => Err("CI needs kubectl 1.32 to 1.36".to_owned()),
         None => {
             println!(
-                "left out: no kubectl here; install version 1.32 to 1.36, or name it in KUBECTL"
+                "skipped: kubectl not found; install version 1.32 to 1.36, or set KUBECTL"
             );
             Ok(())
         }
     }
 }
 
-/// Puts the checkout as it is, changes included, into a repository of its own.
+/// Copies the checkout, including uncommitted changes, into a new repository and returns its URL.
 fn publish(repository: &Path) -> Result<String> {
     let files = output(tools::git().args(["ls-files", "-co", "--exclude-standard"]))
-        .ok_or("the checkout is no git repository, so nothing can be installed from it")?;
+        .ok_or("cannot install from the checkout: it is not a git repository")?;
     for file in files.lines() {
         let (from, to) = (tools::root().join(file), repository.join(file));
-        // One that has been deleted is still listed.
+        // `git ls-files` also lists deleted files.
         if from.is_file() {
             copy(&from, &to)?;
         }
@@ -89,16 +89,16 @@ fn depend(home: &Path, address: &str) -> Result<()> {
     })
 }
 
-/// The example as somebody copies it.
+/// Extracts the example from the library's documentation.
 fn example() -> String {
     let lines = DOCUMENTATION.lines().map_while(|line| line.strip_prefix("//!"));
     let code = lines.skip_while(|line| *line != " ```").skip(1).take_while(|line| *line != " ```");
     code.map(|line| format!("{line}\n")).collect()
 }
 
-/// Installs the command from the repository.
+/// Installs the binary from the repository and returns its path.
 fn install(home: &Path, address: &str) -> Result<PathBuf> {
-    step("installing orrery from a git address", || {
+    step("installing orrery from a git URL", || {
         let mut cargo = quick(home);
         cargo
             .current_dir(home)
@@ -108,7 +108,7 @@ fn install(home: &Path, address: &str) -> Result<PathBuf> {
     Ok(home.join("bin").join(tools::executable("orrery")))
 }
 
-/// Returns cargo with optimisation off: the installed command runs for a few seconds only.
+/// Returns cargo with optimization off: the installed binary runs for only a few seconds.
 fn quick(home: &Path) -> Command {
     let mut cargo = tools::cargo();
     cargo
@@ -119,7 +119,8 @@ fn quick(home: &Path) -> Command {
     cargo
 }
 
-/// Has a real kubectl apply a manifest to a cluster of `orrery serve` and wait for its pods.
+/// Runs a real kubectl against `orrery serve`: applies a manifest, waits for its pods, and forwards
+/// a port.
 fn ask(home: &Path, orrery: &Path, kubectl: &Path) -> Result<()> {
     let mut serve = Command::new(orrery);
     serve.current_dir(home).args(["serve", "--speed", "5", "--port", "0", "--http-port", "0"]);
@@ -130,7 +131,7 @@ fn ask(home: &Path, orrery: &Path, kubectl: &Path) -> Result<()> {
     let config = lines
         .map_while(std::result::Result::ok)
         .find_map(|line| Some(line.split_once("KUBECONFIG=")?.1.trim().to_owned()))
-        .ok_or("`orrery serve` ended without naming its kubeconfig")?;
+        .ok_or("`orrery serve` exited without printing its kubeconfig path")?;
     let ask = |words: &[&str]| {
         println!("-- kubectl {}", words.join(" "));
         run(Command::new(kubectl).current_dir(home).env("KUBECONFIG", &config).args(words))
@@ -146,7 +147,7 @@ fn ask(home: &Path, orrery: &Path, kubectl: &Path) -> Result<()> {
     visit(&mut forward)
 }
 
-/// Asks for the page of a pod at the port that kubectl forwards, twice, as browsers do.
+/// Starts `kubectl port-forward` and fetches the pod's page through it twice, as browsers do.
 fn visit(forward: &mut Command) -> Result<()> {
     println!("-- kubectl port-forward pod/page :80");
     let child = forward.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
@@ -154,11 +155,11 @@ fn visit(forward: &mut Command) -> Result<()> {
     let mut lines = BufReader::new(forward.0.stdout.take().expect("it is piped")).lines();
     let port = lines
         .find_map(|line| Some(line.ok()?.split_once("127.0.0.1:")?.1.split_once(' ')?.0.to_owned()))
-        .ok_or("`kubectl port-forward` does not say where it listens")?;
+        .ok_or("`kubectl port-forward` did not print its local port")?;
     for _ in 0..2 {
         let page = get(&format!("127.0.0.1:{port}")).map_err(|error| error.to_string())?;
         if !page.contains("Welcome to nginx!") {
-            return Err(format!("through `kubectl port-forward` comes {page:?}"));
+            return Err(format!("unexpected response through `kubectl port-forward`: {page:?}"));
         }
     }
     Ok(())
@@ -173,12 +174,12 @@ fn get(address: &str) -> io::Result<String> {
     Ok(page)
 }
 
-/// A server that ends with the test, however that ends.
+/// A child process that is killed on drop, so that it never outlives the test.
 struct Server(Child);
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // The process may have exited already.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }

@@ -1,15 +1,16 @@
-//! `cargo xtask`: one command for everything around the code, on a machine that has only Rust.
+//! `cargo xtask`: the entry point for building, testing and benchmarking. It needs only Rust to
+//! start.
 //!
-//! - `modules` compiles page and engine, `assemble` adds their files, `page` runs both;
-//! - `serve` serves the page and `size` measures it;
-//! - `checks` runs the tests; `install` is the one that uses the project outside the checkout;
-//! - `bench` prints the figures, natively and in a browser;
-//! - `schema` and `bindgen`, the packages beside this one, are compiled when they are needed;
-//! - `tools` finds or installs what those need;
-//! - `console` says what is being done and how long it took.
+//! - `modules` compiles the page and the engine, `assemble` adds their files, and `page` runs both;
+//! - `serve` serves the page and `size` checks its download size;
+//! - `checks` runs the tests, of which `install` uses the project from outside the checkout;
+//! - `bench` runs the benchmarks, natively or in a browser;
+//! - `schema` and `bindgen` are sibling packages, compiled on demand;
+//! - `tools` finds or installs external tools;
+//! - `console` prints progress and timings.
 //!
-//! Invariant: every command can be run first on a fresh clone; it sets up what it lacks, says in
-//! one sentence what it cannot, and does nothing twice.
+//! Invariant: every command works on a fresh clone. It installs what is missing, reports in one
+//! sentence what it cannot install, and repeats no work.
 
 mod assemble;
 mod bench;
@@ -29,23 +30,23 @@ const USAGE: &str = "\
 cargo xtask COMMAND
 
   serve [--port N] [--no-open] [--release]
-                          compile the page, open it, compile again when a file changes
-  build [--release]       compile the page into dist/, a folder any web server can hand out
+                          build the page, open it, and rebuild when a file changes
+  build [--release]       build the page into dist/, which any static web server can serve
   build --release --site ADDRESS
-                          the same, with a picture for previews of links to this address
-  build --single-file     the page as one HTML file, target/single/orrery.html
-  package                 the page as an npm package, in target/npm
+                          the same, with a link preview image for this URL
+  build --single-file     build the page as one HTML file, target/single/orrery.html
+  package                 build the page as an npm package in target/npm
   test [STEP...] [-- ARG...]
-                          all tests, or only these steps: lint native wasm install size e2e
-                          (what follows -- goes to that step's own runner, as a filter)
+                          run all tests, or these steps: lint native wasm install size e2e
+                          (arguments after -- are passed to that step's runner as a filter)
   bench [NAME...] [--browser]
-                          measure natively, or in a headless browser
-  schema                  write the field table of the API anew from the recorded OpenAPI document
+                          run benchmarks natively, or in a headless browser
+  schema                  regenerate the API field table from the recorded OpenAPI document
 
-serve and build need Rust alone; with Node.js 20 or newer the page gets its code editor.
+serve and build need only Rust; the page's code editor needs Node.js 20 or newer.
 test and bench --browser need Node.js and Chromium with ChromeDriver.";
 
-/// A failure is one sentence for the person at the terminal.
+/// A result whose error is a one-sentence message for the user.
 type Result<T> = std::result::Result<T, String>;
 
 fn main() -> ExitCode {
@@ -67,7 +68,7 @@ fn main() -> ExitCode {
             println!("{USAGE}");
             Ok(())
         }
-        other => Err(format!("there is no command `{other}`\n\n{USAGE}")),
+        other => Err(format!("unknown command `{other}`\n\n{USAGE}")),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
@@ -78,7 +79,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// `cargo xtask schema`.
+/// Runs `cargo xtask schema`.
 fn write_schema(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
         return Err(unknown("schema", argument));
@@ -88,7 +89,7 @@ fn write_schema(args: &[String]) -> Result<()> {
     console::run(tools::cargo().args(generator).arg(recordings.join("openapi")))
 }
 
-/// The refusal of an argument that `command` does not know.
+/// Returns the error message for an argument that `command` does not accept.
 fn unknown(command: &str, argument: &str) -> String {
     format!("`cargo xtask {command}` has no argument `{argument}`; see `cargo xtask help`")
 }

@@ -1,7 +1,7 @@
-//! The two WebAssembly modules, page and engine: compiled by cargo, then bound by wasm-bindgen.
+//! The two WebAssembly modules, page and engine: compiled by cargo, then processed by wasm-bindgen.
 //!
-//! Invariant: a module that cargo has not rebuilt is not bound again, so editing one leaves the
-//! other alone, and editing a lesson or a stylesheet leaves both.
+//! Invariant: wasm-bindgen reruns only for a module that cargo has rebuilt, so editing one module
+//! does not affect the other, and editing a lesson or a stylesheet affects neither.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ use crate::console::{run, step};
 use crate::files::{self, at};
 use crate::tools::{self, Bindgen};
 
-/// How the modules are compiled.
+/// The build profile of the modules.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Profile {
     /// Quick to compile.
@@ -32,11 +32,11 @@ pub enum Module {
 
 /// The output of wasm-bindgen for one module.
 pub struct Bound {
-    /// Holds `NAME.js` and `NAME_bg.wasm`.
+    /// The directory with `NAME.js` and `NAME_bg.wasm`.
     pub directory: PathBuf,
-    /// The name, which ends with the module's digest.
+    /// The base file name, which ends with the module's digest.
     pub name: String,
-    /// The engine's picture of the first cluster. Recording it needs Node.js.
+    /// The engine's snapshot of the initial cluster; `None` for the page, or without Node.js.
     pub preview: Option<PathBuf>,
 }
 
@@ -51,7 +51,7 @@ impl Profile {
 }
 
 impl Module {
-    /// Returns the cargo package, and the start of the module's file names in the page.
+    /// Returns the cargo package and the prefix of the module's file names in the page.
     const fn names(self) -> (&'static str, &'static str) {
         match self {
             Self::Page => ("playground", "playground"),
@@ -84,7 +84,7 @@ pub fn bind(profile: Profile, module: Module) -> Result<Bound> {
         // An interrupted run must not look complete.
         let staging = home.join("staging");
         files::remove_directory(&home)?;
-        step(&format!("binding the {stem}"), || {
+        step(&format!("running wasm-bindgen on the {stem}"), || {
             run(bindgen.arg(&compiled).arg(&staging).arg(&name))
         })?;
         fs::rename(&staging, &directory).map_err(at(&directory))?;
@@ -97,7 +97,7 @@ pub fn bind(profile: Profile, module: Module) -> Result<Bound> {
 }
 
 fn record_preview(engine: &Path, preview: &Path) -> Result<()> {
-    step("recording the first cluster", || {
+    step("recording the cluster preview", || {
         run(tools::node()?.arg("crates/web/preview.mjs").arg(engine).arg(preview))
     })
 }

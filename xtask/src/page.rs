@@ -1,7 +1,7 @@
-//! Builds the page: `cargo xtask build`, `package`, and the hooks of Trunk.
+//! Builds the page: `cargo xtask build`, `package`, and the Trunk hooks.
 //!
-//! `dist/` is the whole page with relative URLs, for any path of any web server. Invariant: it
-//! holds the files of one build, and a failed build leaves the previous one in place.
+//! `dist/` holds the whole page with relative URLs, so it can be served from any path. Invariant:
+//! it holds the files of exactly one build, and a failed build leaves the previous one in place.
 
 use std::env;
 use std::fs;
@@ -14,7 +14,7 @@ use crate::modules::{self, Module, Profile};
 use crate::tools::Bindgen;
 use crate::{Result, assemble, size, tools, unknown};
 
-/// `cargo xtask build`.
+/// Runs `cargo xtask build`.
 pub fn build(args: &[String]) -> Result<()> {
     match args {
         [] => build_page(Profile::Dev, &dist()),
@@ -37,7 +37,7 @@ pub fn build(args: &[String]) -> Result<()> {
     }
 }
 
-/// `cargo xtask package`.
+/// Runs `cargo xtask package`.
 pub fn package(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
         return Err(unknown("package", argument));
@@ -48,7 +48,7 @@ pub fn package(args: &[String]) -> Result<()> {
     })
 }
 
-/// `cargo xtask editor`, which Trunk runs before it builds the page.
+/// Runs `cargo xtask editor`, Trunk's pre-build hook.
 pub fn editor(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
         return Err(unknown("editor", argument));
@@ -56,8 +56,8 @@ pub fn editor(args: &[String]) -> Result<()> {
     bundle_editor()
 }
 
-/// `cargo xtask engine`, which Trunk runs after it has built the page: adds the engine and the
-/// examples to Trunk's staging directory.
+/// Runs `cargo xtask engine`, Trunk's post-build hook, which adds the engine and the examples to
+/// Trunk's staging directory.
 pub fn engine(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
         return Err(unknown("engine", argument));
@@ -75,14 +75,14 @@ pub fn build_page(profile: Profile, directory: &Path) -> Result<()> {
     Build::start(profile, false)?.finish(directory)
 }
 
-/// A build of the page that is under way.
+/// A page build in progress.
 ///
-/// Link-time optimisation of a shipped module uses one core, so other work can run meanwhile. If
-/// that work fails, cargo goes on, and the next build finds the modules compiled.
+/// Link-time optimization of a release module uses one core, so other work can run meanwhile. If
+/// that work fails, cargo keeps running and the next build finds the modules compiled.
 pub struct Build {
     profile: Profile,
     cargo: Child,
-    /// Holds cargo's output while the build runs in the background.
+    /// The file that captures cargo's output; `None` for a foreground build.
     log: Option<PathBuf>,
 }
 
@@ -91,7 +91,8 @@ impl Build {
     pub fn start(profile: Profile, in_background: bool) -> Result<Self> {
         let mut cargo = modules::compile(profile, &[Module::Page, Module::Engine])?;
         if in_background {
-            // Low enough to last through the other steps and fill the cores that they leave idle.
+            // At this priority the build overlaps the other steps and uses the cores they leave
+            // idle.
             cargo = tools::niced(cargo, 5);
         }
         cargo.stdin(Stdio::null());
@@ -135,17 +136,17 @@ impl Build {
     }
 }
 
-/// The folder that `build` writes to.
+/// Returns the output directory of `build`.
 pub fn dist() -> PathBuf {
     tools::root().join("dist")
 }
 
-/// Bundles the code editor; without Node.js the page does with a plain text area.
+/// Bundles the code editor. Without Node.js the page falls back to a plain text area.
 fn bundle_editor() -> Result<()> {
     let bundle_dir = tools::root().join("editor/dist");
     fs::create_dir_all(&bundle_dir).map_err(at(&bundle_dir))?;
     if !tools::has_node() {
-        println!("-- no Node.js 20 or newer here: the page gets a plain text area, not the editor");
+        println!("-- Node.js 20 or newer not found: a plain text area replaces the editor");
         return Ok(());
     }
     tools::npm_packages("editor")?;

@@ -1,8 +1,7 @@
-//! `cargo xtask serve`: the page on this machine, compiled again whenever a file changes.
+//! `cargo xtask serve`: a development server that rebuilds the page when a file changes.
 //!
-//! A browser that shows the page keeps one request open, `/changed`; it is answered when there is
-//! another page, and the browser loads that. Invariant: what is served is the last page that
-//! compiled, on 127.0.0.1 alone.
+//! The browser long-polls `/changed` and reloads when a new build completes that request.
+//! Invariant: the last successful build is served, on 127.0.0.1 only.
 
 use std::collections::BTreeMap;
 use std::env;
@@ -20,10 +19,10 @@ use crate::modules::Profile;
 use crate::page::build_page;
 use crate::{Result, tools, unknown};
 
-/// The usual port, and how many after it are tried when it is taken.
+/// The default port. If it is in use, the following ports are tried, `PORTS_TRIED` in all.
 const PORT: u16 = 8080;
 const PORTS_TRIED: u16 = 20;
-/// What the page is made of.
+/// The page's source files and directories.
 const WATCHED: [&str; 9] = [
     "Cargo.toml",
     "Cargo.lock",
@@ -35,24 +34,24 @@ const WATCHED: [&str; 9] = [
     "embed",
     "editor/src",
 ];
-/// How often these are looked at: a few thousand names take some milliseconds.
+/// The interval between scans of `WATCHED`. Scanning a few thousand files takes milliseconds.
 const LOOK_EVERY: Duration = Duration::from_millis(400);
-/// The longest request that a browser sends, and how long it may take.
+/// The maximum size of a request head.
 const REQUEST_BYTES_MAX: u64 = 64 << 10;
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(10);
-/// Asks for the next page and shows it. A server that has ended is asked again.
-const RELOAD: &str = "<script>(function wait(){fetch('/changed').then(function(answer){\
-                      answer.ok?location.reload():setTimeout(wait,1000)},\
+/// The live-reload script. It retries every second while the server is down.
+const RELOAD: &str = "<script>(function wait(){fetch('/changed').then(function(response){\
+                      response.ok?location.reload():setTimeout(wait,1000)},\
                       function(){setTimeout(wait,1000)})})()</script>";
 
-/// How many pages have been made, and who waits for the next.
+/// The number of completed rebuilds, and the condition variable that `/changed` requests wait on.
 #[derive(Default)]
 struct Pages {
     made: Mutex<u64>,
     changed: Condvar,
 }
 
-/// `cargo xtask serve`.
+/// Runs `cargo xtask serve`.
 pub fn serve(args: &[String]) -> Result<()> {
     let (mut port, mut may_open, mut profile) = (None, true, Profile::Dev);
     let mut args = args.iter();
@@ -68,11 +67,11 @@ pub fn serve(args: &[String]) -> Result<()> {
     let port = listener.local_addr().map_err(|error| error.to_string())?.port();
     let address = format!("http://127.0.0.1:{port}/");
     println!("-- the playground will be at {address} once it is compiled");
-    // A folder of its own, so that a build or a test beside it is not overwritten.
+    // A separate directory keeps this from overwriting a concurrent build or test.
     let folder = tools::scratch()?.join("served");
     let mut seen = times()?;
     build_page(profile, &folder)?;
-    println!("-- the playground is at {address} (Ctrl-C ends it)");
+    println!("-- the playground is at {address} (Ctrl-C to stop)");
     if may_open {
         open(&address);
     }
@@ -89,7 +88,7 @@ pub fn serve(args: &[String]) -> Result<()> {
         match build_page(profile, &folder) {
             Ok(()) => {
                 println!("-- the page is up to date");
-                *pages.made.lock().expect("nobody panics with it") += 1;
+                *pages.made.lock().expect("the lock is not poisoned") += 1;
                 pages.changed.notify_all();
             }
             Err(error) => eprintln!("error: {error}"),
@@ -97,14 +96,14 @@ pub fn serve(args: &[String]) -> Result<()> {
     }
 }
 
-/// When each watched file was last written.
+/// Returns the modification time of each watched file.
 fn times() -> Result<BTreeMap<PathBuf, SystemTime>> {
     let mut times = BTreeMap::new();
     for name in WATCHED {
         let path = tools::root().join(name);
         let files = if path.is_dir() { files_below(&path)? } else { vec![path] };
         for file in files {
-            // An editor may be replacing it just now.
+            // The file may be missing while an editor replaces it.
             if let Ok(time) = fs::metadata(&file).and_then(|data| data.modified()) {
                 times.insert(file, time);
             }
@@ -113,12 +112,12 @@ fn times() -> Result<BTreeMap<PathBuf, SystemTime>> {
     Ok(times)
 }
 
-/// Gives every connection a thread of its own: a browser has a handful.
+/// Accepts connections, with one thread each: a browser opens only a few.
 fn accept(listener: &TcpListener, folder: &Path, pages: &Arc<Pages>) {
     for stream in listener.incoming().flatten() {
         let (folder, pages) = (folder.to_owned(), pages.clone());
         thread::spawn(move || {
-            // A browser that hangs up early is no failure.
+            // A browser that disconnects early is not an error.
             let _ = answer(&stream, &folder, &pages);
         });
     }
@@ -128,12 +127,12 @@ fn answer(mut stream: &TcpStream, folder: &Path, pages: &Pages) -> std::io::Resu
     stream.set_read_timeout(Some(REQUEST_TIME_MAX))?;
     let mut lines = BufReader::new(stream.take(REQUEST_BYTES_MAX)).lines();
     let request = lines.next().transpose()?.unwrap_or_default();
-    // The rest must be read, or the browser is told that the connection broke.
+    // Unread headers would make the browser see a connection reset.
     while lines.next().transpose()?.is_some_and(|line| !line.is_empty()) {}
     let path = request.strip_prefix("GET ").and_then(|rest| rest.split([' ', '?']).next());
     let (status, kind, body) = match path {
         Some("/changed") => {
-            let made = pages.made.lock().expect("nobody panics with it");
+            let made = pages.made.lock().expect("the lock is not poisoned");
             let before = *made;
             drop(pages.changed.wait_while(made, |made| *made == before));
             ("204 No Content", "text/plain", Vec::new())
@@ -146,10 +145,10 @@ fn answer(mut stream: &TcpStream, folder: &Path, pages: &Pages) -> std::io::Resu
             let file = folder.join(path.trim_start_matches('/'));
             match fs::read(&file) {
                 Ok(body) => ("200 OK", media_type(&file), body),
-                Err(_) => ("404 Not Found", "text/plain", b"there is no such file".to_vec()),
+                Err(_) => ("404 Not Found", "text/plain", b"file not found".to_vec()),
             }
         }
-        _ => ("400 Bad Request", "text/plain", b"only GET, and only this folder".to_vec()),
+        _ => ("400 Bad Request", "text/plain", b"invalid method or path".to_vec()),
     };
     write!(
         stream,
@@ -180,20 +179,20 @@ fn parse_port(argument: Option<&String>) -> Result<u16> {
         .ok_or_else(|| "--port needs a number from 1 to 65535".to_owned())
 }
 
-/// Listens on the port that a person asked for, or on the first free one.
+/// Listens on the requested port, or else on the first free one from `PORT`.
 fn listen(asked: Option<u16>) -> Result<TcpListener> {
     let bind = |port: u16| TcpListener::bind(("127.0.0.1", port)).ok();
     match asked {
         Some(port) => {
-            bind(port).ok_or_else(|| format!("port {port} is taken; choose another with --port"))
+            bind(port).ok_or_else(|| format!("port {port} is in use; choose another with --port"))
         }
         None => (PORT..PORT + PORTS_TRIED)
             .find_map(bind)
-            .ok_or_else(|| format!("ports {PORT} and up are taken; choose one with --port")),
+            .ok_or_else(|| format!("ports {PORT} and up are in use; choose one with --port")),
     }
 }
 
-/// Shows the page, where a browser window can appear at all.
+/// Opens the URL in a browser, if a display is available.
 fn open(address: &str) {
     let is_set = |variable| env::var_os(variable).is_some_and(|value| !value.is_empty());
     let mut command = if cfg!(windows) {
@@ -207,6 +206,6 @@ fn open(address: &str) {
     } else {
         return;
     };
-    // The address stands in the terminal as well.
+    // Failure is harmless, because the URL is also printed.
     let _ = command.arg(address).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
 }

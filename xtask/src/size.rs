@@ -10,7 +10,7 @@ use crate::{Result, tools};
 /// A group of files in `dist/` with a budget.
 struct Part {
     title: &'static str,
-    /// The start of the paths in this part. A file belongs to the last part that matches.
+    /// The path prefix of this part's files. A file belongs to the last part that matches.
     prefix: &'static str,
     brotli_max: u64,
 }
@@ -27,11 +27,10 @@ const PARTS: [Part; 5] = [
     },
 ];
 
-/// One file of the page.
 struct PageFile {
-    /// Its path relative to `dist/`.
+    /// The path relative to `dist/`.
     name: String,
-    /// Raw, brotli and gzip.
+    /// The raw, brotli and gzip sizes.
     bytes: [u64; 3],
 }
 

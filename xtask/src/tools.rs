@@ -1,8 +1,8 @@
-//! The tools around the compiler: found if they are there, installed if they can be.
+//! Locates external tools, and installs missing ones where possible.
 //!
-//! What is built from source lives in a cache folder outside the checkout, so that a second clone
-//! does not build it again. Invariant: no tool is fetched ready-made from a site; everything comes
-//! through cargo, npm, rustup or the system's package manager, at a pinned version.
+//! Tools built from source are cached outside the checkout, so a second clone reuses them.
+//! Invariant: no prebuilt binary is downloaded from a website; everything comes through cargo, npm,
+//! rustup or the system's package manager, at a pinned version.
 
 use std::env;
 use std::fs;
@@ -13,15 +13,14 @@ use crate::Result;
 use crate::console::{output, run, step};
 use crate::files::digest;
 
-/// Our wrapper around wasm-bindgen. A changed wrapper is built again.
+/// The source of the wasm-bindgen wrapper. Its digest is in the cache key, so a change rebuilds it.
 const BINDGEN_SOURCE: &str = include_str!("../bindgen/src/main.rs");
-/// What the page is compiled for.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
-/// The oldest Node.js whose test runner has the flags we use.
+/// The oldest Node.js whose test runner supports the flags that xtask passes.
 const NODE_MAJOR_MIN: u32 = 20;
-/// The newest kubectl that conda-forge has.
+/// The newest kubectl on conda-forge.
 const KUBECTL_PACKAGE: &str = "kubernetes-client=1.34";
-/// One per line, newest habit first: Debian, Ubuntu, Google's packages, macOS.
+/// Chromium's executable names in search order: Debian, Ubuntu, Google's packages, macOS.
 const CHROMIUM_NAMES: [&str; 6] = [
     "chromium",
     "chromium-browser",
@@ -37,16 +36,16 @@ pub struct Browser {
     pub chromedriver: PathBuf,
 }
 
-/// The checkout this command was started in.
+/// Returns the root of the checkout.
 pub fn root() -> PathBuf {
     let manifest_dir = Path::new(env!("CARGO_MANIFEST_DIR"));
-    manifest_dir.parent().expect("xtask lives in the checkout").to_owned()
+    manifest_dir.parent().expect("xtask is inside the checkout").to_owned()
 }
 
-/// Where files may be put that nobody keeps: beside our own program, in cargo's output folder.
+/// Returns a directory for temporary files: the one in cargo's output that holds this executable.
 pub fn scratch() -> Result<PathBuf> {
-    let program = env::current_exe().map_err(|error| format!("where am I? {error}"))?;
-    Ok(program.parent().expect("a program lives in a folder").to_owned())
+    let program = env::current_exe().map_err(|error| format!("cannot locate xtask: {error}"))?;
+    Ok(program.parent().expect("an executable has a parent directory").to_owned())
 }
 
 /// Returns cargo's target directory.
@@ -54,20 +53,20 @@ pub fn target() -> Result<PathBuf> {
     Ok(scratch()?.parent().expect("this program is in target/debug").to_owned())
 }
 
-/// The cargo that runs us, in the checkout.
+/// Returns a command for the cargo that started xtask, running in the checkout.
 pub fn cargo() -> Command {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo.current_dir(root());
     cargo
 }
 
-/// The folder with recordings of real Kubernetes, where there is one.
+/// Returns the directory with recordings of real Kubernetes, if there is one.
 pub fn conformance() -> Option<PathBuf> {
     let named = env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from);
     named.or_else(|| Some(root().join("../shared/conformance")).filter(|folder| folder.is_dir()))
 }
 
-/// Makes sure that Rust can compile for the browser.
+/// Installs Rust's wasm target if it is missing.
 pub fn wasm_target() -> Result<()> {
     let libraries = output(Command::new("rustc").current_dir(root()).args([
         "--print",
@@ -89,18 +88,19 @@ pub fn wasm_target() -> Result<()> {
     })
 }
 
-/// The programs of `xtask/bindgen`.
+/// The binaries of `xtask/bindgen`.
 #[derive(Clone, Copy)]
 pub enum Bindgen {
-    /// Binds a module.
+    /// The wasm-bindgen wrapper.
     Plain,
-    /// Runs tests in a browser.
+    /// The browser test runner.
     TestRunner,
 }
 
-/// One of these programs, built from what Cargo.lock pins and from what our own package adds.
+/// Returns the path of a binary, building it on first use at the version in Cargo.lock.
 pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
-    // The test runner brings the other program along: tests need both, and they share most crates.
+    // The test runner's build brings the wrapper along: tests need both, and they share most
+    // crates.
     let (program, features) = match which {
         Bindgen::Plain => ("bindgen", ""),
         Bindgen::TestRunner => ("wasm-bindgen-test-runner", "test-runner"),
@@ -117,13 +117,13 @@ pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
             install.args(["--quiet", "--force", "--features", features]);
             run(install.arg("--root").arg(&home).arg("--target-dir").arg(&build))
         })?;
-        // Hundreds of megabytes that nobody needs again, but no reason to fail.
+        // The build directory takes hundreds of megabytes, but failing to remove it is harmless.
         let _ = fs::remove_dir_all(&build);
     }
     Ok(file)
 }
 
-/// Returns the same command at a lower priority, so that it uses the CPU time that others leave.
+/// Returns the same command at a lower priority, so that it uses spare CPU time.
 pub fn niced(command: Command, niceness: u8) -> Command {
     let Some(nice) = find("nice") else { return command };
     let mut niced = Command::new(nice);
@@ -132,15 +132,15 @@ pub fn niced(command: Command, niceness: u8) -> Command {
     niced
 }
 
-/// git, in the checkout.
+/// Returns a git command that runs in the checkout.
 pub fn git() -> Command {
     let mut git = Command::new("git");
     git.current_dir(root());
     git
 }
 
-/// kubectl: the one that KUBECTL names, the one in PATH, or one from conda-forge where micromamba
-/// can install it. Debian's is too old.
+/// Finds kubectl through `KUBECTL` or `PATH`, or installs it from conda-forge if micromamba is
+/// available. Debian's version is too old.
 pub fn kubectl() -> Result<Option<PathBuf>> {
     if let Some(found) = env::var_os("KUBECTL").map(PathBuf::from).or_else(|| find("kubectl")) {
         return Ok(Some(found));
@@ -157,14 +157,15 @@ pub fn kubectl() -> Result<Option<PathBuf>> {
     Ok(Some(program).filter(|program| program.is_file()))
 }
 
-/// Whether there is a Node.js new enough for us.
+/// Returns whether a recent enough Node.js is installed.
 pub fn has_node() -> bool {
     let version = output(Command::new("node").arg("--version")).unwrap_or_default();
     let major = version.trim_start_matches('v').split('.').next().unwrap_or_default();
     major.parse::<u32>().is_ok_and(|major| major >= NODE_MAJOR_MIN)
 }
 
-/// Node.js where there is no doing without.
+/// Returns a Node.js command that runs in the checkout, or an error if Node.js is missing or too
+/// old.
 pub fn node() -> Result<Command> {
     if !has_node() {
         return Err(format!(
@@ -177,7 +178,7 @@ pub fn node() -> Result<Command> {
     Ok(node)
 }
 
-/// Node.js with the packages and the browser of `tests/e2e`.
+/// Returns a Node.js command with the packages and the browser that `tests/e2e` needs.
 pub fn browser_script() -> Result<Command> {
     let mut node = node()?;
     npm_packages("tests/e2e")?;
@@ -185,12 +186,12 @@ pub fn browser_script() -> Result<Command> {
     Ok(node)
 }
 
-/// Installs the packages that the lock file in `folder` (relative to the checkout) names.
+/// Installs the packages in the lock file of `dir`, which is relative to the checkout.
 pub fn npm_packages(folder: &str) -> Result<()> {
     let folder = root().join(folder);
     let lock = fs::read(folder.join("package-lock.json"))
         .map_err(|error| format!("cannot read {}/package-lock.json: {error}", folder.display()))?;
-    // npm takes a second to find out that nothing changed; comparing the lock takes none.
+    // npm takes a second to detect that nothing changed; comparing the lock file is instant.
     let stamp = folder.join("node_modules/.installed-lock");
     if fs::read(&stamp).is_ok_and(|installed| installed == lock) {
         return Ok(());
@@ -207,7 +208,7 @@ pub fn npm_packages(folder: &str) -> Result<()> {
     })
 }
 
-/// Chromium and its driver: those of the environment, those in PATH, or freshly installed ones.
+/// Finds Chromium and ChromeDriver through the environment or `PATH`, or installs them with apt.
 pub fn browser() -> Result<Browser> {
     if let Some(browser) = find_browser() {
         return Ok(browser);
@@ -221,7 +222,7 @@ pub fn browser() -> Result<Browser> {
                 apt
             };
             run(apt().arg("update"))?;
-            // The fonts let pictures of the page show Korean.
+            // The CJK fonts are needed for Korean text in screenshots.
             run(apt().args(["install", "-y", "--no-install-recommends"]).args([
                 "chromium",
                 "chromium-driver",
@@ -231,7 +232,7 @@ pub fn browser() -> Result<Browser> {
     }
     find_browser().ok_or_else(|| {
         "Chromium (or Chrome) and the ChromeDriver of the same version are needed for this; \
-         install them, or name their programs in the variables CHROME and CHROMEDRIVER"
+         install them, or set CHROME and CHROMEDRIVER to their paths"
             .to_owned()
     })
 }
@@ -244,30 +245,30 @@ fn find_browser() -> Option<Browser> {
     })
 }
 
-/// The file that a program name means, looked up in PATH.
+/// Looks up a program in `PATH`.
 fn find(name: &str) -> Option<PathBuf> {
     let path = env::var_os("PATH")?;
-    // Joining an absolute name yields that name.
+    // `join` returns an absolute name unchanged.
     env::split_paths(&path).map(|dir| dir.join(executable(name))).find(|file| file.is_file())
 }
 
-/// The file name of a program.
+/// Returns a program's file name, with the platform's executable suffix.
 pub fn executable(name: &str) -> String {
     format!("{name}{}", env::consts::EXE_SUFFIX)
 }
 
-/// Where tools live: outside the checkout, shared by all clones.
+/// Returns the tool cache, which is outside the checkout and shared by all clones.
 fn cache_dir() -> Result<PathBuf> {
     let named = |variable: &str| env::var_os(variable).filter(|value| !value.is_empty());
     let base = named("XDG_CACHE_HOME")
         .map(PathBuf::from)
         .or_else(|| named("HOME").map(|home| PathBuf::from(home).join(".cache")))
         .or_else(|| named("LOCALAPPDATA").map(PathBuf::from))
-        .ok_or("no folder for tools: set XDG_CACHE_HOME or HOME")?;
+        .ok_or("no cache directory for tools: set XDG_CACHE_HOME or HOME")?;
     Ok(base.join("orrery"))
 }
 
-/// The version of a package in Cargo.lock.
+/// Returns the version of a package in Cargo.lock.
 fn locked_version(package: &str) -> Result<String> {
     let path = root().join("Cargo.lock");
     let lock = fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?;
@@ -277,5 +278,5 @@ fn locked_version(package: &str) -> Result<String> {
         .find(|line| *line == name_line)
         .and_then(|_| lines.next()?.strip_prefix("version = \"")?.strip_suffix('"'))
         .map(str::to_owned)
-        .ok_or_else(|| format!("Cargo.lock names no package `{package}`"))
+        .ok_or_else(|| format!("Cargo.lock has no package `{package}`"))
 }

@@ -1,7 +1,7 @@
-//! The native command line: plays scripts, compares them with recordings, measures.
+//! The `orrery` CLI: runs scripts, compares them with recordings, and runs benchmarks.
 //!
-//! Exit codes: 0 when all is well, 1 when something differs, 2 when it was called wrongly or a
-//! file cannot be read.
+//! Exit codes: 0 on success, 1 if a comparison finds a difference, 2 on a usage error or an
+//! unreadable file.
 
 #[macro_use]
 mod print;
@@ -24,33 +24,33 @@ use orrery::scenario::link::Unreadable;
 use orrery::scenario::{self, ManifestVerdict, Manifests, Runner, Script, Transcript};
 use orrery::sim::SharedSort;
 
-/// A cluster is millions of small things that come and go; this allocator is quick with those.
+/// A cluster makes millions of small, short-lived allocations, which mimalloc handles quickly.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const USAGE: &str = "\
-orrery: a clockwork Kubernetes, on the command line
+orrery: a deterministic Kubernetes simulator
 
-  orrery run FILE...         plays scripts and prints them with the outputs they really give
-  orrery export FILE         plays a script and prints its cluster as a script of kind and kubectl
-  orrery link FILE           prints a script, or a manifest to be applied, as a link to the
-                             playground: what stands behind the # of its address
-  orrery open LINK           prints the script that is in a link
+  orrery run FILE...         run scripts and print them with their actual output
+  orrery export FILE         run a script and print its cluster as kind and kubectl commands
+  orrery link FILE           encode a script, or a manifest to apply, as a playground link
+                             (prints the URL fragment, the part after #)
+  orrery open LINK           print the script that a link contains
   orrery conform [--all] PATH...
-                             plays recorded scripts (files, or folders of them) and compares;
-                             shows the first difference of each, or all of them
-  orrery conform-manifests DIR  shows the manifests in DIR to a server and compares its verdicts
+                             run recorded scripts (files or directories) and compare the output;
+                             print the first difference of each, or every one with --all
+  orrery conform-manifests DIR  submit the manifests in DIR to an apiserver; compare its verdicts
                              and defaults with DIR/verdicts.json and DIR/defaulted.json
-  orrery conform-network DIR makes the rules of kube-proxy for the cases recorded in DIR, looks up
-                             the names recorded there, and compares
-  orrery raft-conform DIR    replays the scripts of etcd-io/raft in DIR and compares
-  orrery bench [NAME...]     measures; without names, everything
+  orrery conform-network DIR generate kube-proxy rules and run DNS lookups for the cases in DIR,
+                             and compare them with the recordings
+  orrery raft-conform DIR    replay the etcd-io/raft test scripts in DIR and compare the output
+  orrery bench [NAME...]     run the named benchmarks (default: all)
   orrery serve [FLAG...] [FILE...]
-                             runs a cluster for kubectl and other real clients, with the manifests
-                             in the files; see orrery serve --help
+                             serve a cluster to kubectl and other real clients, applying the
+                             manifests in the files; see orrery serve --help
 ";
 
-/// What a command came to: whether all is well, or why it could not be done.
+/// The result of a subcommand: `Ok(true)` exits with 0, `Ok(false)` with 1, and `Err` with 2.
 type Outcome = Result<bool, String>;
 
 fn main() -> ExitCode {
@@ -71,7 +71,7 @@ fn main() -> ExitCode {
                 print!("{USAGE}");
                 Ok(true)
             }
-            _ => Err(format!("there is no command {command:?}\n\n{USAGE}")),
+            _ => Err(format!("unknown command {command:?}\n\n{USAGE}")),
         },
         None => Err(USAGE.to_owned()),
     };
@@ -85,7 +85,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// `orrery run FILE...`
+/// Runs `orrery run FILE...`.
 fn play(files: &[String]) -> Outcome {
     need(files, "orrery run FILE...")?;
     let mut well = true;
@@ -97,7 +97,7 @@ fn play(files: &[String]) -> Outcome {
     Ok(well)
 }
 
-/// `orrery export FILE`
+/// Runs `orrery export FILE`.
 fn export(files: &[String]) -> Outcome {
     let [file] = files else { return Err("usage: orrery export FILE".to_owned()) };
     let script = read(Path::new(file))?;
@@ -107,7 +107,7 @@ fn export(files: &[String]) -> Outcome {
     Ok(true)
 }
 
-/// `orrery link FILE`
+/// Runs `orrery link FILE`.
 fn link(files: &[String]) -> Outcome {
     let [file] = files else { return Err("usage: orrery link FILE".to_owned()) };
     let path = Path::new(file);
@@ -122,23 +122,23 @@ fn link(files: &[String]) -> Outcome {
     Ok(true)
 }
 
-/// `orrery open LINK`
+/// Runs `orrery open LINK`.
 fn open(links: &[String]) -> Outcome {
     let [link] = links else { return Err("usage: orrery open LINK".to_owned()) };
     let hash = link.split_once('#').map_or(link.as_str(), |(_, hash)| hash);
     let read = scenario::link::read(hash).map_err(|why| match why {
-        Unreadable::Newer(form) => format!("a newer version wrote this link, in the form {form}"),
-        Unreadable::Damaged => "this is no link, or a damaged one".to_owned(),
-        Unreadable::TooLong => "there is more in this link than a script may have".to_owned(),
+        Unreadable::Newer(form) => format!("this link needs a newer version (link format {form})"),
+        Unreadable::Damaged => "invalid or corrupted link".to_owned(),
+        Unreadable::TooLong => "the link exceeds the maximum script size".to_owned(),
     })?;
     print!("{}", read.text);
     if !read.is_whole {
-        eprintln!("the end of this link is missing");
+        eprintln!("the link is truncated");
     }
     Ok(read.is_whole)
 }
 
-/// `orrery conform [--all] PATH...`
+/// Runs `orrery conform [--all] PATH...`.
 fn conform(args: &[String]) -> Outcome {
     let (shown_max, paths) = match args.split_first() {
         Some((flag, paths)) if flag == "--all" => (usize::MAX, paths),
@@ -162,7 +162,7 @@ fn conform(args: &[String]) -> Outcome {
     Ok(well)
 }
 
-/// Prints one line and so many differences, if there are any. Says whether there are none.
+/// Prints the score line and up to `differences_max` differences. Returns whether there are none.
 fn tell(file: &Path, transcript: &Transcript, shown_max: usize) -> bool {
     let (matched, compared) = transcript.score();
     let name = file.file_stem().unwrap_or_default().display();
@@ -175,7 +175,7 @@ fn tell(file: &Path, transcript: &Transcript, shown_max: usize) -> bool {
     equal
 }
 
-/// `orrery conform-manifests DIR`
+/// Runs `orrery conform-manifests DIR`.
 fn conform_manifests(args: &[String]) -> Outcome {
     let [folder] = args else { return Err("usage: orrery conform-manifests DIR".to_owned()) };
     let (verdicts, defaulted) = (json(folder, "verdicts.json")?, json(folder, "defaulted.json")?);
@@ -209,11 +209,11 @@ fn json(folder: &str, name: &str) -> Result<Value, String> {
     manifest::parse_json(&text).map_err(|error| format!("{folder}/{name}: {error}"))
 }
 
-/// `orrery raft-conform DIR`
+/// Runs `orrery raft-conform DIR`.
 fn raft_conform(args: &[String]) -> Outcome {
     let [folder] = args else { return Err("usage: orrery raft-conform DIR".to_owned()) };
     let folder = Path::new(folder);
-    // The folder holds those of the suites, or is one of them.
+    // `dir` is either one suite's directory or the parent of the suites' directories.
     let is_suite = |suite: &Suite| folder.ends_with(suite.folder());
     let place = |suite: Suite| match Suite::ALL.iter().any(is_suite) {
         true => is_suite(&suite).then(|| folder.to_owned()),
@@ -236,12 +236,12 @@ fn raft_conform(args: &[String]) -> Outcome {
     Ok(matched == all && all > 0)
 }
 
-/// `orrery bench [NAME...]`
+/// Runs `orrery bench [NAME...]`.
 fn measure(names: &[String]) -> Outcome {
     let all = || bench::NAMES.into_iter().chain([PAGE_BROTLI]);
     if let Some(name) = names.iter().find(|name| all().all(|known| known != name.as_str())) {
         let known = all().collect::<Vec<_>>().join(", ");
-        return Err(format!("there is no figure {name:?}; there are {known}"));
+        return Err(format!("unknown benchmark {name:?}; available: {known}"));
     }
     let mut figures = Figures::new(Meter { clock, memory });
     for name in all().filter(|name| names.is_empty() || names.iter().any(|wanted| wanted == name)) {
@@ -249,32 +249,32 @@ fn measure(names: &[String]) -> Outcome {
             Some(figure) => println!("{figure}"),
             None => match page_bytes(Path::new("dist")) {
                 Some(bytes) => println!("{PAGE_BROTLI} {bytes} B"),
-                None => eprintln!("{PAGE_BROTLI}: no page in dist/; `cargo xtask build` makes one"),
+                None => eprintln!("{PAGE_BROTLI}: not built; run `cargo xtask build --release`"),
             },
         }
     }
     Ok(true)
 }
 
-/// How many bytes of the page, compressed, come before its lazy part.
+/// The benchmark that reports the page's brotli-compressed size, excluding lazily loaded files.
 const PAGE_BROTLI: &str = "page-brotli";
 
-/// Time since the first reading.
-#[expect(clippy::disallowed_types, reason = "who measures needs a clock; the engine has none")]
+/// Returns the time elapsed since the first call.
+#[expect(clippy::disallowed_types, reason = "benchmarks need a real clock; the engine has none")]
 fn clock() -> Duration {
     use std::time::Instant;
     static START: OnceLock<Instant> = OnceLock::new();
     START.get_or_init(Instant::now).elapsed()
 }
 
-/// Bytes of memory that are in use, as Linux counts them; 0 elsewhere.
+/// Returns the resident set size in bytes on Linux, and 0 elsewhere.
 fn memory() -> u64 {
     let counts = fs::read_to_string("/proc/self/statm").unwrap_or_default();
     let pages = counts.split_whitespace().nth(1).and_then(|pages| pages.parse::<u64>().ok());
     pages.unwrap_or(0) * 4096
 }
 
-/// The size of all brotli twins that a build wrote, but for those in `lazy/`.
+/// Returns the total size of the `.br` files in `dir`, excluding those in `lazy/`.
 fn page_bytes(folder: &Path) -> Option<u64> {
     let twins = files_below(folder, "br").ok().filter(|twins| !twins.is_empty())?;
     let eager = twins.iter().filter(|twin| !twin.starts_with(folder.join("lazy")));
@@ -290,17 +290,17 @@ fn need(args: &[String], usage: &str) -> Result<(), String> {
 
 fn read(file: &Path) -> Result<Script, String> {
     let text = text_of(file)?;
-    // Whoever only plays it does not want the words, but to know what is wrong with them.
+    // Running a script does not need its lesson texts, but errors in them should be reported.
     checked(file, &with_words(file, &text))?;
     checked(file, &text)
 }
 
-/// A script with the words that lie beside it.
+/// Returns the script with the lesson texts from the Markdown files next to it appended.
 fn with_words(file: &Path, text: &str) -> String {
     scenario::with_words(&file.to_string_lossy(), text, |name| fs::read_to_string(name).ok())
 }
 
-/// The script that `text` is, which stands in a file.
+/// Parses `text` as a script. Errors are prefixed with the path of the file they occur in.
 fn checked(file: &Path, text: &str) -> Result<Script, String> {
     let (script, problems) = Script::parse(text);
     if problems.is_empty() {
@@ -317,7 +317,7 @@ fn text_of(file: &Path) -> Result<String, String> {
     fs::read_to_string(file).map_err(|error| format!("{}: {error}", file.display()))
 }
 
-/// A file itself; of a folder, the files below it whose names end in `.extension`, sorted.
+/// Returns `path` if it is a file, or else all files below it that end in `.extension`, sorted.
 fn files_below(path: &Path, extension: &str) -> Result<Vec<PathBuf>, String> {
     if !path.is_dir() {
         return Ok(vec![path.to_owned()]);

@@ -1,4 +1,5 @@
-//! `orrery conform-network DIR`: recorded rules and lookups, compared with ours.
+//! `orrery conform-network DIR`: compares simulated kube-proxy rules and DNS lookups with
+//! recordings.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,14 +9,14 @@ use orrery::sim::SharedSort;
 
 use super::Outcome;
 
-/// Runs the command.
+/// Runs `orrery conform-network DIR`.
 pub fn conform(args: &[String]) -> Outcome {
     let [folder] = args else { return Err("usage: orrery conform-network DIR".to_owned()) };
     let folder = Path::new(folder);
     let cases = cases(&folder.join("kube-proxy"))?;
     let names = folder.join("dns");
     if cases.is_empty() && !names.is_dir() {
-        return Err(format!("{}: there is no kube-proxy/ and no dns/ in it", folder.display()));
+        return Err(format!("{}: contains neither kube-proxy/ nor dns/", folder.display()));
     }
     let mut equal = 0;
     for case in &cases {
@@ -47,7 +48,7 @@ fn tell(name: &str, differences: &[Difference]) {
     }
 }
 
-/// The folders of a folder, sorted; none if it is not there.
+/// Returns the sorted subdirectories of `dir`, or none if it does not exist.
 fn cases(folder: &Path) -> Result<Vec<PathBuf>, String> {
     if !folder.is_dir() {
         return Ok(Vec::new());

@@ -1,5 +1,5 @@
-//! `print!` and `println!` for this program, in place of those of the standard library, which panic
-//! once nobody reads what is printed, as in `orrery run web.case | head`.
+//! Replacements for `print!` and `println!` that ignore a closed stdout. The standard macros panic
+//! on a broken pipe, as in `orrery run web.case | head`.
 
 use std::fmt::Arguments;
 use std::io::{ErrorKind, Write, stdout};
@@ -13,12 +13,12 @@ macro_rules! println {
     ($($words:tt)*) => { print!("{}\n", format_args!($($words)*)) };
 }
 
-/// Prints what somebody may still read. The program goes on when the reader has left: a cluster is
-/// served, and the exit code of a script counts, all the same.
+/// Writes to stdout. A broken pipe is ignored, so that a served cluster keeps running and a script
+/// still yields its exit code.
 pub fn print(words: Arguments) {
     match stdout().write_fmt(words) {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
-            eprintln!("this cannot be printed: {error}");
+            eprintln!("cannot write to stdout: {error}");
             std::process::exit(2);
         }
         _ => {}

@@ -1,4 +1,4 @@
-//! `orrery serve`: its flags, and what it tells.
+//! `orrery serve`: flag parsing and the startup message.
 
 use std::fs;
 use std::net::IpAddr;
@@ -11,21 +11,21 @@ use orrery::sim::Time;
 const USAGE: &str = "\
 orrery serve [FLAG...] [FILE...]
 
-Runs a cluster for real clients of the API. Simulated time follows the clock; the manifests in the
-files are applied at the beginning. Lines that are typed meanwhile do what they do in a script, such
-as: power off master-1, isolate node-2, stop kube-scheduler master-1. It ends with ^C.
+Serves a cluster to real API clients. Simulated time follows the wall clock. The manifests in the
+files are applied at startup. Lines typed on stdin are executed as script directives, such
+as: power off master-1, isolate node-2, stop kube-scheduler master-1. Press Ctrl-C to stop.
 
-  --address A     where to listen: 127.0.0.1, and so for nobody but this machine
-  --port N        the port for HTTPS: 6443; 0 for any
-  --http-port N   the port for plain HTTP: 8001; 0 for any
-  --speed X       how fast time passes: 1; 10 for ten times as fast, 0.5 for half as fast
-  --masters N     how many masters there are: 3; or 1, or 5
-  --workers N     how many workers there are: 3; at most 500
-  --seed N        where all luck comes from: 1
-  --kubeconfig F  where the kubeconfig goes: orrery/kubeconfig in the cache folder
+  --address A     listen address (default 127.0.0.1: this machine only)
+  --port N        HTTPS port (default 6443; 0 picks a free port)
+  --http-port N   plain HTTP port (default 8001; 0 picks a free port)
+  --speed X       simulation speed (default 1; 10 is ten times as fast, 0.5 half as fast)
+  --masters N     number of masters: 1, 3 or 5 (default 3)
+  --workers N     number of workers, at most 500 (default 3)
+  --seed N        random seed (default 1)
+  --kubeconfig F  kubeconfig file to write (default orrery/kubeconfig in the cache directory)
 ";
 
-/// `orrery serve [FLAG...] [FILE...]`
+/// Runs `orrery serve [FLAG...] [FILE...]`.
 pub fn serve(args: &[String]) -> Result<bool, String> {
     if args.iter().any(|arg| arg == "--help" || arg == "-h") {
         print!("{USAGE}");
@@ -42,7 +42,7 @@ pub fn serve(args: &[String]) -> Result<bool, String> {
     Ok(true)
 }
 
-/// Does what the lines say that a person types.
+/// Executes each line of stdin as a script directive.
 fn follow(hands: &Hands) {
     for line in std::io::stdin().lines().map_while(Result::ok).filter(|line| !line.is_empty()) {
         if let Err(problem) = hands.give(&line) {
@@ -65,7 +65,7 @@ fn options(args: &[String]) -> Result<Options, String> {
             None => (flag, args.next().map(String::as_str)),
         };
         let value = value.ok_or_else(|| format!("--{name} needs a value\n\n{USAGE}"))?;
-        let bad = || format!("--{name} cannot be {value:?}\n\n{USAGE}");
+        let bad = || format!("invalid value {value:?} for --{name}\n\n{USAGE}");
         match name {
             "address" => options.address = value.parse::<IpAddr>().map_err(|_| bad())?,
             "port" => options.https_port = value.parse().map_err(|_| bad())?,
@@ -81,13 +81,13 @@ fn options(args: &[String]) -> Result<Options, String> {
             }
             "seed" => options.seed = value.parse().map_err(|_| bad())?,
             "kubeconfig" => options.kubeconfig = PathBuf::from(value),
-            _ => return Err(format!("there is no flag --{name}\n\n{USAGE}")),
+            _ => return Err(format!("unknown flag --{name}\n\n{USAGE}")),
         }
     }
     Ok(options)
 }
 
-/// A number such as `2` or `0.5`, above 0 and at most 1000, in thousandths.
+/// Parses a number such as `2` or `0.5`, above 0 and at most 1000, into thousandths.
 fn thousandths(text: &str) -> Option<u32> {
     let (whole, part) = text.split_once('.').unwrap_or((text, "0"));
     let digits: String = part.chars().chain("000".chars()).take(3).collect();
@@ -95,7 +95,7 @@ fn thousandths(text: &str) -> Option<u32> {
     (1..=1_000_000).contains(&speed).then_some(speed)
 }
 
-/// A manifest, under a name that the terminal of the cluster can type.
+/// Reads a manifest. Returns a file name that is safe in the simulated shell, and the content.
 fn manifest(path: &str) -> Result<(String, String), String> {
     let text = fs::read_to_string(path).map_err(|error| format!("{path}: {error}"))?;
     let name = Path::new(path).file_name().map_or(path.into(), |name| name.to_string_lossy());
@@ -117,23 +117,23 @@ fn tell(options: &Options, server: &Server) {
         0 => whole.to_string(),
         part => format!("{whole}.{part:03}").trim_end_matches('0').to_owned(),
     };
-    println!("A cluster of {masters} masters and {workers} workers; time passes at speed {speed}.");
+    println!("Serving a cluster of {masters} masters and {workers} workers at speed {speed}.");
     if options.address.is_loopback() {
         println!("  https://{https}  with the certificate in the kubeconfig");
         println!("  http://{http}   as kubernetes-admin, without credentials");
-        println!("Both are for this machine only.");
+        println!("Both are reachable from this machine only.");
     } else {
         println!("  https://{https}  with the certificate in the kubeconfig");
         println!("  http://{http}   as system:anonymous");
-        println!("Whoever reaches {} reaches them.", options.address);
+        println!("Both are open to any client that can reach {}.", options.address);
     }
     println!();
     println!("  export KUBECONFIG={}", options.kubeconfig.display());
     println!("  kubectl get nodes");
 }
 
-/// The time of the wall clock.
-#[expect(clippy::disallowed_types, reason = "what is served has the age that clocks say")]
+/// Returns the wall-clock time.
+#[expect(clippy::disallowed_types, reason = "a served cluster starts at the real time")]
 fn now() -> Time {
     let since = std::time::SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
     Time::from_secs(since.as_secs())

@@ -1,68 +1,56 @@
-//! Reads the table of messages.
+//! Parses `messages.txt`, the table of protobuf message definitions.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-/// What each number of a message means.
+/// The fields of a message, by field number.
 pub type Slots = BTreeMap<u32, Slot>;
 
-/// What a number of a message means.
+/// The meaning of one field number.
 #[derive(Debug)]
 pub enum Slot {
-    /// A field.
+    /// A field with its JSON name.
     Field(&'static str, Shape),
-    /// Fields of the same object that lie in a message of their own.
+    /// A nested message whose fields are inlined in JSON.
     Within(Slots),
 }
 
-/// What a field holds.
 #[derive(Debug)]
 pub struct Shape {
-    /// How many.
     pub many: Many,
-    /// Of what.
+    /// The type of the value, or of each item.
     pub kind: Kind,
-    /// Whether its zero says something.
+    /// Whether the Go field is a pointer, so that its zero value is kept.
     pub pointer: bool,
 }
 
-/// How many a field holds.
+/// Whether a field is singular, repeated or a map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Many {
-    /// One.
     One,
-    /// Several, one after another.
     List,
-    /// Several, by name.
     Map,
 }
 
-/// What a field holds, or each of several.
+/// The type of a single value.
 #[derive(Clone, Copy, Debug)]
 pub enum Kind {
-    /// Text.
     Text,
-    /// A boolean.
     Bool,
-    /// A whole number.
     Int,
-    /// A floating-point number.
     Double,
-    /// Bytes.
     Bytes,
-    /// A time in seconds.
+    /// A `metav1.Time`, with second precision.
     Time,
-    /// A time in microseconds.
+    /// A `metav1.MicroTime`, with microsecond precision.
     MicroTime,
-    /// A quantity.
     Quantity,
-    /// A number or text.
     IntOrString,
-    /// JSON, as text.
+    /// A message that wraps raw JSON.
     Json,
-    /// Texts.
+    /// A message that wraps a list of strings.
     Texts,
-    /// Another message.
+    /// Another message, by name.
     Message(&'static str),
 }
 
@@ -71,7 +59,7 @@ struct Messages {
     kinds: BTreeMap<&'static str, &'static str>,
 }
 
-/// The table, read when the first body comes that needs it.
+/// The table, parsed on first use.
 static MESSAGES: LazyLock<Messages> = LazyLock::new(|| {
     let mut messages = Messages { named: BTreeMap::new(), kinds: BTreeMap::new() };
     for line in include_str!("messages.txt").lines() {
@@ -87,12 +75,13 @@ static MESSAGES: LazyLock<Messages> = LazyLock::new(|| {
     messages
 });
 
-/// The message of a name.
+/// Returns the message with this name.
 pub fn named(name: &str) -> Option<&'static Slots> {
     MESSAGES.named.get(name)
 }
 
-/// The message of a kind. Options of deletions go by the version of what is deleted.
+/// Returns the message for a kind. `DeleteOptions` matches any version, because clients send it
+/// with the version of the deleted object.
 pub fn of_kind(api_version: &str, kind: &str) -> Option<&'static Slots> {
     if kind == "DeleteOptions" {
         return named("meta.v1.DeleteOptions");
@@ -104,7 +93,7 @@ pub fn of_kind(api_version: &str, kind: &str) -> Option<&'static Slots> {
     MESSAGES.kinds.get(key.as_str()).and_then(|name| named(name))
 }
 
-/// Adds a field such as `name:s@2.1*`.
+/// Parses a field such as `name:s@2.1*` and adds it to `fields`.
 fn add(slots: &mut Slots, word: &'static str) {
     let (name, rest) = word.split_once(':').expect("a field has a type");
     let (ty, path) = rest.split_once('@').expect("a field has a number");
@@ -113,14 +102,14 @@ fn add(slots: &mut Slots, word: &'static str) {
         None => (path, false),
     };
     let numbers: Vec<u32> =
-        path.split('.').map(|number| number.parse().expect("numbers are numbers")).collect();
+        path.split('.').map(|number| number.parse().expect("field numbers are integers")).collect();
     let (last, before) = numbers.split_last().expect("a field has a number");
     let mut slots = slots;
     for number in before {
         let slot = slots.entry(*number).or_insert_with(|| Slot::Within(Slots::new()));
         slots = match slot {
             Slot::Within(within) => within,
-            Slot::Field(..) => unreachable!("{word} lies within a field"),
+            Slot::Field(..) => unreachable!("{word} is nested in a plain field"),
         };
     }
     slots.insert(*last, Slot::Field(name, shape(ty, pointer)));
@@ -149,7 +138,7 @@ fn shape(ty: &'static str, pointer: bool) -> Shape {
     Shape { many, kind, pointer }
 }
 
-/// Whether every message that a field names is in the table.
+/// Asserts that every message referenced by a field is in the table.
 #[cfg(test)]
 pub fn check() {
     fn each(slots: &Slots) {

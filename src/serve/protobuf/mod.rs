@@ -1,17 +1,20 @@
-//! Bodies in protobuf: to JSON, as which they go on.
+//! Decodes protobuf request bodies to JSON for the simulated apiserver.
 //!
-//! Clients in Go write objects of built-in kinds this way unless they are told otherwise; they read
-//! JSON as well. Models apimachinery/pkg/runtime/serializer/protobuf with the messages of
-//! generated.proto: `messages.txt` has one a line: its name, the kind that it is (`GROUP/VERSION/
-//! KIND`, or `-`), and its fields as `name:type@numbers`, the numbers being those that lead to the
-//! field; several where JSON has in one object what a message has in another. Types are `s` text,
-//! `b` a boolean, `i` a whole number, `d` a floating-point number, `y` bytes, `t` and `m` times in
-//! seconds and microseconds, `q` a quantity, `n` a number or text, `a` JSON, `e` texts within a
-//! message, `=M` a message, `[x]` without its end a list and `{x` a map of such; `*` a pointer in
-//! Go, whose zero says something.
+//! Go clients send built-in kinds as protobuf by default, and also accept JSON responses. Models
+//! apimachinery/pkg/runtime/serializer/protobuf with the messages of generated.proto.
 //!
-//! Invariant: no bytes make it panic, recurse deeper than [`DEPTH_MAX`] or make more of a body than
-//! a bounded multiple of its length.
+//! `messages.txt` has one message per line: its name, its kind (`GROUP/VERSION/KIND` or `-`), and
+//! its fields as `name:type@numbers`. The numbers are the path of field numbers to the field; there
+//! are several where JSON inlines a nested message. A trailing `*` marks a Go pointer, whose zero
+//! value is significant. The types are:
+//!
+//! - `s` string, `b` boolean, `i` integer, `d` double, `y` bytes;
+//! - `t` Time, `m` MicroTime, `q` Quantity, `n` IntOrString;
+//! - `a` raw JSON, `e` a message that wraps a list of strings, `=M` the message `M`;
+//! - `[x` a list of `x`, `{x` a map of `x`.
+//!
+//! Invariant: no input causes a panic, recursion deeper than [`DEPTH_MAX`], or output larger than a
+//! bounded multiple of its length.
 
 mod messages;
 pub mod swagger;
@@ -21,17 +24,17 @@ use messages::{Kind, Many, Shape, Slot, Slots};
 use orrery_api::Value;
 use wire::{Content, Reader};
 
-/// What stands before every object.
+/// The prefix of every protobuf-encoded object.
 const MAGIC: &[u8] = b"k8s\0";
-/// How deep messages may lie within one another.
+/// The maximum nesting depth of messages.
 const DEPTH_MAX: usize = 64;
 
-/// What is wrong with bytes.
+/// A decoding error message.
 pub type Error = &'static str;
 
-/// The object that `bytes` hold.
+/// Decodes a `runtime.Unknown` envelope and the object inside it.
 pub fn decode(bytes: &[u8]) -> Result<Value, Error> {
-    let bytes = bytes.strip_prefix(MAGIC).ok_or("the bytes are no object in protobuf")?;
+    let bytes = bytes.strip_prefix(MAGIC).ok_or("the body is not a protobuf object")?;
     let (mut api_version, mut kind, mut raw) = (String::new(), String::new(), &[][..]);
     for field in Reader::new(bytes) {
         match field? {
@@ -49,7 +52,7 @@ pub fn decode(bytes: &[u8]) -> Result<Value, Error> {
         }
     }
     let slots = messages::of_kind(&api_version, &kind)
-        .ok_or("no kind of this name is known in protobuf")?;
+        .ok_or("no protobuf message for this kind")?;
     let mut value = message(slots, raw, 0)?;
     *value.entry("apiVersion") = api_version.into();
     *value.entry("kind") = kind.into();
@@ -62,17 +65,17 @@ fn message(slots: &'static Slots, bytes: &[u8], depth: usize) -> Result<Value, E
     Ok(value)
 }
 
-/// Adds the fields of a message to `value`.
+/// Decodes the fields of a message into `value`.
 fn fill(value: &mut Value, slots: &'static Slots, bytes: &[u8], depth: usize) -> Result<(), Error> {
     if depth == DEPTH_MAX {
-        return Err("messages lie too deep within one another");
+        return Err("messages are nested too deeply");
     }
     for field in Reader::new(bytes) {
         let (number, content) = field?;
         match slots.get(&number) {
             Some(Slot::Within(slots)) => fill(value, slots, content.bytes()?, depth + 1)?,
             Some(Slot::Field(name, shape)) => put(value, name, shape, &content, depth)?,
-            // What is newer than the simulation is not heard.
+            // Unknown fields, such as those of newer versions, are ignored.
             None => {}
         }
     }
@@ -133,7 +136,7 @@ fn one(kind: Kind, content: &Content<'_>, depth: usize) -> Result<Value, Error> 
     })
 }
 
-/// Whether Go leaves a value out of JSON that it holds by value.
+/// Returns whether Go omits this value from JSON when the field is not a pointer.
 fn is_zero(value: &Value) -> bool {
     match value {
         Value::Null => true,
@@ -150,7 +153,7 @@ fn is_zero(value: &Value) -> bool {
 mod tests {
     use super::*;
 
-    /// A field of bytes: its number, and what is in it.
+    /// Encodes a length-delimited field.
     fn field(number: u8, bytes: &[u8]) -> Vec<u8> {
         let mut out = vec![number << 3 | 2, u8::try_from(bytes.len()).unwrap()];
         out.extend(bytes);
@@ -177,12 +180,12 @@ mod tests {
         check("v1", "Secret", secret, {
             r#"{"apiVersion":"v1","data":{"k":"/w=="},"kind":"Secret"}"#
         });
-        // A volume is one object in JSON, and two messages; what is a pointer may be empty.
+        // A volume is two messages but one JSON object, and an empty pointer field is kept.
         let volume = [field(1, b"v"), field(2, &field(2, b""))].concat();
         check("v1", "Pod", field(2, &field(1, &volume)), {
             r#"{"apiVersion":"v1","kind":"Pod","spec":{"volumes":[{"emptyDir":{},"name":"v"}]}}"#
         });
-        // Zero replicas are told, as Go holds them by pointer.
+        // Zero replicas are kept, because the Go field is a pointer.
         check("apps/v1", "Deployment", field(2, &[1 << 3, 0]), {
             r#"{"apiVersion":"apps/v1","kind":"Deployment","spec":{"replicas":0}}"#
         });
@@ -214,7 +217,7 @@ mod tests {
     }
 
     proptest::proptest! {
-        /// Any bytes, also within messages that are meant to hold others.
+        /// Fuzzes the decoder with arbitrary bytes, also nested inside message fields.
         #[test]
         fn no_bytes_break_it(kind in 0..4_usize, raw: Vec<u8>, nested in 0..40_usize) {
             let kind = ["Pod", "ConfigMap", "Secret", "Status"][kind];
@@ -224,7 +227,7 @@ mod tests {
             };
             let bytes = (0..nested).fold(raw, |bytes, _| wrap(bytes));
             let meta = field(1, &[field(1, b"v1"), field(2, kind.as_bytes())].concat());
-            // Whether it is an object or not, there is an answer.
+            // Any result is fine as long as decoding returns.
             _ = decode(&[MAGIC.to_vec(), meta, wrap(bytes)].concat());
         }
     }

@@ -1,17 +1,17 @@
-//! The document of `/openapi/v2` in protobuf, the only form in which kubectl reads it: it looks
-//! there for the types of what it cannot leave to the server, such as the items of a `List`.
+//! Encodes the `/openapi/v2` document as protobuf, the only form in which kubectl reads it. kubectl
+//! needs it for types that it cannot leave to the server, such as the items of a `List`.
 //!
-//! Models openapiv2/OpenAPIv2.proto of gnostic, as far as the document says anything: types and
-//! their fields. Paths are left out, which kubectl reads from `/openapi/v3`.
+//! Models gnostic's openapiv2/OpenAPIv2.proto, limited to types and their fields. Paths are
+//! omitted, because kubectl reads them from `/openapi/v3`.
 
 use orrery_api::{Fields, HttpRequest, Str, Value};
 
-/// What a client asks for that wants the document in this form, …
+/// The `Accept` value that requests the protobuf form.
 const ASKED: &str = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
-/// … and what it is told that this is: Go's own reader of media types takes no `@`.
+/// The response's `Content-Type`. It differs because Go's media type parser rejects `@`.
 const MEDIA_TYPE: &str = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
-/// Turns a request for the document in protobuf into one for JSON; whether it was one.
+/// Rewrites a request for the protobuf document into one for JSON. Returns whether it did.
 pub fn take_over(request: &mut HttpRequest) -> bool {
     if request.path != "/openapi/v2" {
         return false;
@@ -21,7 +21,7 @@ pub fn take_over(request: &mut HttpRequest) -> bool {
     accept.map(|(_, value)| *value = Str::new_static("application/json")).is_some()
 }
 
-/// The media type and the bytes of a document.
+/// Encodes a document and returns its media type and bytes.
 pub fn encode(document: &Value) -> (&'static str, Vec<u8>) {
     let mut out = Vec::new();
     text(&mut out, 1, document.at("swagger").text());
@@ -34,7 +34,7 @@ pub fn encode(document: &Value) -> (&'static str, Vec<u8>) {
     (MEDIA_TYPE, out)
 }
 
-/// The entries of a map, each as a message of a name and a value.
+/// Encodes each entry of a map as a message with a name and a value.
 fn named(map: &Value, value: fn(&Value) -> Vec<u8>) -> Vec<u8> {
     let mut out = Vec::new();
     for (name, inner) in map.as_map().into_iter().flat_map(Fields::iter) {
@@ -70,14 +70,14 @@ fn schema(value: &Value) -> Vec<u8> {
     out
 }
 
-/// A message whose first field is `inner`.
+/// Encodes a message whose field 1 is `inner`.
 fn wrapped(inner: &[u8]) -> Vec<u8> {
     let mut out = Vec::new();
     bytes(&mut out, 1, inner);
     out
 }
 
-/// Any value, as YAML, of which JSON is a part.
+/// Encodes an `Any` message. Its field holds YAML, of which JSON is a subset.
 fn any(value: &Value) -> Vec<u8> {
     let mut out = Vec::new();
     text(&mut out, 2, &value.to_json());
@@ -108,7 +108,7 @@ mod tests {
     use crate::serve::protobuf::wire::{Content, Reader};
     use orrery_manifest::parse_json;
 
-    /// The fields of a message with these numbers, one in the other.
+    /// Returns the fields found by following a path of field numbers.
     fn find<'a>(bytes: &'a [u8], path: &[u32]) -> Vec<&'a [u8]> {
         let Some((number, rest)) = path.split_first() else { return vec![bytes] };
         let fields = Reader::new(bytes).map(Result::unwrap).filter(|(at, _)| at == number);

@@ -1,34 +1,33 @@
-//! The wire format of protobuf, and the messages that JSON has as plain values.
+//! The protobuf wire format, and decoders for the messages that JSON represents as plain values.
 
 use super::Error;
 use orrery_api::{MicroTime, Timestamp, Value};
 use orrery_manifest as manifest;
 
-/// What a field carries.
+/// The undecoded value of a field.
 #[derive(Clone, Copy, Debug)]
 pub enum Content<'a> {
-    /// A number.
+    /// A varint or fixed-width number.
     Number(u64),
-    /// Bytes: text, or a message.
+    /// A length-delimited value: a string, bytes or a message.
     Bytes(&'a [u8]),
 }
 
-/// The fields of a message, one after another; nothing comes after an error.
+/// An iterator over the fields of a message. It ends after the first error.
 pub struct Reader<'a> {
     rest: &'a [u8],
 }
 
-const TRUNCATED: Error = "the message ends too early";
+const TRUNCATED: Error = "the message is truncated";
 
 impl<'a> Reader<'a> {
-    /// Reads a message.
     pub fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
 
     fn field(&mut self) -> Result<(u32, Content<'a>), Error> {
         let key = self.varint()?;
-        let number = u32::try_from(key >> 3).map_err(|_| "a field has no such number")?;
+        let number = u32::try_from(key >> 3).map_err(|_| "invalid field number")?;
         let content = match key & 7 {
             0 => Content::Number(self.varint()?),
             1 => Content::Number(u64::from_le_bytes(self.fixed()?)),
@@ -37,7 +36,7 @@ impl<'a> Reader<'a> {
                 Content::Bytes(self.take(len)?)
             }
             5 => Content::Number(u32::from_le_bytes(self.fixed()?).into()),
-            _ => return Err("a field is of no known type"),
+            _ => return Err("unknown wire type"),
         };
         Ok((number, content))
     }
@@ -51,7 +50,7 @@ impl<'a> Reader<'a> {
                 return Ok(value);
             }
         }
-        Err("a number is too long")
+        Err("a varint is too long")
     }
 
     fn fixed<const N: usize>(&mut self) -> Result<[u8; N], Error> {
@@ -81,35 +80,35 @@ impl<'a> Iterator for Reader<'a> {
 }
 
 impl<'a> Content<'a> {
-    /// The bytes it carries.
+    /// Returns the length-delimited value, or an error for a number.
     pub fn bytes(&self) -> Result<&'a [u8], Error> {
         match self {
             Self::Bytes(bytes) => Ok(bytes),
-            Self::Number(_) => Err("a field holds a number in place of bytes"),
+            Self::Number(_) => Err("expected bytes, found a number"),
         }
     }
 
-    /// The number it carries; negative ones come as the largest.
+    /// Returns the number as a two's-complement `i64`, or an error for bytes.
     pub fn number(&self) -> Result<i64, Error> {
         match self {
             Self::Number(number) => Ok(number.cast_signed()),
-            Self::Bytes(_) => Err("a field holds bytes in place of a number"),
+            Self::Bytes(_) => Err("expected a number, found bytes"),
         }
     }
 }
 
-/// Text.
+/// Decodes a UTF-8 string.
 pub fn text(bytes: &[u8]) -> Result<String, Error> {
-    std::str::from_utf8(bytes).map(str::to_owned).map_err(|_| "text is not UTF-8")
+    std::str::from_utf8(bytes).map(str::to_owned).map_err(|_| "invalid UTF-8")
 }
 
-/// A floating-point number; only such as JSON has.
+/// Decodes a double. Rejects NaN and infinities, which JSON cannot represent.
 pub fn double(content: &Content<'_>) -> Result<Value, Error> {
     let number = f64::from_bits(content.number()?.cast_unsigned());
     if number.is_finite() { Ok(Value::Float(number)) } else { Err("a number is not finite") }
 }
 
-/// A time; nothing where it is Go's zero.
+/// Decodes a `Time` or `MicroTime`. Returns null for the zero time.
 pub fn time(bytes: &[u8], micros: bool) -> Result<Value, Error> {
     let (mut secs, mut nanos) = (0_i64, 0_i64);
     for field in Reader::new(bytes) {
@@ -119,7 +118,7 @@ pub fn time(bytes: &[u8], micros: bool) -> Result<Value, Error> {
             _ => {}
         }
     }
-    // What no calendar has is no time.
+    // Times outside the years 1 to 9999 decode to null.
     let fits =
         (-62_135_596_800..253_402_300_800).contains(&secs) && (0..1_000_000_000).contains(&nanos);
     if (secs, nanos) == (0, 0) || !fits {
@@ -131,7 +130,7 @@ pub fn time(bytes: &[u8], micros: bool) -> Result<Value, Error> {
     })
 }
 
-/// A quantity, which is its text.
+/// Decodes a `Quantity` to its string form.
 pub fn quantity(bytes: &[u8]) -> Result<Value, Error> {
     let mut quantity = String::new();
     for field in Reader::new(bytes) {
@@ -142,13 +141,13 @@ pub fn quantity(bytes: &[u8]) -> Result<Value, Error> {
     Ok(quantity.into())
 }
 
-/// A number or text.
+/// Decodes an `IntOrString`.
 pub fn int_or_string(bytes: &[u8]) -> Result<Value, Error> {
     let (mut is_text, mut number, mut string) = (false, 0_i64, String::new());
     for field in Reader::new(bytes) {
         match field? {
             (1, content) => is_text = content.number()? == 1,
-            // The least significant half is all there is of it.
+            // The field is an int32, so only the low 32 bits count.
             (2, content) => number = i64::from(content.number()? as i32),
             (3, content) => string = text(content.bytes()?)?,
             _ => {}
@@ -157,18 +156,18 @@ pub fn int_or_string(bytes: &[u8]) -> Result<Value, Error> {
     Ok(if is_text { string.into() } else { Value::Int(number) })
 }
 
-/// JSON that a message carries as bytes.
+/// Decodes a message that wraps raw JSON.
 pub fn json(bytes: &[u8]) -> Result<Value, Error> {
     let mut value = Value::Null;
     for field in Reader::new(bytes) {
         if let (1, Content::Bytes(bytes)) = field? {
-            value = manifest::parse_json(&text(bytes)?).map_err(|_| "a message holds no JSON")?;
+            value = manifest::parse_json(&text(bytes)?).map_err(|_| "invalid embedded JSON")?;
         }
     }
     Ok(value)
 }
 
-/// Texts that a message carries.
+/// Decodes a message that wraps a list of strings.
 pub fn texts(bytes: &[u8]) -> Result<Value, Error> {
     let mut texts = Vec::new();
     for field in Reader::new(bytes) {

@@ -1,14 +1,14 @@
-//! Frames of SPDY/3.1, as bytes and as values.
+//! SPDY/3.1 frame parsing and encoding.
 //!
-//! Models sections 2.2 and 2.6 of the protocol, as far as streams with headers need it.
+//! Models sections 2.2 and 2.6 of the protocol, limited to what streams with headers need.
 
 use super::headers::Headers;
 
-/// How long a frame may be.
+/// The maximum payload length of a frame, in bytes.
 const FRAME_MAX: usize = 1 << 20;
-/// The version that control frames name.
+/// The version field of control frames.
 const VERSION: u16 = 3;
-/// The flag of a frame after which its sender says nothing more on the stream.
+/// The flag that half-closes a stream.
 const LAST: u8 = 1;
 
 const SYN_STREAM: u16 = 1;
@@ -17,24 +17,24 @@ const RST_STREAM: u16 = 3;
 const PING: u16 = 6;
 const GOAWAY: u16 = 7;
 
-/// What a client says.
+/// A frame received from the client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Frame {
-    /// It opens a stream, with these headers.
+    /// SYN_STREAM: the ID and headers of a new stream.
     Open(u32, Vec<(String, String)>),
-    /// Bytes on a stream.
+    /// A data frame: the stream ID and payload.
     Data(u32, Vec<u8>),
-    /// It says nothing more on a stream.
+    /// FLAG_FIN: the client has half-closed this stream.
     Finished(u32),
-    /// It wants to hear nothing more of a stream.
+    /// RST_STREAM: the client has aborted this stream.
     Reset(u32),
-    /// It asks whether anybody is there.
+    /// PING, with its ID.
     Ping(u32),
-    /// It leaves.
+    /// GOAWAY: the client is closing the session.
     GoAway,
 }
 
-/// Reads frames off the bytes of a client.
+/// An incremental parser of client frames.
 #[derive(Default)]
 pub struct Reader {
     heard: Vec<u8>,
@@ -46,8 +46,7 @@ fn number(bytes: &[u8]) -> u32 {
 }
 
 impl Reader {
-    /// What the client says with these bytes and those before them. `None` when it speaks something
-    /// else.
+    /// Buffers `bytes` and returns the frames that are now complete, or `None` on a protocol error.
     pub fn read(&mut self, bytes: &[u8]) -> Option<Vec<Frame>> {
         self.heard.extend_from_slice(bytes);
         let mut frames = Vec::new();
@@ -76,7 +75,7 @@ impl Reader {
                         RST_STREAM => frames.push(Frame::Reset(stream)),
                         PING => frames.push(Frame::Ping(number(body))),
                         GOAWAY => frames.push(Frame::GoAway),
-                        // Nothing here depends on settings and windows.
+                        // SETTINGS, WINDOW_UPDATE and other control frames are ignored.
                         _ => {}
                     }
                     stream
@@ -98,17 +97,17 @@ fn control(kind: u16, body: &[u8]) -> Vec<u8> {
     written(1 << 31 | u32::from(VERSION) << 16 | u32::from(kind), 0, body)
 }
 
-/// Bytes on a stream; `is_last` ends it.
+/// Encodes a data frame. `is_last` sets FLAG_FIN.
 pub fn data(stream: u32, bytes: &[u8], is_last: bool) -> Vec<u8> {
     written(stream, u8::from(is_last), bytes)
 }
 
-/// The answer to a client that opens a stream. `is_first` says that no headers were sent before.
+/// Encodes a SYN_REPLY. `is_first` marks the session's first header block.
 pub fn reply(stream: u32, is_first: bool) -> Vec<u8> {
     control(SYN_REPLY, &[&stream.to_be_bytes()[..], &super::headers::none(is_first)].concat())
 }
 
-/// The answer to a ping.
+/// Encodes the reply to a PING.
 pub fn pong(number: u32) -> Vec<u8> {
     control(PING, &number.to_be_bytes())
 }

@@ -1,7 +1,6 @@
-//! Headers of SPDY/3: names and values, compressed as one long text from the first frame to the
-//! last.
+//! SPDY/3 header blocks: name/value pairs, compressed as one zlib stream across all frames.
 //!
-//! Models section 2.6.10 of the protocol. Invariant: what a client may make us keep is bounded.
+//! Models section 2.6.10 of the protocol. Invariant: the memory kept per client is bounded.
 
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::inflate_flags::{
@@ -9,12 +8,12 @@ use miniz_oxide::inflate::core::inflate_flags::{
 };
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress};
 
-/// How many bytes the headers of one frame may have.
+/// The maximum decompressed size of one header block, in bytes.
 const BLOCK_MAX: usize = 64 << 10;
-/// How far back compressed text refers.
+/// The size of the deflate window, in bytes.
 const WINDOW: usize = 32 << 10;
 
-/// The words that both ends know before the first frame; each comes with its length.
+/// The first part of the preset zlib dictionary. Each word is stored with a length prefix.
 const WORDS: &str = "options head post put delete trace accept accept-charset accept-encoding \
     accept-language accept-ranges age allow authorization cache-control connection content-base \
     content-encoding content-language content-length content-location content-md5 content-range \
@@ -23,7 +22,7 @@ const WORDS: &str = "options head post put delete trace accept accept-charset ac
     proxy-authorization range referer retry-after server te trailer transfer-encoding upgrade \
     user-agent vary via warning www-authenticate method get status 200_OK version HTTP/1.1 url \
     public set-cookie keep-alive origin";
-/// What follows them.
+/// The rest of the dictionary, stored as is.
 const REST: &str = "100101201202205206300302303304305306307402405406407408409410411412413414415416\
     417502504505203 Non-Authoritative Information204 No Content301 Moved Permanently400 Bad \
     Request401 Unauthorized403 Forbidden404 Not Found500 Internal Server Error501 Not \
@@ -39,19 +38,19 @@ fn dictionary() -> Vec<u8> {
     words.chain(REST.bytes()).collect()
 }
 
-/// Reads the headers of one client.
+/// The header decompressor of one session.
 #[derive(Default)]
 pub struct Headers {
     state: DecompressorOxide,
-    /// What was read last, with the dictionary before it; empty before the first frame.
+    /// The dictionary followed by the latest output; empty before the first frame.
     known: Vec<u8>,
 }
 
 impl Headers {
-    /// The headers that the next frame has. `None` when they are none.
+    /// Decompresses and parses the next header block. Returns `None` if it is invalid.
     pub fn read(&mut self, mut block: &[u8]) -> Option<Vec<(String, String)>> {
         if self.known.is_empty() {
-            // Two bytes begin the compressed text, and four say which dictionary is meant.
+            // The zlib header has two bytes, followed by a four-byte dictionary ID if FDICT is set.
             let has_dictionary = block.get(1)? & 0x20 != 0;
             block = block.get(if has_dictionary { 6 } else { 2 }..)?;
             self.known = dictionary();
@@ -81,15 +80,15 @@ fn pairs(mut text: &[u8]) -> Option<Vec<(String, String)>> {
         text = rest;
         Some(String::from_utf8_lossy(word).into_owned())
     };
-    // As many as are said may be more than there are.
+    // The declared count may exceed the actual number of pairs.
     (0..count).map(|_| Some((word()?, word()?))).collect()
 }
 
-/// No headers, as they are written; `is_first` says that none were written before.
+/// Encodes an empty header block. `is_first` prepends the zlib header.
 pub fn none(is_first: bool) -> Vec<u8> {
     let begin: &[u8] = if is_first { &[0x78, 0x01] } else { &[] };
-    // A block of four bytes that are not compressed: the number of headers. An empty block after it
-    // has readers hand on what they have, instead of looking for more.
+    // A stored block holds the four-byte header count. The empty block after it is a sync flush, so
+    // that the reader does not wait for more input.
     [begin, &[0, 4, 0, 0xfb, 0xff, 0, 0, 0, 0], &[0, 0, 0, 0xff, 0xff]].concat()
 }
 
@@ -99,7 +98,7 @@ mod tests {
 
     #[test]
     fn the_dictionary_is_that_of_the_protocol() {
-        // The checksum by which clients name it.
+        // Clients identify the dictionary by its Adler-32 checksum.
         let (low, high) = dictionary().iter().fold((1_u32, 0_u32), |(low, high), byte| {
             let low = (low + u32::from(*byte)) % 65_521;
             (low, (high + low) % 65_521)

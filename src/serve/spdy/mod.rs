@@ -1,10 +1,10 @@
-//! `kubectl port-forward`: connections to ports of a pod, as streams of SPDY within a WebSocket.
+//! `kubectl port-forward`: connections to a pod's ports, as SPDY streams tunneled over a WebSocket.
 //!
 //! Models apiserver/pkg/util/proxy/streamtunnel.go and cri-streaming's portforward/httpstream.go.
-//! For each connection the client opens two streams, one for what is wrong and one for what goes
-//! both ways; their headers say which port is meant and which connection it is.
+//! For each connection the client opens an error stream and a data stream, whose headers carry the
+//! port and the request ID.
 //!
-//! Invariant: each connection is a request of its own to the simulation, over a line of its own.
+//! Invariant: each forwarded connection is a separate request to the simulation, on its own line.
 
 mod frame;
 mod headers;
@@ -25,21 +25,22 @@ use super::connection::Caller;
 use super::listener::Line;
 use orrery_api::HttpRequest;
 
-/// The protocol that clients offer who speak this.
+/// The WebSocket subprotocol of the tunnel.
 pub const PROTOCOL: &str = "SPDY/3.1+portforward.k8s.io";
-/// How long an answer may still come for a client that has said its last word.
+/// The time that a connection stays open for a response after the client half-closes it.
 const LINGER: Duration = Duration::from_millis(500);
-/// How many connections a client may have at once.
+/// The maximum number of concurrent connections per tunnel.
 const CONNECTIONS_MAX: usize = 64;
 
-/// A connection to a port.
+/// One forwarded connection.
 struct Connection {
-    /// The number that the client gave it.
+    /// The client's `requestID` header.
     id: String,
     port: String,
-    /// The streams for what is wrong, and for what goes both ways, as far as they are open.
+    /// The IDs of the error and data streams, in that order; `None` until opened.
     streams: [Option<u32>; 2],
-    /// On which of the two channels of the simulation something has come: first is the port.
+    /// Whether the simulation's data and error channels have sent their first message, the port
+    /// number.
     has_heard: [bool; 2],
     line: Option<Line>,
 }
@@ -47,19 +48,19 @@ struct Connection {
 struct Tunnel {
     caller: Arc<Caller>,
     request: Arc<HttpRequest>,
-    /// Where the pieces of all connections come together, by the streams for data.
+    /// The channel that merges the chunks of all connections, tagged with their data stream IDs.
     pieces: Sender<(u32, Piece)>,
     connections: Vec<Connection>,
     has_replied: bool,
 }
 
-/// A client names ports with each connection. Whether it may reach any is asked with its first
-/// request, for a port that stands for all.
+/// Sets a placeholder port on the upgrade request, which only checks access. The client names the
+/// real port with each connection.
 pub fn ask_for_any(request: &mut HttpRequest) {
     request.query = "ports=1".into();
 }
 
-/// Carries connections to the ports of the pod that `request` names until the client leaves.
+/// Forwards connections to the pod that `request` names until the client disconnects.
 pub async fn carry(
     mut socket: WebSocketStream<TokioIo<Upgraded>>,
     caller: Arc<Caller>,
@@ -93,7 +94,7 @@ pub async fn carry(
 }
 
 impl Tunnel {
-    /// What the client says, and what it is answered at once.
+    /// Handles a client frame and returns the frames to send back immediately.
     fn hear(&mut self, frame: Frame) -> Vec<Vec<u8>> {
         match frame {
             Frame::Open(stream, headers) => {
@@ -127,12 +128,12 @@ impl Tunnel {
         }
     }
 
-    /// The connection that has this stream for data.
+    /// Returns the connection with this data stream.
     fn find(&mut self, stream: u32) -> Option<&mut Connection> {
         self.connections.iter_mut().find(|connection| connection.streams[1] == Some(stream))
     }
 
-    /// A client opens a stream. With the second of a connection, that begins.
+    /// Registers a new stream, and starts the connection once both of its streams are open.
     fn open(&mut self, stream: u32, headers: &[(String, String)]) -> Vec<Vec<u8>> {
         let value = |name: &str| {
             let found = headers.iter().find(|(known, _)| known.eq_ignore_ascii_case(name));
@@ -150,7 +151,7 @@ impl Tunnel {
         self.connections[at].streams[which] = Some(stream);
         let [Some(_), Some(data)] = self.connections[at].streams else { return Vec::new() };
         let line = self.caller.line.another().filter(|_| self.connections.len() <= CONNECTIONS_MAX);
-        let Some(line) = line else { return self.refuse(data, "there are too many connections") };
+        let Some(line) = line else { return self.refuse(data, "too many connections") };
         let (reply, mut pieces) = mpsc::channel(PIECES_MAX);
         let query = format!("ports={}", self.connections[at].port).into();
         let request = HttpRequest { query, ..HttpRequest::clone(&self.request) }.into();
@@ -168,7 +169,7 @@ impl Tunnel {
         Vec::new()
     }
 
-    /// What the simulation says to a connection, as frames.
+    /// Converts simulation output for a connection into frames.
     fn tell(&mut self, stream: u32, piece: &Piece) -> Vec<Vec<u8>> {
         let text = match piece {
             Piece::Answer(answer) if answer.code == 101 => return Vec::new(),
@@ -189,7 +190,7 @@ impl Tunnel {
         }
     }
 
-    /// Ends a connection, for a reason if there is one.
+    /// Closes a connection and writes `reason`, which may be empty, to its error stream.
     fn refuse(&mut self, stream: u32, why: &str) -> Vec<Vec<u8>> {
         let ended = self.connections.extract_if(.., |it| it.streams[1] == Some(stream)).next();
         let Some(Connection { streams: [error, _], .. }) = ended else { return Vec::new() };

@@ -1,8 +1,8 @@
 //! `bindgen MODULE DIRECTORY NAME`: runs wasm-bindgen on a compiled module.
 //!
-//! Writes `NAME.js` and `NAME_bg.wasm` into the directory. This is wasm-bindgen's own library,
-//! built from the sources that `Cargo.lock` names: there is no program to download, and its version
-//! always matches the `wasm-bindgen` crate in the module.
+//! Writes `NAME.js` and `NAME_bg.wasm` into the directory. It uses wasm-bindgen's library at the
+//! version in `Cargo.lock`, so there is no binary to download and the version always matches the
+//! module's `wasm-bindgen` crate.
 
 use anyhow::bail;
 use wasm_bindgen_cli_support::Bindgen;

@@ -1,7 +1,7 @@
-//! `compress FILE...`: writes `FILE.br` beside each file, and prints its sizes.
+//! `compress FILE...`: writes `FILE.br` next to each file and prints its sizes.
 //!
-//! Each line of output holds the raw, brotli and gzip size of one file. Servers can send the brotli
-//! files as they are. This is a package of its own so that `cargo xtask` starts at once.
+//! Each output line has the raw, brotli and gzip size of one file. Servers can send the brotli
+//! files unchanged. This is a separate package so that `cargo xtask` compiles quickly.
 
 use std::fs;
 use std::io::{self, Write};

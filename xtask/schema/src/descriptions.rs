@@ -1,13 +1,13 @@
-//! The sentences of the API reference, from the same document as the field table.
+//! Generates the API reference descriptions from the same OpenAPI document as the field table.
 //!
-//! They are half a megabyte, so they stand in a file of their own, which the page loads only when
-//! it has nothing better to do. What its lines mean stands where it is read.
+//! They total half a megabyte, so they go in a separate file that the page loads when idle. The
+//! format is documented with its parser, in crates/api/src/schema/descriptions.rs.
 
 use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-/// The file of descriptions: those of `types`, each with its definition and its name.
+/// Returns the descriptions file for `types`, given as (definition, name).
 pub fn table<'a>(definitions: &Value, types: impl Iterator<Item = (&'a str, &'a str)>) -> String {
     let mut said = BTreeMap::new();
     let mut out = String::new();
@@ -24,7 +24,7 @@ pub fn table<'a>(definitions: &Value, types: impl Iterator<Item = (&'a str, &'a 
     out
 }
 
-/// What is said of `place`, or where the same has been said already.
+/// Returns the line for `path`: its description, or a reference to an identical earlier one.
 fn line(start: &str, place: &str, schema: &Value, said: &mut BTreeMap<String, String>) -> String {
     let text = schema["description"].as_str().unwrap_or_default();
     let text = text.replace('\\', "\\\\").replace('\n', "\\n");

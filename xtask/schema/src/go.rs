@@ -1,42 +1,41 @@
-//! What the OpenAPI document does not tell of the Go types: which fields are pointers, which are
-//! structs held by value, which come from embedded structs, what their types are called, and which
-//! are written even when they are empty.
+//! Facts about the Go types that the OpenAPI document lacks: which fields are pointers, structs
+//! held by value or promoted from embedded structs, their Go type names, and which are serialized
+//! even when empty.
 //!
-//! The only part of the field table that is written by hand. A kind added to the table needs its
-//! pointers here; what is not listed counts as a value, whose zero Go leaves out. Types are named
-//! as in the table. Models staging/src/k8s.io/api types.go.
+//! This is the only manually maintained part of the field table. A new kind needs its pointers
+//! listed here; an unlisted field counts as a value, which Go omits when it is zero. Type names
+//! match the table. Models staging/src/k8s.io/api types.go.
 
 use std::collections::BTreeSet;
 
-/// What is known by hand about one field.
+/// The Go-specific properties of one field.
 #[derive(Default)]
 pub struct Facts {
-    /// Whether Go holds it by pointer.
+    /// Whether the Go field is a pointer.
     pub pointer: bool,
-    /// Whether Go writes it when it is empty, though the API does not require it.
+    /// Whether Go serializes the field when it is empty, although it is optional.
     pub always: bool,
-    /// What Go calls its type, or that of its items.
+    /// The Go type name of the field, or of its items.
     pub type_name: Option<&'static str>,
-    /// The embedded struct it comes from.
+    /// The embedded struct that the field is promoted from.
     pub embedded: Option<&'static str>,
 }
 
-/// The kinds of fields that Go's pointers depend on.
+/// The category of a field's type, which decides whether it is a pointer by default.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Shape {
-    /// A struct.
     Struct,
-    /// A moment.
+    /// A Time or MicroTime.
     Time,
-    /// A quantity, or a number or text.
+    /// A Quantity or IntOrString.
     Amount,
-    /// A number, boolean or text.
+    /// A number, boolean or string.
     Plain,
-    /// A list, a map, bytes, or anything.
+    /// A list, a map, bytes or arbitrary JSON.
     Other,
 }
 
-/// What is known about `field` of `ty`; `root` is whether `ty` is the type of a whole object.
+/// Returns the Go properties of `field` in `ty`. `root` is whether `ty` is a top-level object type.
 pub fn facts(ty: &str, field: &str, shape: Shape, root: bool, required: bool) -> Facts {
     let root_part = root && matches!(field, "metadata" | "spec" | "status");
     let pointer = match shape {
@@ -59,7 +58,7 @@ pub fn facts(ty: &str, field: &str, shape: Shape, root: bool, required: bool) ->
     }
 }
 
-/// Every field that the lists name, for whoever checks that it exists.
+/// Returns every field named in the lists below, so that the generator can check that it exists.
 pub fn listed() -> BTreeSet<(&'static str, &'static str)> {
     let lists = [POINTERS, STRUCT_VALUES, TIME_VALUES, OTHER_VALUES, ALWAYS];
     let all = lists.into_iter().flatten();
@@ -74,7 +73,7 @@ fn lists(list: &[(&str, &[&str])], ty: &str, field: &str) -> bool {
     list.iter().any(|(owner, fields)| *owner == ty && fields.contains(&field))
 }
 
-/// Fields without `omitempty` that the API does not list as required.
+/// Fields without `omitempty` that the API does not mark as required.
 #[rustfmt::skip]
 const ALWAYS: &[(&str, &[&str])] = &[
     ("AzureFilePersistentVolumeSource", &["secretNamespace"]),
@@ -93,7 +92,7 @@ const ALWAYS: &[(&str, &[&str])] = &[
     ("TypedObjectReference", &["apiGroup"]),
 ];
 
-/// Numbers, booleans and texts behind a pointer.
+/// Number, boolean and string fields that are pointers.
 #[rustfmt::skip]
 const POINTERS: &[(&str, &[&str])] = &[
     ("AllocatedDeviceStatus", &["shareID"]),
@@ -252,7 +251,8 @@ const POINTERS: &[(&str, &[&str])] = &[
     ("core.v1.EndpointPort", &["appProtocol"]),
 ];
 
-/// Structs held by value, beside the parts of a root: Go writes them even when they are empty.
+/// Struct fields held by value, other than a top-level `metadata`, `spec` or `status`. Go
+/// serializes them even when empty.
 #[rustfmt::skip]
 const STRUCT_VALUES: &[(&str, &[&str])] = &[
     ("AllocationResult", &["devices"]),
@@ -308,7 +308,7 @@ const STRUCT_VALUES: &[(&str, &[&str])] = &[
     ("events.v1.Event", &["deprecatedSource", "regarding"]),
 ];
 
-/// Moments held by value and without `omitzero`: Go writes `null` for none.
+/// Time fields held by value and without `omitzero`. Go serializes the zero time as `null`.
 #[rustfmt::skip]
 const TIME_VALUES: &[(&str, &[&str])] = &[
     ("Condition", &["lastTransitionTime"]),
@@ -319,14 +319,15 @@ const TIME_VALUES: &[(&str, &[&str])] = &[
     ("events.v1.Event", &["deprecatedFirstTimestamp", "deprecatedLastTimestamp", "eventTime"]),
 ];
 
-/// Quantities and numbers-or-texts held by value: Go writes `0` for none.
+/// Quantity and IntOrString fields held by value. Go serializes their zero value as `0`.
 #[rustfmt::skip]
 const OTHER_VALUES: &[(&str, &[&str])] = &[
     ("ResourceFieldSelector", &["divisor"]),
     ("ServicePort", &["targetPort"]),
 ];
 
-/// Embedded structs: owner, name, and the fields that come from it; after `!`, those that do not.
+/// Embedded structs, as (owner, struct name, promoted fields). A list that starts with `!` names
+/// the fields that are not promoted.
 #[rustfmt::skip]
 const EMBEDDED: &[(&str, &str, &[&str])] = &[
     ("ConfigMapEnvSource", "LocalObjectReference", &["name"]),
@@ -346,7 +347,7 @@ const EMBEDDED: &[(&str, &str, &[&str])] = &[
     ("RuleWithOperations", "Rule", &["apiGroups", "apiVersions", "resources", "scope"]),
 ];
 
-/// Texts with a type of their own: owner, field, and the type (of an item, where it is a list).
+/// String fields with a named Go type, as (owner, field, type). For a list it is the item type.
 #[rustfmt::skip]
 const TYPE_NAMES: &[(&str, &str, &str)] = &[
     ("APIServiceCondition", "status", "v1.ConditionStatus"),

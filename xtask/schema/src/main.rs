@@ -1,7 +1,7 @@
-//! `cargo xtask schema`: writes the field table and the list of resources from a recorded OpenAPI
-//! document and the discovery documents beside it.
+//! `cargo xtask schema`: generates the field table and the resource list from recorded OpenAPI and
+//! discovery documents.
 //!
-//! The output is committed, so that building needs neither document.
+//! The output is committed, so a build needs neither document.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -15,9 +15,9 @@ mod go;
 
 use go::Shape;
 
-/// The groups and versions that are served, in the order of discovery, and within each the kinds
-/// that are left out: those that are questions rather than objects. A kind is added by running this
-/// command on newer documents, and by writing its pointers (in `go`), defaults and validation.
+/// The served groups and versions in discovery order, each with the kinds to skip because they are
+/// requests and not stored objects. To add a kind, run this command on newer documents and write
+/// its pointers (in `go`), defaults and validation.
 const GROUPS: &[(&str, &str, &[&str])] = &[
     ("", "v1", &["Binding"]),
     ("apiregistration.k8s.io", "v1", &[]),
@@ -41,10 +41,11 @@ const GROUPS: &[(&str, &str, &[&str])] = &[
     ("flowcontrol.apiserver.k8s.io", "v1", &[]),
 ];
 
-/// Types that are reached by no kind but are read by themselves.
+/// Types that no kind references but that are decoded on their own.
 const EXTRA_TYPES: &[&str] = &["io.k8s.api.autoscaling.v1.Scale"];
 
-/// Of several types with one name, those that go by it; the others are told by group and version.
+/// The types that keep the short name when several share it. The others are qualified with group
+/// and version.
 const PLAIN_NAMED: &[&str] = &[
     "io.k8s.api.autoscaling.v2.CrossVersionObjectReference",
     "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler",
@@ -57,8 +58,8 @@ const PLAIN_NAMED: &[&str] = &[
     "io.k8s.api.rbac.v1.Subject",
 ];
 
-/// Where the store keeps a resource when it is not under its plural name.
-/// Models pkg/kubeapiserver/default_storage_factory_builder.go.
+/// The etcd key prefixes of resources that are not stored under their plural name. Models
+/// pkg/kubeapiserver/default_storage_factory_builder.go.
 const STORAGE: &[(&str, &str)] = &[
     ("services", "services/specs"),
     ("endpoints", "services/endpoints"),
@@ -73,11 +74,11 @@ const META: &str = "io.k8s.apimachinery.pkg.apis.meta.v1.";
 
 fn main() -> ExitCode {
     let Some(openapi) = std::env::args_os().nth(1) else {
-        eprintln!("error: name the folder of swagger-v2.json and discovery.json");
+        eprintln!("error: pass the directory with swagger-v2.json and discovery.json");
         return ExitCode::FAILURE;
     };
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
-    match generate(root.expect("we live in xtask/schema"), Path::new(&openapi)) {
+    match generate(root.expect("this crate is in xtask/schema"), Path::new(&openapi)) {
         Ok(()) => ExitCode::SUCCESS,
         Err(sentence) => {
             eprintln!("error: {sentence}");
@@ -86,7 +87,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Writes the tables below `root`, reading the documents in `openapi`.
+/// Reads the documents in `openapi` and writes the tables below `root`.
 fn generate(root: &Path, openapi: &Path) -> Result<(), String> {
     let swagger = read(&openapi.join("swagger-v2.json"))?;
     let discovery = read(&openapi.join("discovery.json"))?;
@@ -106,7 +107,7 @@ struct Generator {
     discovery: Value,
 }
 
-/// The types of the table: the definition of each, its place and its name.
+/// The index and table name of each type, by OpenAPI definition name.
 type Types = BTreeMap<String, (usize, String)>;
 
 struct Resource {
@@ -118,7 +119,8 @@ struct Resource {
 }
 
 impl Generator {
-    /// The served resources in the order of discovery: groups as listed, names sorted within each.
+    /// Returns the served resources in discovery order: groups as listed, sorted by name within
+    /// each.
     fn resources(&self) -> Vec<Resource> {
         let mut found = Vec::new();
         for (group, version, without) in GROUPS {
@@ -164,7 +166,7 @@ impl Generator {
             .unwrap_or_default()
     }
 
-    /// Every type reachable from the resources, sorted by definition.
+    /// Returns every type reachable from the resources, sorted by definition name.
     fn types(&self, resources: &[Resource]) -> Result<Types, String> {
         let roots = resources.iter().map(|r| r.definition.clone());
         let mut open: Vec<String> = roots.chain(EXTRA_TYPES.iter().map(|t| (*t).into())).collect();
@@ -199,7 +201,8 @@ impl Generator {
         Ok(named.collect())
     }
 
-    /// The field table, a type a line. What its signs mean stands where it is read.
+    /// Returns the field table, one type per line. The format is documented with its parser in
+    /// `orrery-api`.
     fn type_table(&self, types: &Types) -> Result<String, String> {
         let mut out = String::new();
         let mut unseen = go::listed();
@@ -215,7 +218,7 @@ impl Generator {
                 unseen.remove(&(name.as_str(), field.as_str()));
                 let must = required.iter().any(|r| r == *field);
                 write!(out, " {field}:{}", field_text(name, field, property, must, root, types))
-                    .expect("strings take all");
+                    .expect("String writes succeed");
             }
             out.push('\n');
         }
@@ -227,7 +230,7 @@ impl Generator {
         }
     }
 
-    /// What is said of the types, and of those that the table knows as plain values.
+    /// Returns the descriptions of all types, including those that the table treats as scalars.
     fn descriptions(&self, types: &Types) -> String {
         let named =
             types.iter().map(|(definition, (_, name))| (definition.as_str(), name.as_str()));
@@ -274,7 +277,7 @@ impl Generator {
     }
 }
 
-/// The packages of the types, in the order of the table: each with how many of them are in it.
+/// Returns the packages of the types in table order, each with its number of types.
 fn packages(types: &Types) -> String {
     let mut runs: Vec<(&str, usize)> = Vec::new();
     for definition in types.keys() {
@@ -287,7 +290,7 @@ fn packages(types: &Types) -> String {
     runs.iter().map(|(package, count)| format!("{package} {count}\n")).collect()
 }
 
-/// What the table says of one field after its name.
+/// Returns the part of a field's table entry that follows its name.
 fn field_text(
     owner: &str,
     name: &str,
@@ -311,19 +314,19 @@ fn field_text(
         }
     }
     if let Some(name) = facts.type_name.map(str::to_owned).or_else(|| any_named(property)) {
-        write!(text, "~{name}").expect("strings take all");
+        write!(text, "~{name}").expect("String writes succeed");
     }
     if let Some(name) = facts.embedded {
-        write!(text, "^{name}").expect("strings take all");
+        write!(text, "^{name}").expect("String writes succeed");
     }
     text.push_str(&merge_text(property));
     for value in property["enum"].as_array().into_iter().flatten() {
-        write!(text, "|{}", value.as_str().unwrap_or_default()).expect("strings take all");
+        write!(text, "|{}", value.as_str().unwrap_or_default()).expect("String writes succeed");
     }
     text
 }
 
-/// What Go calls the type of a field, or that of its items, when the table takes it for anything.
+/// Returns the Go type name of a field, or of its items, if the table treats it as arbitrary JSON.
 fn any_named(property: &Value) -> Option<String> {
     let name = references(property).pop().filter(|name| scalar(name) == Some("a"))?;
     let (package, name) = name.rsplit_once('.')?;
@@ -353,7 +356,7 @@ fn ty_text(property: &Value, types: &Types) -> String {
     plain.to_owned()
 }
 
-/// How a list or map merges, as the table writes it; nothing where it is replaced as a whole.
+/// Returns the table notation for how a list or map is merged; empty for the default strategy.
 fn merge_text(property: &Value) -> String {
     let strategy = property["x-kubernetes-patch-strategy"].as_str().unwrap_or_default();
     let retain = if strategy.contains("retainKeys") { "+retain" } else { "" };
@@ -375,12 +378,12 @@ fn merge_text(property: &Value) -> String {
     };
     if strategy.contains("merge") {
         let key = property["x-kubernetes-patch-merge-key"].as_str().unwrap_or_default();
-        write!(text, "+patch={key}").expect("strings take all");
+        write!(text, "+patch={key}").expect("String writes succeed");
     }
     text + retain
 }
 
-/// The names of the definitions a property refers to.
+/// Returns the names of the definitions that a property references.
 fn references(property: &Value) -> Vec<String> {
     let mut found = Vec::new();
     for part in [property, &property["items"], &property["additionalProperties"]] {
@@ -393,7 +396,7 @@ fn references(property: &Value) -> Vec<String> {
     found
 }
 
-/// Definitions that are plain values: their signs in the table.
+/// Returns the table's type code for a definition that is treated as a scalar.
 fn scalar(name: &str) -> Option<&'static str> {
     const CRD: &str = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.";
     Some(match name {
@@ -401,7 +404,7 @@ fn scalar(name: &str) -> Option<&'static str> {
         "io.k8s.apimachinery.pkg.util.intstr.IntOrString" => "n",
         "io.k8s.apimachinery.pkg.runtime.RawExtension" => "a",
         _ if name.strip_prefix(CRD).is_some_and(|it| it.starts_with("JSON")) => {
-            // A schema that may be a boolean or a list of schemas instead, and plain JSON.
+            // These are raw JSON, and the unions of a schema with a boolean or a list.
             (name[CRD.len()..] != *"JSONSchemaProps").then_some("a")?
         }
         _ => match name.strip_prefix(META)? {
@@ -417,7 +420,8 @@ fn short(name: &str) -> &str {
     name.rsplit('.').next().unwrap_or(name)
 }
 
-/// The name of a resource's constant: the plural, with group or version where there is another.
+/// Returns the name of a resource's constant: the plural, with a group or version suffix if it is
+/// ambiguous.
 fn constant(resource: &Resource, plural: &str) -> String {
     let suffix = match (resource.group.as_str(), resource.version.as_str()) {
         ("events.k8s.io", _) => "_EVENTS",

@@ -1,5 +1,5 @@
-//! The field table, held against the crate `k8s-openapi`: each type that both know has the same
-//! fields of the same types in both.
+//! Checks the field table against the `k8s-openapi` crate: both must have the same types, with the
+//! same fields and field types.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,10 @@ use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions;
 use k8s_openapi::kube_aggregator::pkg::apis::apiregistration;
 use serde_json::{Map, Value};
 
-/// A type: its fields, each with the sign of its type in the table.
+/// The fields of a type, each with its type code in the table.
 type Fields = BTreeMap<String, String>;
 
-/// Lists the kinds, beside which there are two of other packages.
+/// Collects the schemas of the listed kinds, plus CustomResourceDefinition and APIService.
 macro_rules! definitions {
     ($($group:ident::$version:ident { $($kind:ident)* })*) => {{
         let mut generator = schemars::SchemaGenerator::default();
@@ -55,7 +55,7 @@ fn definitions() -> Map<String, Value> {
     }
 }
 
-/// Types that are plain values in the table.
+/// Definitions that the table treats as scalars, with their type codes.
 const PLAIN: [(&str, &str); 8] = [
     ("io.k8s.apimachinery.pkg.api.resource.Quantity", "q"),
     ("io.k8s.apimachinery.pkg.util.intstr.IntOrString", "n"),
@@ -98,11 +98,11 @@ fn both_tables_have_the_same_fields() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// The field table as the project has it.
+/// Parses Orrery's field table.
 fn ours() -> BTreeMap<String, Fields> {
     let sign = |text: &str| {
         let end = text.find(['!', '?', '*', '~', '^', '|', '+']).unwrap_or(text.len());
-        // Both kinds of moments are one there.
+        // `k8s-openapi` does not distinguish MicroTime from Time.
         text[..end].replace('m', if text.starts_with('m') { "t" } else { "m" })
     };
     let table = include_str!("../../../crates/api/src/schema/table.txt");
@@ -123,7 +123,7 @@ fn theirs(schema: &Value, ours: &BTreeMap<String, Fields>) -> Fields {
     properties.map(|(name, property)| (name.clone(), ty(property, ours))).collect()
 }
 
-/// The sign of a type.
+/// Returns the table's type code for a property.
 fn ty(property: &Value, ours: &BTreeMap<String, Fields>) -> String {
     let reference = property["$ref"].as_str().or(property["allOf"][0]["$ref"].as_str());
     if let Some(reference) = reference {
@@ -157,7 +157,7 @@ fn plain(definition: &str) -> Option<&'static str> {
     found.map(|(_, sign)| *sign)
 }
 
-/// What the table calls a type: its name, with group and version where there are several.
+/// Returns a type's name in the table, qualified with group and version if it is ambiguous.
 fn name(definition: &str, ours: &BTreeMap<String, Fields>) -> String {
     let parts: Vec<&str> = definition.rsplitn(4, '.').take(3).collect();
     let long = parts.iter().rev().copied().collect::<Vec<_>>().join(".");
