@@ -1,10 +1,11 @@
-//! Defaults of Jobs and CronJobs. Models pkg/apis/batch/v1/defaults.go.
+//! Job and CronJob defaults. Models pkg/apis/batch/v1/defaults.go.
 
 use super::{Value, each, empty, pod_spec, unset, within};
 
-/// SetDefaults_Job.
+/// Applies SetDefaults_Job.
 pub(super) fn apply(job: &mut Value) {
-    // Of a job that selects nothing yet, `select` does it, with the labels that are to come.
+    // For a Job without a selector, `generate_selector` defaults the labels later, so that they
+    // include the generated ones.
     if !job.at_path(&["spec", "selector"]).is_null() {
         labels(job);
     }
@@ -24,7 +25,7 @@ pub(super) fn apply(job: &mut Value) {
     of_template(spec);
 }
 
-/// Gives a job without labels those of its pods.
+/// Copies the pod template's labels to a Job that has none.
 fn labels(job: &mut Value) {
     let labels = job.at_path(&["spec", "template", "metadata", "labels"]).clone();
     if !labels.is_empty() {
@@ -32,7 +33,7 @@ fn labels(job: &mut Value) {
     }
 }
 
-/// SetDefaults_CronJob. Its jobs get theirs when they are made.
+/// Applies SetDefaults_CronJob. Job defaults are applied only when each Job is created.
 pub(super) fn cron(cron: &mut Value) {
     let spec = cron.entry("spec");
     empty(spec, "concurrencyPolicy", "Allow");
@@ -42,8 +43,8 @@ pub(super) fn cron(cron: &mut Value) {
     of_template(spec.entry_path(&["jobTemplate", "spec"]));
 }
 
-/// The labels that a job gives its pods, with what they say: its identity, and its name. The first
-/// is the one it selects them by.
+/// Labels that a Job adds to its pods, each with the metadata field that supplies the value. The
+/// generated selector uses the first.
 pub const LABELS: [(&str, &str); 4] = [
     ("batch.kubernetes.io/controller-uid", "uid"),
     ("controller-uid", "uid"),
@@ -51,8 +52,8 @@ pub const LABELS: [(&str, &str); 4] = [
     ("job-name", "name"),
 ];
 
-/// Gives a job that is to be created the selector of its pods, and these the labels.
-/// Models pkg/registry/batch/job/strategy.go generateSelector.
+/// Generates the selector and the pod template labels of a new Job. Models
+/// pkg/registry/batch/job/strategy.go generateSelector.
 pub(super) fn select(job: &mut Value) {
     let metadata = job.at("metadata").clone();
     let spec = job.entry("spec");
@@ -66,13 +67,14 @@ pub(super) fn select(job: &mut Value) {
     }
     let (label, source) = LABELS[0];
     *spec.entry_path(&["selector", "matchLabels", label]) = metadata.at(source).clone();
-    // In Go both then have one map of labels; a map made just now is seen by nobody else.
+    // Upstream, the Job and its template share one label map, unless the map was only just
+    // allocated for the template.
     if is_labelled {
         labels(job);
     }
 }
 
-/// What every job has, be it one that is still to be made.
+/// Applies the defaults shared by Jobs and job templates.
 fn of_template(spec: &mut Value) {
     within(spec, "podFailurePolicy", |policy| {
         each(policy, "rules", |rule| {

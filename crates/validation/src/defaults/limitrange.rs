@@ -1,4 +1,4 @@
-//! Defaults of LimitRanges. Models pkg/apis/core/v1/defaults.go SetDefaults_LimitRangeItem.
+//! LimitRange defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_LimitRangeItem.
 
 use super::{Value, each, round_up};
 use orrery_api::Fields;
@@ -9,7 +9,8 @@ pub(super) fn apply(range: &mut Value) {
             round_up(item, list);
         }
         if item.at("type").text() == "Container" {
-            // Limits follow the most that is allowed, requests the limits and then the least.
+            // The default limit falls back to `max`; the default request falls back to the default
+            // limit, then to `min`.
             fill(item, "default", "max");
             fill(item, "defaultRequest", "default");
             fill(item, "defaultRequest", "min");
@@ -17,7 +18,7 @@ pub(super) fn apply(range: &mut Value) {
     });
 }
 
-/// Gives the list at `into` what it lacks of the list at `from`.
+/// Copies the entries that the resource list `into` lacks from the list `from`.
 fn fill(item: &mut Value, into: &str, from: &str) {
     let source = item.at(from).clone();
     for (name, amount) in source.as_map().into_iter().flat_map(Fields::iter) {

@@ -1,8 +1,8 @@
-//! Defaults of Namespaces. Models pkg/apis/core/v1/defaults.go SetDefaults_Namespace.
+//! Namespace defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_Namespace.
 
 use super::{Value, empty};
 
-/// The label that every namespace carries its own name in.
+/// Label set on every namespace, with the namespace's name as its value.
 const NAME_LABEL: &str = "kubernetes.io/metadata.name";
 
 pub(super) fn apply(namespace: &mut Value) {

@@ -1,4 +1,4 @@
-//! Defaults of Nodes. Models pkg/apis/core/v1/defaults.go SetDefaults_NodeStatus and
+//! Node defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_NodeStatus and
 //! pkg/apis/core/v1/conversion.go Convert_v1_NodeSpec_To_core_NodeSpec.
 
 use super::{Value, in_step, round_up, unset, within};

@@ -1,9 +1,9 @@
-//! Defaults of PersistentVolumes and of claims to them. Models pkg/apis/core/v1/defaults.go
+//! PersistentVolume and PersistentVolumeClaim defaults. Models pkg/apis/core/v1/defaults.go
 //! SetDefaults_PersistentVolume and SetDefaults_PersistentVolumeClaim.
 
 use super::{Value, empty, round_up, unset, volume, within};
 
-/// SetDefaults_PersistentVolume.
+/// Applies SetDefaults_PersistentVolume.
 pub(super) fn apply(volume: &mut Value) {
     empty(volume.entry("status"), "phase", "Pending");
     let spec = volume.entry("spec");
@@ -14,7 +14,7 @@ pub(super) fn apply(volume: &mut Value) {
     volume::storage(spec);
 }
 
-/// SetDefaults_PersistentVolumeClaim.
+/// Applies SetDefaults_PersistentVolumeClaim.
 pub(super) fn claim(claim: &mut Value) {
     empty(claim.entry("status"), "phase", "Pending");
     let spec = claim.entry("spec");
@@ -25,7 +25,7 @@ pub(super) fn claim(claim: &mut Value) {
     });
 }
 
-/// SetDefaults_PersistentVolumeClaimSpec.
+/// Applies SetDefaults_PersistentVolumeClaimSpec.
 pub(super) fn claim_spec(spec: &mut Value) {
     unset(spec, "volumeMode", "Filesystem");
     within(spec, "resources", |resources| {
@@ -34,9 +34,9 @@ pub(super) fn claim_spec(spec: &mut Value) {
     });
 }
 
-/// Has a claim name what it is filled from in both of the fields for that. The older one knows but
-/// two kinds; others are forgotten there, unless the claim had a source before.
-/// Models pkg/api/persistentvolumeclaim/util.go EnforceDataSourceBackwardsCompatibility and
+/// Mirrors `dataSource` and `dataSourceRef` when only one is set. A lone `dataSource` that is
+/// neither a claim nor a VolumeSnapshot is dropped, unless the old claim had a data source. Models
+/// pkg/api/persistentvolumeclaim/util.go EnforceDataSourceBackwardsCompatibility and
 /// NormalizeDataSources.
 pub(super) fn data_source(spec: &mut Value, old: &Value) {
     let (source, reference) = (spec.at("dataSource").clone(), spec.at("dataSourceRef").clone());

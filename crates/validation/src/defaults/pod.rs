@@ -1,5 +1,5 @@
-//! Defaults of Pods that templates do not get: they appear only when the pod itself is made.
-//! Models pkg/apis/core/v1/defaults.go SetDefaults_Pod.
+//! Pod defaults that apply to pods but not to pod templates. Models pkg/apis/core/v1/defaults.go
+//! SetDefaults_Pod.
 
 use super::{Value, each, empty, in_step, pod_spec, unset, within};
 use orrery_api::resources::aggregate_container_requests;
@@ -23,8 +23,8 @@ pub(super) fn apply(pod: &mut Value) {
     }
 }
 
-/// Like [`each`], for items that need it only: most pods come from templates that are complete,
-/// and sharing what is complete is worth a look beforehand.
+/// Applies `change` like [`each`], but only to items that match `predicate`. Most pods come from
+/// fully defaulted templates, so checking first avoids copying shared values.
 fn each_that(
     value: &mut Value,
     key: &str,
@@ -58,7 +58,8 @@ fn requests_from_limits(container: &mut Value) {
     }
 }
 
-/// Models defaultPodRequests: what all containers ask for, or else the pod's limits.
+/// Defaults pod-level requests to the sum of the container requests, or else to the pod-level
+/// limits. Models defaultPodRequests.
 fn pod_level_resources(spec: &mut Value) {
     let limits = spec.at_path(&["resources", "limits"]).clone();
     if limits.is_empty() {
@@ -79,7 +80,7 @@ fn pod_level_resources(spec: &mut Value) {
     }
 }
 
-/// On the host's network a container's port is the host's.
+/// Defaults `hostPort` to `containerPort`, for pods on the host network.
 fn host_port(port: &mut Value) {
     let same = port.at("containerPort").clone();
     if !same.is_null() {

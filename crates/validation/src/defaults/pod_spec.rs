@@ -1,6 +1,5 @@
-//! Defaults of what pods and pod templates share.
-//! Models pkg/apis/core/v1/defaults.go SetDefaults_PodSpec, SetDefaults_Container and
-//! SetDefaults_Probe.
+//! PodSpec defaults, shared by pods and pod templates. Models pkg/apis/core/v1/defaults.go
+//! SetDefaults_PodSpec, SetDefaults_Container and SetDefaults_Probe.
 
 use std::sync::LazyLock;
 
@@ -8,12 +7,12 @@ use regex_lite::Regex;
 
 use super::{Value, each, empty, round_up, unset, volume, within};
 
-/// The defaults of a pod template.
+/// Applies the defaults of a pod template.
 pub(super) fn template(template: &mut Value) {
     apply(template.entry("spec"));
 }
 
-/// The defaults of a pod spec.
+/// Applies the defaults of a pod spec.
 pub(super) fn apply(spec: &mut Value) {
     empty(spec, "dnsPolicy", "ClusterFirst");
     empty(spec, "restartPolicy", "Always");
@@ -32,8 +31,8 @@ pub(super) fn apply(spec: &mut Value) {
     });
 }
 
-/// The tag of an image: `latest` where there is neither tag nor digest; `None` for a digest alone
-/// and for what is no image reference. Models pkg/util/parsers/parsers.go ParseImageName.
+/// Returns the tag of an image: `latest` if it has neither tag nor digest, `None` if it has only a
+/// digest or is not a valid reference. Models pkg/util/parsers/parsers.go ParseImageName.
 pub fn image_tag(image: &str) -> Option<&str> {
     let (name, digest) = match image.split_once('@') {
         Some((name, digest)) => (name, Some(digest)),
@@ -54,22 +53,22 @@ pub fn image_tag(image: &str) -> Option<&str> {
     }
 }
 
-/// A repository, with or without a registry before it.
-/// Models distribution/reference/regexp.go ReferenceRegexp.
+/// Pattern for a repository name with an optional registry host. Models
+/// distribution/reference/regexp.go ReferenceRegexp.
 static REPOSITORY: LazyLock<Regex> = LazyLock::new(|| {
     let label = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
     let word = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
     let host = format!(r"{label}(?:\.{label})*(?::[0-9]+)?");
-    Regex::new(&format!("^(?:{host}/)?{word}(?:/{word})*$")).expect("it is a pattern")
+    Regex::new(&format!("^(?:{host}/)?{word}(?:/{word})*$")).expect("valid regex")
 });
 
-/// Whether `name` is a repository. Models ParseNormalizedNamed.
+/// Returns whether `name` is a valid repository name. Models ParseNormalizedNamed.
 fn is_repository(name: &str) -> bool {
     const CHARS_MAX: usize = 255;
-    // So many digits are the identity of an image, not its name.
+    // A string of 64 hex digits is an image ID, not a name.
     let is_digit = |b: u8| matches!(b, b'0'..=b'9' | b'a'..=b'f');
     let is_identity = name.len() == 64 && name.bytes().all(is_digit);
-    // Most names need no pattern.
+    // Most names take this fast path and skip the regex.
     let is_plain = |word: &str| {
         !word.is_empty() && word.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
     };
@@ -77,7 +76,7 @@ fn is_repository(name: &str) -> bool {
     !is_identity && name.len() <= CHARS_MAX && is_name()
 }
 
-/// Keeps the field's old name and its new one in step; the new one leads.
+/// Syncs the deprecated `serviceAccount` field with `serviceAccountName`, which takes precedence.
 /// Models pkg/apis/core/v1/conversion.go Convert_v1_PodSpec_To_core_PodSpec.
 fn service_account(spec: &mut Value) {
     let old = spec.at("serviceAccount").clone();

@@ -1,8 +1,8 @@
-//! Defaults of bindings of roles. Models pkg/apis/rbac/v1/defaults.go.
+//! RoleBinding and ClusterRoleBinding defaults. Models pkg/apis/rbac/v1/defaults.go.
 
 use super::{Value, each, empty};
 
-/// The group of roles, of users and of their groups.
+/// API group of role references and of User and Group subjects.
 const GROUP: &str = "rbac.authorization.k8s.io";
 
 pub(super) fn apply(binding: &mut Value) {

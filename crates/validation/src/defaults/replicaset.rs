@@ -1,4 +1,4 @@
-//! Defaults of ReplicaSets. Models pkg/apis/apps/v1/defaults.go SetDefaults_ReplicaSet.
+//! ReplicaSet defaults. Models pkg/apis/apps/v1/defaults.go SetDefaults_ReplicaSet.
 
 use super::{Value, pod_spec, unset};
 

@@ -1,5 +1,5 @@
-//! Defaults of ReplicationControllers.
-//! Models pkg/apis/core/v1/defaults.go SetDefaults_ReplicationController.
+//! ReplicationController defaults. Models pkg/apis/core/v1/defaults.go
+//! SetDefaults_ReplicationController.
 
 use super::{Value, empty, pod_spec, unset, within};
 

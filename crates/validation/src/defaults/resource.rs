@@ -1,18 +1,18 @@
-//! Defaults of claims to devices. Models pkg/apis/resource/v1/defaults.go.
+//! ResourceClaim and ResourceClaimTemplate defaults. Models pkg/apis/resource/v1/defaults.go.
 
 use super::{Value, each, empty, within};
 
-/// What a claim asks for, or what a template of claims does.
+/// Applies the defaults of a ResourceClaim, or of the claim embedded in a template.
 pub(super) fn claim(claim: &mut Value) {
     spec(claim.entry("spec"));
 }
 
-/// The claims of a template.
+/// Applies the defaults of a ResourceClaimTemplate.
 pub(super) fn template(template: &mut Value) {
     claim(template.entry("spec"));
 }
 
-/// SetDefaults_ExactDeviceRequest and SetDefaults_DeviceSubRequest.
+/// Applies SetDefaults_ExactDeviceRequest and SetDefaults_DeviceSubRequest.
 fn spec(spec: &mut Value) {
     let request = |request: &mut Value| {
         empty(request, "allocationMode", "ExactCount");

@@ -1,4 +1,4 @@
-//! Defaults of ResourceQuotas. Models the generated SetObjectDefaults_ResourceQuota.
+//! ResourceQuota defaults. Models the generated SetObjectDefaults_ResourceQuota.
 
 use super::{Value, round_up, within};
 

@@ -1,8 +1,8 @@
-//! Defaults of Services. Models pkg/apis/core/v1/defaults.go SetDefaults_Service.
+//! Service defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_Service.
 
 use super::{Value, each, empty, unset, within};
 
-/// How long a client stays with one endpoint under `ClientIP` affinity, in seconds.
+/// Default timeout of `ClientIP` session affinity, in seconds.
 const AFFINITY_SECONDS: i64 = 10_800;
 
 pub(super) fn apply(service: &mut Value) {
@@ -24,8 +24,8 @@ pub(super) fn apply(service: &mut Value) {
     }
 }
 
-/// Whether the service takes traffic from outside the cluster.
-/// Models pkg/api/service/util.go ExternallyAccessible.
+/// Returns whether the Service accepts traffic from outside the cluster. Models
+/// pkg/api/service/util.go ExternallyAccessible.
 pub(crate) fn is_externally_accessible(spec: &Value) -> bool {
     match spec.at("type").text() {
         "LoadBalancer" | "NodePort" => true,

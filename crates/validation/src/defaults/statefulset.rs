@@ -1,5 +1,5 @@
-//! Defaults of StatefulSets. Models pkg/apis/apps/v1/defaults.go SetDefaults_StatefulSet, and its
-//! conversion, which knows what the claims in it are.
+//! StatefulSet defaults. Models pkg/apis/apps/v1/defaults.go SetDefaults_StatefulSet, and the
+//! conversion that sets `apiVersion` and `kind` on volume claim templates.
 
 use super::{Value, each, empty, persistentvolume, pod_spec, unset, within};
 

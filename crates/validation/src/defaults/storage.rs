@@ -1,14 +1,14 @@
-//! Defaults of StorageClasses and CSIDrivers. Models pkg/apis/storage/v1/defaults.go.
+//! StorageClass and CSIDriver defaults. Models pkg/apis/storage/v1/defaults.go.
 
 use super::{Value, empty, unset};
 
-/// SetDefaults_StorageClass.
+/// Applies SetDefaults_StorageClass.
 pub(super) fn class(class: &mut Value) {
     unset(class, "reclaimPolicy", "Delete");
     unset(class, "volumeBindingMode", "Immediate");
 }
 
-/// SetDefaults_CSIDriver.
+/// Applies SetDefaults_CSIDriver.
 pub(super) fn driver(driver: &mut Value) {
     let spec = driver.entry("spec");
     unset(spec, "attachRequired", true);

@@ -1,16 +1,17 @@
-//! What the API makes of an object before it judges it: fields only the server may write are put
-//! right, whatever the client sent.
+//! Registry strategies: reset server-owned fields before validation, regardless of what the client
+//! sent.
 //!
 //! Models PrepareForCreate and PrepareForUpdate of pkg/registry/*/*/strategy.go, as far as they
-//! look at nothing but the object. Invariant: a client can change the spec or the status in one
-//! request, never both.
+//! depend only on the object.
+//!
+//! Invariant: one request can change the spec or the status, never both.
 
 use super::{each, job, persistentvolume, service, within};
 use crate::semantically_equal;
 use orrery_api::qos::QosClass;
 use orrery_api::{Fields, Resource, Value, decode};
 
-/// Kinds whose generation counts the changes of what they say.
+/// Resources whose `metadata.generation` is incremented on spec changes.
 const COUNTED: &[Resource] = &[
     Resource::CRONJOBS,
     Resource::CUSTOMRESOURCEDEFINITIONS,
@@ -40,7 +41,7 @@ const COUNTED: &[Resource] = &[
     Resource::VALIDATINGWEBHOOKCONFIGURATIONS,
 ];
 
-/// Prepares an object that is to be created, defaults applied.
+/// Prepares a defaulted object for creation.
 pub fn prepare_create(resource: Resource, object: &mut Value) {
     if !resource.info().namespaced && !object.at_path(&["metadata", "namespace"]).is_null() {
         object.entry("metadata").make_map().remove("namespace");
@@ -48,7 +49,7 @@ pub fn prepare_create(resource: Resource, object: &mut Value) {
     if COUNTED.contains(&resource) {
         *object.entry_path(&["metadata", "generation"]) = 1.into();
     }
-    // Claims and volumes are born pending by default.
+    // The client's status is discarded; claims and volumes start in phase Pending.
     if has_status(resource) && !KEEPS_STATUS.contains(&resource) {
         *object.entry("status") = zero_status(resource);
     }
@@ -59,7 +60,7 @@ pub fn prepare_create(resource: Resource, object: &mut Value) {
         Resource::DAEMONSETS => count_templates(object, 1),
         Resource::JOBS => job::select(object),
         Resource::LIMITRANGES if object.at_path(&["metadata", "name"]).is_empty() => {
-            // The one kind that does without a name.
+            // LimitRange is the only kind that may be created without a name.
             let name = object.at_path(&["metadata", "uid"]).clone();
             *object.entry_path(&["metadata", "name"]) = name;
         }
@@ -76,7 +77,7 @@ pub fn prepare_create(resource: Resource, object: &mut Value) {
     }
 }
 
-/// Prepares an object that is to replace `old`; its status stays.
+/// Prepares an object to replace `old`, preserving the old status.
 pub fn prepare_update(resource: Resource, object: &mut Value, old: &Value) {
     keep(object, old, &["metadata", "generation"]);
     if has_status(resource) {
@@ -98,7 +99,7 @@ pub fn prepare_update(resource: Resource, object: &mut Value, old: &Value) {
     }
 }
 
-/// Whether a replacement differs in what is counted.
+/// Returns whether an update changes a field that increments the generation.
 fn says_more(resource: Resource, object: &Value, old: &Value) -> bool {
     let differs = |path: &[&str]| !semantically_equal(object.at_path(path), old.at_path(path));
     match resource {
@@ -115,8 +116,8 @@ fn says_more(resource: Resource, object: &Value, old: &Value) -> bool {
     }
 }
 
-/// Prepares a pod to which containers are to be added while it runs; all else stays.
-/// Models pkg/registry/core/pod/strategy.go dropNonEphemeralContainerUpdates.
+/// Prepares an update of the `ephemeralcontainers` subresource, dropping all other changes. Models
+/// pkg/registry/core/pod/strategy.go dropNonEphemeralContainerUpdates.
 pub fn prepare_ephemeral_update(pod: &mut Value, old: &Value) {
     let containers = pod.at_path(&["spec", "ephemeralContainers"]).clone();
     *pod = old.clone();
@@ -129,9 +130,9 @@ pub fn prepare_ephemeral_update(pod: &mut Value, old: &Value) {
     }
 }
 
-/// Prepares a pod whose containers are to get other resources while it runs; all else stays. Where
-/// containers were added, removed or renamed, that is left for validation to refuse.
-/// Models pkg/registry/core/pod/strategy.go dropNonResizeUpdates.
+/// Prepares an update of the `resize` subresource, dropping all changes except resources and resize
+/// policies. If containers were added, removed or renamed, nothing is dropped and validation
+/// rejects the update. Models pkg/registry/core/pod/strategy.go dropNonResizeUpdates.
 pub fn prepare_resize_update(pod: &mut Value, old: &Value) {
     const LISTS: [&str; 2] = ["containers", "initContainers"];
     let names = |pod: &Value, list: &str| -> Vec<String> {
@@ -162,7 +163,7 @@ pub fn prepare_resize_update(pod: &mut Value, old: &Value) {
     }
 }
 
-/// Prepares an object whose status is to replace the status of `old`; its spec stays.
+/// Prepares an update of the `status` subresource, preserving the old spec.
 pub fn prepare_status_update(resource: Resource, object: &mut Value, old: &Value) {
     keep(object, old, &["metadata", "generation"]);
     keep(object, old, &["spec"]);
@@ -179,14 +180,14 @@ pub fn prepare_status_update(resource: Resource, object: &mut Value, old: &Value
     }
 }
 
-/// Kinds whose status a client may give when it creates them.
+/// Resources whose status a client may set on create.
 const KEEPS_STATUS: &[Resource] = &[Resource::NODES];
 
 fn has_status(resource: Resource) -> bool {
     resource.info().subresources.contains(&"status")
 }
 
-/// The status of an object of which nothing is known yet: what its defaults say of it.
+/// Returns the zero-value status of a resource, with defaults applied.
 fn zero_status(resource: Resource) -> Value {
     let mut nothing = decode::examine(resource.ty(), &Value::Null).value;
     match resource {
@@ -198,9 +199,9 @@ fn zero_status(resource: Resource) -> Value {
     nothing.at("status").clone()
 }
 
-/// Puts what `old` has at `path` into `object`.
+/// Restores the value of `old` at `path` in `object`, removing the field if `old` lacks it.
 fn keep(object: &mut Value, old: &Value, path: &[&str]) {
-    let (last, above) = path.split_last().expect("a path has a last step");
+    let (last, above) = path.split_last().expect("path is not empty");
     let (kept, now) = (old.at_path(path), object.at_path(path));
     if kept == now {
         return;
@@ -217,8 +218,7 @@ fn next_generation(object: &mut Value) {
     *generation = (generation.as_int().unwrap_or(0) + 1).into();
 }
 
-/// What the server itself serves is there at once.
-/// Models NewLocalAvailableAPIServiceCondition.
+/// Marks a local APIService as available on creation. Models NewLocalAvailableAPIServiceCondition.
 fn api_service(service: &mut Value) {
     if service.at_path(&["spec", "service"]).is_null() {
         let condition = Value::map([
@@ -232,7 +232,7 @@ fn api_service(service: &mut Value) {
     }
 }
 
-/// Models pkg/registry/core/pod/strategy.go PrepareForCreate.
+/// Prepares a pod for creation. Models pkg/registry/core/pod/strategy.go PrepareForCreate.
 fn pod(pod: &mut Value) {
     let class = QosClass::of_value(pod.at("spec"));
     let mut status = Value::map([("phase", "Pending".into()), ("qosClass", class.as_str().into())]);
@@ -267,8 +267,8 @@ fn pod(pod: &mut Value) {
     });
 }
 
-/// Turns keys whose values are to be the pod's own into expressions with those values.
-/// Models applyMatchLabelKeysAndMismatchLabelKeys and its kin.
+/// Merges `matchLabelKeys` and `mismatchLabelKeys` into the label selector, using the pod's label
+/// values. Models applyMatchLabelKeysAndMismatchLabelKeys and related functions.
 fn follow_labels(term: &mut Value, labels: &Value) {
     if term.at("labelSelector").is_null() {
         return;
@@ -289,7 +289,8 @@ fn follow_labels(term: &mut Value, labels: &Value) {
     }
 }
 
-/// Models pkg/registry/core/namespace/strategy.go PrepareForCreate.
+/// Sets the Active phase and the `kubernetes` finalizer. Models
+/// pkg/registry/core/namespace/strategy.go PrepareForCreate.
 fn namespace(namespace: &mut Value) {
     *namespace.entry_path(&["status", "phase"]) = "Active".into();
     let finalizers = namespace.entry_path(&["spec", "finalizers"]).make_list();
@@ -298,9 +299,10 @@ fn namespace(namespace: &mut Value) {
     }
 }
 
-/// There may be objects in every version that was ever the one to store them in.
-/// Models apiextensions-apiserver/pkg/registry/customresourcedefinition/strategy.go
-/// PrepareForCreate and PrepareForUpdate.
+/// Adds the storage version to `status.storedVersions`, which lists every version that objects may
+/// be persisted in. Models
+/// apiextensions-apiserver/pkg/registry/customresourcedefinition/strategy.go PrepareForCreate and
+/// PrepareForUpdate.
 fn stored_versions(definition: &mut Value) {
     let mut versions = definition.at_path(&["spec", "versions"]).items().iter();
     let stored = versions.find(|version| version.at("storage").as_bool() == Some(true));
@@ -311,8 +313,8 @@ fn stored_versions(definition: &mut Value) {
     }
 }
 
-/// How often the template of a DaemonSet has changed is told by an annotation.
-/// Models pkg/apis/apps/v1/conversion.go Convert_apps_DaemonSet_To_v1_DaemonSet.
+/// Path of the annotation that holds a DaemonSet's template generation. Models
+/// pkg/apis/apps/v1/conversion.go Convert_apps_DaemonSet_To_v1_DaemonSet.
 const TEMPLATE_GENERATION: [&str; 3] =
     ["metadata", "annotations", "deprecated.daemonset.template.generation"];
 
@@ -320,7 +322,8 @@ fn count_templates(set: &mut Value, generation: i64) {
     *set.entry_path(&TEMPLATE_GENERATION) = generation.to_string().into();
 }
 
-/// Models pkg/registry/apps/daemonset/strategy.go PrepareForUpdate.
+/// Increments the template generation if the pod template changed. Models
+/// pkg/registry/apps/daemonset/strategy.go PrepareForUpdate.
 fn daemon_set(set: &mut Value, old: &Value) {
     const TEMPLATE: [&str; 2] = ["spec", "template"];
     let same = semantically_equal(set.at_path(&TEMPLATE), old.at_path(&TEMPLATE));
@@ -328,16 +331,16 @@ fn daemon_set(set: &mut Value, old: &Value) {
     count_templates(set, before + i64::from(!same));
 }
 
-/// Models pkg/registry/core/service/strategy.go PrepareForUpdate: what the server has allotted
-/// stays unless the client says otherwise, and goes with the type that needed it.
+/// Preserves allocated values that the client omitted, and drops those that the new Service type
+/// does not use. Models pkg/registry/core/service/strategy.go PrepareForUpdate.
 fn service_update(spec: &mut Value, old: &Value) {
     service_addresses(spec, old);
     patch_allocated(spec, old);
     drop_type_dependent(spec, old);
 }
 
-/// Keeps the field for one address and the list in step; on an update the one that was changed
-/// leads. Models pkg/registry/core/service/storage/alloc.go NormalizeClusterIPs.
+/// Derives `clusterIPs` from `clusterIP` when a create sets, or an update changes, only the latter.
+/// Models pkg/registry/core/service/storage/alloc.go NormalizeClusterIPs.
 fn service_addresses(spec: &mut Value, old: &Value) {
     let (one, list) = (spec.at("clusterIP").clone(), spec.at("clusterIPs").clone());
     if old.is_null() {
@@ -357,7 +360,8 @@ fn service_addresses(spec: &mut Value, old: &Value) {
     }
 }
 
-/// Models patchAllocatedValues.
+/// Carries allocated cluster IPs and node ports over from the old spec. Models
+/// patchAllocatedValues.
 fn patch_allocated(spec: &mut Value, old: &Value) {
     let needs_address =
         |spec: &Value| matches!(spec.at("type").text(), "ClusterIP" | "NodePort" | "LoadBalancer");
@@ -377,7 +381,8 @@ fn patch_allocated(spec: &mut Value, old: &Value) {
     }
 }
 
-/// A port with no number on the nodes keeps the one that the port of its name had.
+/// Gives each port without a `nodePort` the one of the old port with the same name, unless another
+/// port now uses it.
 fn keep_node_ports(spec: &mut Value, old: &Value) {
     let used: Vec<Value> =
         spec.at("ports").items().iter().map(|port| port.at("nodePort").clone()).collect();
@@ -397,8 +402,8 @@ fn keep_node_ports(spec: &mut Value, old: &Value) {
     }
 }
 
-/// Models dropTypeDependentFields: fields that the new type has no use for go, if they were not
-/// changed along with the type.
+/// Drops fields that the new Service type does not use, unless the update also changed them. Models
+/// dropTypeDependentFields.
 fn drop_type_dependent(spec: &mut Value, old: &Value) {
     if spec.at("type") == old.at("type") {
         return;
@@ -428,7 +433,7 @@ fn drop_type_dependent(spec: &mut Value, old: &Value) {
     }
 }
 
-/// The numbers go only if every one of them was there before.
+/// Removes all node ports, unless the update adds one that the old spec did not have.
 fn drop_node_ports(spec: &mut Value, old: &Value) {
     let old_has =
         |number: &Value| old.at("ports").items().iter().any(|p| p.at("nodePort") == number);

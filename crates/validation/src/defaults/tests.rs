@@ -1,11 +1,12 @@
-//! Defaults on real manifests; what a real server filled in is compared by the engine's tests.
+//! Tests of defaulting, partly on real manifests. The engine's tests compare the results with those
+//! of a real API server.
 
 use super::*;
 use crate::testkit::decode;
 use orrery_api::Fields;
 use orrery_testkit::{document, documents, outside, resource_of};
 
-/// Lists taken apart.
+/// Replaces each `List` object with its items.
 fn flatten(objects: Vec<Value>) -> Vec<Value> {
     let parts = objects.into_iter().flat_map(|object| match object.at("items") {
         Value::List(items) if object.at("kind").text() == "List" => items.to_vec(),

@@ -1,8 +1,9 @@
-//! Defaults of volumes. Models pkg/apis/core/v1/defaults.go SetDefaults_Volume and its neighbours.
+//! Volume defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_Volume and the defaults of each
+//! volume source.
 
 use super::{Value, each, empty, image_tag, persistentvolume, unset, within};
 
-/// 0644, the mode of projected files, in decimal as JSON has it.
+/// Default mode of projected files (420 in JSON, which has no octal).
 const FILE_MODE: i64 = 0o644;
 
 pub(super) fn apply(volume: &mut Value) {
@@ -29,7 +30,7 @@ pub(super) fn apply(volume: &mut Value) {
     storage(volume);
 }
 
-/// Storage systems that bring defaults of their own.
+/// Applies the defaults of the storage sources shared by volumes and PersistentVolumes.
 pub(super) fn storage(volume: &mut Value) {
     within(volume, "iscsi", |iscsi| empty(iscsi, "iscsiInterface", "default"));
     within(volume, "rbd", |rbd| {

@@ -1,5 +1,6 @@
-//! The structs of flow control and of custom resources, of pkg/apis/flowcontrol/types.go and
-//! apiextensions-apiserver/pkg/apis/apiextensions/types.go and types_jsonschema.go.
+//! Internal Go types of API Priority and Fairness and of CustomResourceDefinitions, from
+//! pkg/apis/flowcontrol/types.go and apiextensions-apiserver/pkg/apis/apiextensions/types.go and
+//! types_jsonschema.go.
 
 use super::Holds::{
     Bool as B, Each, IfMap, Many, Maybe, NotFalse, Number as N, Of, Plain as P, Text as T,

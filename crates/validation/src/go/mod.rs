@@ -1,10 +1,10 @@
-//! Values as the server's own Go structs print.
+//! JSON rendering of the API server's internal Go types.
 //!
-//! A few complaints show a whole struct. Inside the server objects have another form than on the
-//! wire: fields are named and ordered as in pkg/apis/core/types.go, and those that are unset are
-//! printed too. This is that form, type by type.
+//! Some validation errors print a whole struct. The internal types differ from the wire format:
+//! fields are named and ordered as in pkg/apis/core/types.go, and unset fields are printed too. The
+//! tables in this module describe those types.
 //!
-//! Invariant: the tables list every field of the types they name, in Go's order.
+//! Invariant: each table lists every field of its type, in Go's order.
 
 use std::fmt::Write;
 
@@ -24,42 +24,43 @@ pub use pod::{
 use pod::{EPHEMERAL_CONTAINER, POD_SPEC};
 pub use storage::{ATTACHMENT_SPEC, CLAIM_SPEC, NODE_DRIVER, VOLUME_NODE_AFFINITY, VOLUME_SOURCE};
 
-/// A Go struct: its fields in order.
+/// The fields of a Go struct, in declaration order.
 pub struct Struct(&'static [Part]);
 
-/// One field: its name in Go, its name on the wire, what it holds.
+/// A struct field: Go name, wire name and type.
 struct Part(&'static str, &'static str, Holds);
 
-/// What a field holds, and so how it prints when it is unset.
+/// The Go type of a field, which determines how it prints when unset.
 #[derive(Clone, Copy)]
 enum Holds {
     /// A pointer, map or list of plain values: `null`.
     Plain,
-    /// Text: `""`.
+    /// A string: `""`.
     Text,
     /// A number: `0`.
     Number,
     /// A boolean: `false`.
     Bool,
-    /// An amount: `"0"`.
+    /// A `resource.Quantity`: `"0"`.
     Amount,
     /// A struct by value: all its fields.
     Of(&'static Struct),
     /// A pointer to a struct: `null`.
     Maybe(&'static Struct),
-    /// A list of structs: `null`.
+    /// A slice of structs: `null`.
     Many(&'static Struct),
     /// A map of structs: `null`.
     Each(&'static Struct),
-    /// A pointer to a struct where something else may be: `null` for that.
+    /// A pointer to a struct whose wire value may be a non-object, which prints as `null`.
     IfMap(&'static Struct),
-    /// Whether what is there is anything but `false`.
+    /// A boolean that is true unless the wire value is `false`.
     NotFalse,
-    /// A struct whose fields lie open in this one; on the wire too if the name is empty.
+    /// An embedded struct, printed inline. An empty wire name means that it is inline on the wire
+    /// too.
     Open(&'static Struct),
-    /// Something that is left out when it is unset, as on the wire.
+    /// A plain `omitempty` field.
     OmitPlain,
-    /// A list of structs that is left out when it is unset.
+    /// An `omitempty` slice of structs.
     OmitMany(&'static Struct),
 }
 
@@ -68,43 +69,43 @@ use Holds::{
     Plain as P, Text as T,
 };
 
-/// The struct on one line.
+/// Renders a struct on one line.
 pub fn compact(form: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
     write(&mut out, &structure(form, value), None);
     out
 }
 
-/// A list of the struct on one line.
+/// Renders a slice of structs on one line.
 pub fn list(form: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
     write(&mut out, &many(form, value), None);
     out
 }
 
-/// The struct over several lines, a level indented by one space.
+/// Renders a struct on multiple lines, indented by one space per level.
 pub fn indented(form: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
     write(&mut out, &structure(form, value), Some(0));
     out
 }
 
-/// A pod spec over several lines.
+/// Renders a pod spec on multiple lines.
 pub fn indented_pod_spec(spec: &Value) -> String {
     indented(&POD_SPEC, &internal_pod_spec(spec))
 }
 
-/// A container that was added to a pod, over several lines.
+/// Renders an ephemeral container on multiple lines.
 pub fn indented_ephemeral_container(container: &Value) -> String {
     indented(&EPHEMERAL_CONTAINER, container)
 }
 
-/// A pod spec on one line.
+/// Renders a pod spec on one line.
 pub fn compact_pod_spec(spec: &Value) -> String {
     compact(&POD_SPEC, &internal_pod_spec(spec))
 }
 
-/// A pod template on one line.
+/// Renders a pod template on one line.
 pub fn compact_template(template: &Value) -> String {
     let mut template = template.clone();
     let spec = internal_pod_spec(template.at("spec"));
@@ -112,7 +113,7 @@ pub fn compact_template(template: &Value) -> String {
     compact(&POD_TEMPLATE, &template)
 }
 
-/// A pod spec with what concerns the host in the security context, where it is within the server.
+/// Copies the host namespace fields into the security context, where the internal type has them.
 /// Models pkg/apis/core/v1/conversion.go Convert_v1_PodSpec_To_core_PodSpec.
 fn internal_pod_spec(spec: &Value) -> Value {
     let mut spec = spec.clone();
@@ -126,7 +127,7 @@ fn internal_pod_spec(spec: &Value) -> Value {
     spec
 }
 
-/// What is about to be written, in order.
+/// A JSON tree that preserves field order.
 enum Node {
     Raw(String),
     List(Vec<Node>),

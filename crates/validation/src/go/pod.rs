@@ -1,4 +1,4 @@
-//! The structs of a pod. Models pkg/apis/core/types.go.
+//! Internal Go types of a pod. Models pkg/apis/core/types.go.
 
 use super::Holds::{
     Amount as A, Bool as B, Many, Maybe, Number as N, Of, Open, Plain as P, Text as T,

@@ -1,4 +1,4 @@
-//! The structs of persistent volumes, the claims to them and what attaches them, of
+//! Internal Go types of PersistentVolumes, claims, VolumeAttachments and CSINodes, from
 //! pkg/apis/core/types.go and pkg/apis/storage/types.go.
 
 use super::Holds::{Bool as B, Maybe, Number as N, Of, Open, Plain as P, Text as T};

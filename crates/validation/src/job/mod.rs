@@ -1,5 +1,5 @@
-//! Rules of Jobs, and of the templates CronJobs make them of.
-//! Models pkg/apis/batch/validation/validation.go ValidateJob.
+//! Job validation, including the job templates of CronJobs. Models
+//! pkg/apis/batch/validation/validation.go ValidateJob.
 
 mod policy;
 
@@ -16,15 +16,16 @@ use orrery_api::types::LabelSelector;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 
-/// How many pods of an indexed job may run at once.
+/// Maximum `parallelism` of an Indexed Job.
 const INDEXED_MAX: i64 = 100_000;
-/// How many indexes may fail.
+/// Upper limit of `maxFailedIndexes`.
 const FAILED_MAX: i64 = 100_000;
-/// With more completions than this, …
+/// Number of completions above which [`HIGH_COMPLETIONS_LIMIT`] applies.
 const MANY_COMPLETIONS: i64 = 100_000;
-/// … only so many may run at once, or fail.
+/// Upper limit of `parallelism` and `maxFailedIndexes` for a Job with `backoffLimitPerIndex` and
+/// more than [`HIGH_COMPLETIONS`] completions.
 const OF_MANY_MAX: i64 = 10_000;
-/// How long the name of another manager may be.
+/// Maximum length of `managedBy`.
 const MANAGER_BYTES_MAX: usize = 63;
 
 fn create(job: &Field, errors: &mut Errors) {
@@ -35,7 +36,8 @@ fn create(job: &Field, errors: &mut Errors) {
     hostnames(job, errors);
 }
 
-/// Models validateNameAllowsCompletions.
+/// Checks that the pod hostname of the highest index is a DNS label. Models
+/// validateNameAllowsCompletions.
 fn hostnames(job: &Field, errors: &mut Errors) {
     let (metadata, spec) = (job.at("metadata"), job.at("spec"));
     let completions = spec.at("completions").int().unwrap_or(0);
@@ -67,7 +69,8 @@ fn update(job: &Field, old: &Field, errors: &mut Errors) {
     hostnames(job, errors);
 }
 
-/// Models validateCompletions.
+/// Allows `completions` to change only on an Indexed Job, in tandem with `parallelism`. Models
+/// validateCompletions.
 fn completions_update(spec: &Field, old: &Field, errors: &mut Errors) {
     if spec.at("completionMode").text() != "Indexed" {
         return fixed(spec, old, &["completions"], errors);
@@ -80,8 +83,8 @@ fn completions_update(spec: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models validatePodTemplateUpdate: while a job is suspended and has no pods, where they run and
-/// what they need may be changed.
+/// Rejects changes to the pod spec, except to scheduling directives and resources while the Job is
+/// suspended and has no active pods. Models validatePodTemplateUpdate.
 fn template_update(template: &Field, old: &Field, errors: &mut Errors) {
     let old_template = old.value.at_path(&["spec", "template"]);
     if !may_change_template(old) {
@@ -108,7 +111,7 @@ fn may_change_template(old: &Field) -> bool {
         && (!status.at("startTime").is_set() || conditions.iter().any(is_suspended))
 }
 
-/// A pod spec without what may be changed of it.
+/// Returns a pod spec without the fields that are mutable on a suspended Job.
 fn unchangeable(spec: &Value) -> Value {
     let mut spec = spec.clone();
     let fields = spec.make_map();
@@ -135,7 +138,7 @@ fn status(job: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// The job that a CronJob makes. Models ValidateJobTemplateSpec.
+/// Validates the job template of a CronJob. Models ValidateJobTemplateSpec.
 pub(super) fn template(template: &Field, errors: &mut Errors) {
     let spec = template.at("spec");
     parts(&spec, errors);
@@ -150,7 +153,8 @@ pub(super) fn template(template: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models ValidateGeneratedSelector: what the server made must be what counts.
+/// Checks that the selector matches the generated labels, unless `manualSelector` is set. Models
+/// ValidateGeneratedSelector.
 fn generated_selector(job: &Field, errors: &mut Errors) {
     let spec = job.at("spec");
     let selector = spec.at("selector");
@@ -172,7 +176,7 @@ fn generated_selector(job: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models ValidateJobSpec.
+/// Validates a Job spec, including its selector. Models ValidateJobSpec.
 fn whole(spec: &Field, errors: &mut Errors) {
     parts(spec, errors);
     let selector = spec.at("selector");
@@ -183,7 +187,7 @@ fn whole(spec: &Field, errors: &mut Errors) {
     selector::selects(&selector, &spec.at("template"), errors);
 }
 
-/// Models validateJobSpec.
+/// Validates the spec fields shared by Jobs and job templates. Models validateJobSpec.
 fn parts(spec: &Field, errors: &mut Errors) {
     const COUNTS: [&str; 6] = [
         "parallelism",
@@ -231,7 +235,7 @@ fn parts(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// How completions are counted.
+/// Validates `completionMode` and the fields that depend on it.
 fn completion(spec: &Field, errors: &mut Errors) {
     let mode = spec.at("completionMode");
     one_of_if_set(&mode, &["NonIndexed", "Indexed"], errors);
@@ -246,7 +250,7 @@ fn completion(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// The limits of a job whose completions have a number each.
+/// Validates the limits of an Indexed Job.
 fn indexed(spec: &Field, errors: &mut Errors) {
     let (completions, failed) = (spec.at("completions"), spec.at("maxFailedIndexes"));
     if !completions.is_set() {
@@ -274,7 +278,7 @@ fn indexed(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Refuses a number above `max`; `and` says when that is the limit.
+/// Rejects a number above `max`. `suffix` ends the message and states when the limit applies.
 fn at_most(field: &Field, max: i64, and: &str, errors: &mut Errors) {
     if let Some(number) = field.int().filter(|number| *number > max) {
         errors.invalid(field, number, format!("must be less than or equal to {max}{and}"));

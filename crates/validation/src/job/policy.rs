@@ -1,5 +1,5 @@
-//! Rules of what a job makes of its pods' ends: when it has failed, and when it has succeeded.
-//! Models pkg/apis/batch/validation/validation.go validatePodFailurePolicy, validateSuccessPolicy.
+//! Validation of a Job's pod failure policy and success policy. Models
+//! pkg/apis/batch/validation/validation.go validatePodFailurePolicy, validateSuccessPolicy.
 
 use super::super::common::one_of;
 use super::super::errors::Json;
@@ -9,14 +9,14 @@ use orrery_api::formats as text;
 use orrery_api::quote;
 use orrery_sim::VecSet;
 
-/// How many rules a policy may have, and conditions a rule.
+/// Maximum number of rules per policy, and of pod conditions per rule.
 const RULES_MAX: usize = 20;
-/// How many exit codes a rule may have.
+/// Maximum number of exit codes per rule.
 const CODES_MAX: usize = 255;
-/// How long a list of indexes may be.
+/// Maximum length of `succeededIndexes`.
 const INDEXES_BYTES_MAX: usize = 64 * 1024;
 
-/// When one more failed pod means that the job has failed.
+/// Validates `podFailurePolicy`.
 pub fn failure(spec: &Field, errors: &mut Errors) {
     let policy = spec.at("podFailurePolicy");
     let rules = policy.at("rules");
@@ -56,7 +56,7 @@ fn failure_rule(rule: &Field, spec: &Field, errors: &mut Errors) {
     errors.omitted(rule, detail);
 }
 
-/// One of a few values; one that is missing is told which there are.
+/// Requires one of `values`. The error for a missing value lists them too.
 fn named_one_of(field: &Field, values: &[&str], errors: &mut Errors) {
     if field.is_empty() {
         let quoted: Vec<String> = values.iter().map(|value| quote(value)).collect();
@@ -99,7 +99,7 @@ fn exit_codes(codes: &Field, spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// When so many of the indexes have succeeded that the rest does not matter.
+/// Validates `successPolicy`.
 pub fn success(spec: &Field, errors: &mut Errors) {
     let policy = spec.at("successPolicy");
     if !policy.is_set() {
@@ -154,7 +154,7 @@ fn success_rule(rule: &Field, completions: i64, errors: &mut Errors) {
     }
 }
 
-/// How many indexes a text such as `1,3-5` names. Models validateIndexesFormat.
+/// Counts the indexes in a list such as `1,3-5`. Models validateIndexesFormat.
 fn count_indexes(text: &str, completions: i64) -> Result<i64, String> {
     let (mut total, mut last) = (0, None);
     for interval in text.split(',').filter(|_| !text.is_empty()) {
@@ -166,7 +166,7 @@ fn count_indexes(text: &str, completions: i64) -> Result<i64, String> {
     Ok(total)
 }
 
-/// Models parseIndexInterval.
+/// Parses `3` or `3-5` into an inclusive range. Models parseIndexInterval.
 fn index_interval(text: &str, completions: i64) -> Result<(i64, i64), String> {
     let limits: Vec<&str> = text.split('-').collect();
     if limits.len() > 2 {

@@ -1,4 +1,5 @@
-//! Rules of affinity. Models pkg/apis/core/validation/validation.go validateAffinity.
+//! Validation of node affinity, pod affinity and pod anti-affinity. Models
+//! pkg/apis/core/validation/validation.go validateAffinity.
 
 use super::super::selector;
 use super::{Errors, Field};
@@ -9,7 +10,7 @@ use orrery_sim::{VecMap, VecSet};
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
 
-/// All affinity of a pod.
+/// Validates `spec.affinity`.
 pub fn all(affinity: &Field, errors: &mut Errors) {
     if affinity.is_empty() {
         return;
@@ -19,7 +20,8 @@ pub fn all(affinity: &Field, errors: &mut Errors) {
     pods(&affinity.at("podAntiAffinity"), errors);
 }
 
-/// Keys of labels that are to be the same, or to differ: well-formed, and said once.
+/// Checks that `matchLabelKeys` and `mismatchLabelKeys` are well-formed and disjoint, and that the
+/// selector does not repeat a `matchLabelKeys` entry.
 fn label_keys(term: &Field, errors: &mut Errors) {
     let (same, different) = (term.at("matchLabelKeys"), term.at("mismatchLabelKeys"));
     let selector = term.at("labelSelector");
@@ -32,7 +34,7 @@ fn label_keys(term: &Field, errors: &mut Errors) {
             errors.each(&key, text::qualified_name(key.text()));
         }
     }
-    // Upstream forgets the name of the list in this path.
+    // Upstream omits the list's name from this field path.
     keys_said_twice(&same, selector.value, term, errors);
     let different: VecSet<_> = different.value.items().iter().map(Value::text).collect();
     for key in same.items() {
@@ -43,13 +45,13 @@ fn label_keys(term: &Field, errors: &mut Errors) {
     }
 }
 
-/// Keys whose values follow the pod's that the person's own selector names, too. The server has
-/// added an expression for every key by now; one more is the person's.
+/// Rejects `matchLabelKeys` entries that the user's selector also names. The strategy has already
+/// added one expression per key, so a second occurrence is the user's.
 pub fn keys_said_twice(keys: &Field, selector: &Value, path: &Field, errors: &mut Errors) {
     let labels = selector.at("matchLabels").as_map();
     let mut seen: VecSet<&str> =
         labels.into_iter().flat_map(|labels| labels.iter()).map(|(key, _)| key.as_str()).collect();
-    // Of a key that is there twice, the last one counts.
+    // For a key listed twice, the error reports the last index.
     let places: VecMap<_, usize> = keys.value.items().iter().map(Value::text).zip(0..).collect();
     for expression in selector.at("matchExpressions").items() {
         let key = expression.at("key").text();
@@ -69,12 +71,13 @@ fn node(affinity: &Field, errors: &mut Errors) {
     }
     for preference in affinity.at(PREFERRED).items() {
         weight(&preference.at("weight"), errors);
-        // A wish with impossible values does no harm, and was always let through.
+        // Upstream has always allowed invalid label values in a preferred term, where they are
+        // harmless.
         node_term(&preference.at("preference"), false, errors);
     }
 }
 
-/// Terms of which a node must meet one. Models ValidateNodeSelector.
+/// Validates a node selector, whose terms are ORed. Models ValidateNodeSelector.
 pub fn node_selector(selector: &Field, errors: &mut Errors) {
     let terms = selector.at("nodeSelectorTerms");
     if terms.is_empty() {

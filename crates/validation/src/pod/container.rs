@@ -1,5 +1,5 @@
-//! Rules of containers, whatever sort they are of.
-//! Models pkg/apis/core/validation/validation.go validateContainerCommon.
+//! Container validation shared by all container types. Models
+//! pkg/apis/core/validation/validation.go validateContainerCommon.
 
 use super::volume::{descending_path, has_backsteps};
 use super::{Context, Errors, Field, dns_label, env, resources, security};
@@ -9,7 +9,7 @@ use orrery_sim::VecSet;
 
 const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 
-/// What holds for containers, init containers and ephemeral containers alike.
+/// Validates the fields common to regular, init and ephemeral containers.
 pub fn common(container: &Field, context: &Context, errors: &mut Errors) {
     let name = container.at("name");
     if name.is_empty() {
@@ -38,7 +38,7 @@ pub fn common(container: &Field, context: &Context, errors: &mut Errors) {
     security::of_container(&container.at("securityContext"), context.host_users, errors);
 }
 
-/// When an image is pulled. Models validatePullPolicy.
+/// Validates an image pull policy. Models validatePullPolicy.
 pub fn pull_policy(policy: &Field, errors: &mut Errors) {
     match policy.text() {
         "Always" | "IfNotPresent" | "Never" => {}
@@ -47,7 +47,7 @@ pub fn pull_policy(policy: &Field, errors: &mut Errors) {
     }
 }
 
-/// A protocol of the transport layer, which must be given.
+/// Requires SCTP, TCP or UDP.
 pub fn protocol(protocol: &Field, errors: &mut Errors) {
     if protocol.is_empty() {
         errors.required(protocol, "");
@@ -56,7 +56,8 @@ pub fn protocol(protocol: &Field, errors: &mut Errors) {
     }
 }
 
-/// Ports of the host that several of `containers` want. Models AccumulateUniqueHostPorts.
+/// Rejects duplicate host ports across `containers`, or within the container at index `only`.
+/// Models AccumulateUniqueHostPorts.
 pub fn host_ports(containers: &Field, only: Option<usize>, errors: &mut Errors) {
     let mut taken = VecSet::new();
     let items = containers.value.items();
@@ -68,7 +69,7 @@ pub fn host_ports(containers: &Field, only: Option<usize>, errors: &mut Errors) 
             let (protocol, ip) = (port.at("protocol").text(), port.at("hostIP").text());
             let place = format!("{protocol}/{ip}/{number}");
             if taken.contains(&place) {
-                // Init containers are looked at one by one, so each is the first of its list.
+                // Upstream checks each init container as a list of one, so the path has index 0.
                 let container = containers.index(if only.is_some() { 0 } else { index });
                 let ports = container.at("ports");
                 errors.duplicate(&ports.index(at).at("hostPort"), &place, "");
@@ -79,7 +80,7 @@ pub fn host_ports(containers: &Field, only: Option<usize>, errors: &mut Errors) 
     }
 }
 
-/// How a container is started again. Models validateContainerRestartPolicy.
+/// Validates a container's restart policy and restart rules. Models validateContainerRestartPolicy.
 pub fn restart_policy(container: &Field, errors: &mut Errors) {
     let (policy, rules) = (container.at("restartPolicy"), container.at("restartPolicyRules"));
     const POLICIES: [&str; 3] = ["Always", "Never", "OnFailure"];
@@ -185,12 +186,13 @@ fn mounts(container: &Field, context: &Context, errors: &mut Errors) {
     }
 }
 
-/// What the items of a container's `list` say in their field `name`.
+/// Collects the field `name` of each item in the container's `list`.
 fn texts<'a>(container: &Field<'a>, list: &str, name: &str) -> VecSet<&'a str> {
     container.value.at(list).items().iter().map(|item| item.at(name).text()).collect()
 }
 
-/// The rest of a mount; these complaints carry the path of the list, without an index.
+/// Validates the sub-path, propagation and recursive read-only settings of a mount. Most of these
+/// errors have the path of the list, without an index.
 fn mount_details(
     mounts: &Field,
     mount: &Field,

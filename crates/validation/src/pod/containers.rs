@@ -1,6 +1,5 @@
-//! Rules of the three lists of containers.
-//! Models pkg/apis/core/validation/validation.go validateContainers, validateInitContainers and
-//! validateEphemeralContainers.
+//! Validation of a pod's three container lists. Models pkg/apis/core/validation/validation.go
+//! validateContainers, validateInitContainers and validateEphemeralContainers.
 
 use super::{Context, Errors, Field, container, probe};
 use orrery_sim::VecSet;
@@ -110,7 +109,7 @@ pub fn ephemeral(spec: &Field, context: &Context, errors: &mut Errors) {
     }
 }
 
-/// The names of the containers in a list.
+/// Returns the names of the containers in `list`.
 pub fn names_of<'a>(spec: &Field<'a>, list: &str) -> VecSet<&'a str> {
     spec.value.at(list).items().iter().map(|container| container.at("name").text()).collect()
 }

@@ -1,11 +1,11 @@
-//! Rules of environment variables.
-//! Models pkg/apis/core/validation/validation.go ValidateEnv and ValidateEnvFrom.
+//! Validation of environment variables. Models pkg/apis/core/validation/validation.go ValidateEnv
+//! and ValidateEnvFrom.
 
 use super::{Errors, Field};
 use orrery_api::Quantity;
 use orrery_api::formats as text;
 
-/// Fields of the pod that a variable can take its value from, sorted.
+/// Pod fields allowed in an environment variable's `fieldRef`, sorted.
 const VARIABLE_FIELDS: [&str; 9] = [
     "metadata.name",
     "metadata.namespace",
@@ -18,7 +18,7 @@ const VARIABLE_FIELDS: [&str; 9] = [
     "status.podIPs",
 ];
 
-/// Fields of the pod that the downward API knows of at all.
+/// All pod fields that the downward API recognizes.
 const KNOWN_FIELDS: [&str; 15] = [
     "metadata.annotations",
     "metadata.labels",
@@ -37,7 +37,7 @@ const KNOWN_FIELDS: [&str; 15] = [
     "spec.host",
 ];
 
-/// Resources of a container that can be read, sorted.
+/// Resources allowed in a `resourceFieldRef`, sorted.
 const RESOURCES: [&str; 6] = [
     "limits.cpu",
     "limits.ephemeral-storage",
@@ -47,11 +47,11 @@ const RESOURCES: [&str; 6] = [
     "requests.memory",
 ];
 
-/// Units for amounts of bytes.
+/// Divisors allowed for resources measured in bytes.
 const BYTE_DIVISORS: [&str; 13] =
     ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
 
-/// Variables set one by one.
+/// Validates `env`.
 pub fn variables(variables: &Field, errors: &mut Errors) {
     for variable in variables.items() {
         let name = variable.at("name");
@@ -67,7 +67,7 @@ pub fn variables(variables: &Field, errors: &mut Errors) {
     }
 }
 
-/// Variables taken from ConfigMaps and Secrets as a whole.
+/// Validates `envFrom`.
 pub fn sources(sources: &Field, errors: &mut Errors) {
     for source in sources.items() {
         let prefix = source.at("prefix");
@@ -97,7 +97,7 @@ pub fn sources(sources: &Field, errors: &mut Errors) {
     }
 }
 
-/// A field of the pod. Models validateObjectFieldSelector.
+/// Validates a `fieldRef`. Models validateObjectFieldSelector.
 pub fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors) {
     let (version, path) = (reference.at("apiVersion"), reference.at("fieldPath"));
     for needed in [&version, &path] {
@@ -129,7 +129,7 @@ pub fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors) {
     }
 }
 
-/// A resource of a container. Models validateContainerResourceFieldSelector.
+/// Validates a `resourceFieldRef`. Models validateContainerResourceFieldSelector.
 pub fn resource_ref(reference: &Field, in_volume: bool, errors: &mut Errors) {
     let (container, resource) = (reference.at("containerName"), reference.at("resource"));
     let name = resource.text();
@@ -237,8 +237,8 @@ fn file_key_ref(reference: &Field, errors: &mut Errors) {
     }
 }
 
-/// The field a path means, or what Kubernetes says when it means none.
-/// Models pkg/apis/core/pods/helpers.go ConvertDownwardAPIFieldLabel.
+/// Converts a field path to its internal label, or returns upstream's error message. Models
+/// pkg/apis/core/pods/helpers.go ConvertDownwardAPIFieldLabel.
 fn known_field<'a>(version: &str, path: &'a str) -> Result<&'a str, String> {
     if version != "v1" {
         return Err(format!("unsupported pod version: {version}"));
@@ -252,7 +252,8 @@ fn known_field<'a>(version: &str, path: &'a str) -> Result<&'a str, String> {
     }
 }
 
-/// Splits `metadata.labels['app']`. Models pkg/fieldpath SplitMaybeSubscriptedPath.
+/// Splits `metadata.labels['app']` into field and key. Models pkg/fieldpath
+/// SplitMaybeSubscriptedPath.
 fn subscript(path: &str) -> Option<(&str, &str)> {
     let (field, key) = path.strip_suffix("']")?.split_once("['")?;
     (!field.is_empty()).then_some((field, key))

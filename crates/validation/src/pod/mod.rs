@@ -1,7 +1,7 @@
-//! Rules of pods and of the pod spec that templates share.
+//! Pod validation, including the pod spec of templates.
 //!
-//! Models pkg/apis/core/validation/validation.go ValidatePodCreate, ValidatePodSpec and what they
-//! call, one file a concern.
+//! Models pkg/apis/core/validation/validation.go ValidatePodCreate, ValidatePodSpec and their
+//! callees, with one submodule per topic.
 
 mod affinity;
 mod container;
@@ -36,20 +36,20 @@ use orrery_sim::{SharedSort, VecMap};
 
 pub(super) const RULES: Rules = Rules { create, update: update::update, status: status::update };
 
-/// The lists of containers, in the order in which upstream visits them.
+/// The container lists of a pod spec, in the order in which upstream visits them.
 const CONTAINER_LISTS: [&str; 3] = ["initContainers", "containers", "ephemeralContainers"];
 
-/// What the rules of a container need to know of its pod.
+/// Pod-level settings that container validation depends on.
 struct Context<'a> {
-    /// The volumes that are right, by name.
+    /// The volumes that passed validation, by name.
     volumes: VecMap<&'a str, &'a Value>,
     /// The names of the pod's resource claims, sorted.
     claims: Vec<&'a str>,
-    /// How long the pod may take to end, in seconds.
+    /// The termination grace period in seconds, if set.
     grace: Option<i64>,
-    /// Whether the pod's users are the host's.
+    /// True if the pod runs in the host's user namespace.
     host_users: bool,
-    /// How containers are started again.
+    /// The pod-level restart policy.
     restart_policy: &'a str,
 }
 
@@ -59,7 +59,7 @@ impl Context<'_> {
     }
 }
 
-/// A pod to be created. Models ValidatePodCreate.
+/// Validates a new pod. Models ValidatePodCreate.
 fn create(pod: &Field, errors: &mut Errors) {
     metadata_and_spec(pod, errors);
     let spec = pod.at("spec");
@@ -89,7 +89,7 @@ fn metadata_and_spec(pod: &Field, errors: &mut Errors) {
     }
 }
 
-/// A pod template, at `template`. Models ValidatePodTemplateSpec.
+/// Validates a pod template. Models ValidatePodTemplateSpec.
 pub fn template(template: &Field, errors: &mut Errors) {
     template_metadata(template, errors);
     let spec = template.at("spec");
@@ -100,7 +100,7 @@ pub fn template(template: &Field, errors: &mut Errors) {
     }
 }
 
-/// The labels and annotations of a pod template.
+/// Validates the labels and annotations of a pod template.
 pub fn template_metadata(template: &Field, errors: &mut Errors) {
     let metadata = template.value.at("metadata");
     let labels = template.called("labels", metadata.at("labels"));
@@ -110,7 +110,7 @@ pub fn template_metadata(template: &Field, errors: &mut Errors) {
     self::annotations(&annotations, &template.at("spec"), errors);
 }
 
-/// A pod spec: of a pod, or of a template. Models ValidatePodSpec.
+/// Validates the spec of a pod or a template. Models ValidatePodSpec.
 fn pod_spec(spec: &Field, pod_name: Option<&str>, is_pod: bool, errors: &mut Errors) {
     let grace = spec.at("terminationGracePeriodSeconds");
     if !grace.is_set() {
@@ -150,12 +150,13 @@ fn pod_spec(spec: &Field, pod_name: Option<&str>, is_pod: bool, errors: &mut Err
     windows::operating_system(spec, errors);
 }
 
-/// A label of DNS. Models ValidateDNS1123Label.
+/// Requires a DNS-1123 label. Models ValidateDNS1123Label.
 fn dns_label(field: &Field, errors: &mut Errors) {
     errors.each(field, text::dns1123_label(field.text()));
 }
 
-/// Annotations that mean something to pods. Models ValidatePodSpecificAnnotations.
+/// Validates the mirror pod, deletion cost and AppArmor annotations. Models
+/// ValidatePodSpecificAnnotations.
 fn annotations(annotations: &Field, spec: &Field, errors: &mut Errors) {
     if annotations.is_empty() {
         return;
@@ -198,7 +199,7 @@ fn app_armor_annotation(annotations: &Field, key: &str, spec: &Field, errors: &m
     }
 }
 
-/// Tokens are of a service account; without one there can be none.
+/// Forbids projected service account tokens, for a pod without a service account.
 fn tokens_of_nobody(spec: &Field, errors: &mut Errors) {
     for volume in spec.at("volumes").items() {
         let projected = volume.at("projected");
@@ -212,7 +213,7 @@ fn tokens_of_nobody(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models validateContainerOnlyForPod.
+/// Rejects whitespace around the image name. Models validateContainerOnlyForPod.
 fn trimmed_image(container: &Field, errors: &mut Errors) {
     let image = container.at("image");
     if image.text().trim() != image.text() {

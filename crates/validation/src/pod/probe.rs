@@ -1,13 +1,12 @@
-//! Rules of probes and of what runs around a container's life.
-//! Models pkg/apis/core/validation/validation.go validateProbe, validateHandler and
-//! validateLifecycle.
+//! Validation of probes and lifecycle hooks. Models pkg/apis/core/validation/validation.go
+//! validateProbe, validateHandler and validateLifecycle.
 
 use super::super::meta::not_negative;
 use super::{Context, Errors, Field};
 use orrery_api::Value;
 use orrery_api::formats as text;
 
-/// The three probes and the hooks of a container that may have them.
+/// Validates the lifecycle hooks and the three probes of a regular or sidecar container.
 pub fn all(container: &Field, context: &Context, errors: &mut Errors) {
     let lifecycle = container.at("lifecycle");
     for moment in ["postStart", "preStop"] {
@@ -38,7 +37,7 @@ pub fn all(container: &Field, context: &Context, errors: &mut Errors) {
     }
 }
 
-/// A port by number or by name. Models ValidatePortNumOrName.
+/// Validates a port number or name. Models ValidatePortNumOrName.
 pub fn port_number_or_name(port: &Field, errors: &mut Errors) {
     match port.value {
         Value::Str(name) => errors.each(port, text::port_name(name)),

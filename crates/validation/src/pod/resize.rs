@@ -1,5 +1,5 @@
-//! What may change when a pod that exists gets other resources.
-//! Models pkg/apis/core/validation/validation.go ValidatePodResize.
+//! Validation of in-place pod resize. Models pkg/apis/core/validation/validation.go
+//! ValidatePodResize.
 
 use super::super::{meta, semantically_equal};
 use super::update::MIRROR;
@@ -7,11 +7,11 @@ use super::{Errors, Field};
 use orrery_api::qos::QosClass;
 use orrery_api::{Fields, Value};
 
-/// What may be changed.
+/// Resources that can be resized in place.
 const RESIZABLE: [&str; 2] = ["cpu", "memory"];
 
-/// A pod whose spec differs from the old one at most in the resources of its containers and of
-/// itself, and in what happens when they change.
+/// Validates an update of the `resize` subresource, which may change only container resources,
+/// pod-level resources and resize policies.
 pub fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&pod.at("metadata"), &old.at("metadata"), errors);
     super::metadata_and_spec(pod, errors);
@@ -47,7 +47,7 @@ pub fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// Why a pod can never be resized.
+/// Returns the reason why a pod can never be resized, if any.
 fn never(old: &Value) -> Option<&'static str> {
     if !old.at_path(&["metadata", "annotations", MIRROR]).is_null() {
         return Some("static pods cannot be resized");
@@ -56,7 +56,8 @@ fn never(old: &Value) -> Option<&'static str> {
     is_windows.then_some("windows pods cannot be resized")
 }
 
-/// Whether the node's kubelet tells what its containers have. Models isPodResizeRequestSupported.
+/// Returns whether the kubelet supports resize, judging by the resources in the first running
+/// container's status. True if none is running. Models isPodResizeRequestSupported.
 fn is_supported(old: &Value) -> bool {
     let mut statuses = old.at_path(&["status", "containerStatuses"]).items().iter();
     let running = statuses.find(|status| !status.at_path(&["state", "running"]).is_null());
@@ -77,7 +78,7 @@ fn of_pod(spec: &Field, old_spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// What was asked for or limited stays so, if by another amount. Models validateContainerResize.
+/// Rejects the removal of a request or limit. Models validateContainerResize.
 fn kept(new: &Field, old: &Value, what: &str, errors: &mut Errors) {
     for list in ["requests", "limits"] {
         let mut names = old.at(list).as_map().into_iter().flat_map(Fields::iter);
@@ -87,6 +88,7 @@ fn kept(new: &Field, old: &Value, what: &str, errors: &mut Errors) {
     }
 }
 
+/// Rejects added, removed, renamed or reordered containers, and returns true if there are none.
 /// Models validatePodResizeContainerOrdering.
 fn same_containers(spec: &Field, old_spec: &Field, errors: &mut Errors) -> bool {
     let mut all_same = true;
@@ -124,7 +126,7 @@ fn init_container(new: &Field, old: &Value, errors: &mut Errors) {
     }
 }
 
-/// Whether two containers are the same but for how much they have of what can be resized.
+/// Returns whether two containers are equal apart from their CPU and memory requests and limits.
 fn is_same_but_for_amounts(new: &Value, old: &Value) -> bool {
     let masked = |container: &Value| {
         let mut masked = container.clone();
@@ -134,7 +136,7 @@ fn is_same_but_for_amounts(new: &Value, old: &Value) -> bool {
     semantically_equal(&masked(new), &masked(old))
 }
 
-/// The resources that cannot be resized.
+/// Returns `resources` without CPU and memory.
 fn others(resources: &Value) -> Value {
     let mut others = resources.clone();
     for list in ["requests", "limits"] {

@@ -1,5 +1,5 @@
-//! Rules of what containers and pods ask for.
-//! Models pkg/apis/core/validation/validation.go validateResourceRequirements.
+//! Validation of resource requests and limits. Models pkg/apis/core/validation/validation.go
+//! validateResourceRequirements.
 
 use super::super::quantity::{
     self, ResourceNameCheck, amount, container_resource_name, is_huge_page, is_overcommit_allowed,
@@ -9,14 +9,14 @@ use orrery_api::resources::aggregate_container_requests;
 use orrery_api::{Quantity, Value};
 use orrery_sim::VecSet;
 
-/// What a container asks for and may use. Models ValidateContainerResourceRequirements.
+/// Validates a container's requests and limits. Models ValidateContainerResourceRequirements.
 pub fn requirements(resources: &Field, context: &Context, errors: &mut Errors) {
     if !resources.is_empty() {
         check(resources, container_resource_name, context, errors);
     }
 }
 
-/// What a pod takes beside its containers. Models validateOverhead: like the limits of a container.
+/// Validates pod overhead like the limits of a container. Models validateOverhead.
 pub fn overhead(overhead: &Field, errors: &mut Errors) {
     let limits = overhead.called("limits", overhead.value);
     for (name, field) in limits.entries() {
@@ -24,7 +24,7 @@ pub fn overhead(overhead: &Field, errors: &mut Errors) {
     }
 }
 
-/// What a pod asks for as a whole. Models validatePodResources.
+/// Validates pod-level resources. Models validatePodResources.
 pub fn of_pod(spec: &Field, context: &Context, errors: &mut Errors) {
     let resources = spec.at("resources");
     if !resources.is_set() {
@@ -51,7 +51,7 @@ pub fn of_pod(spec: &Field, context: &Context, errors: &mut Errors) {
     }
 }
 
-/// No container may use more than the pod.
+/// Rejects container limits above the pod-level limits.
 fn container_limits(resources: &Field, index: usize, container: &Value, errors: &mut Errors) {
     let containers = resources.at("containers");
     let list = container.at_path(&["resources", "limits"]);
@@ -94,7 +94,7 @@ fn limit(field: &Field, name: &str, name_check: ResourceNameCheck, errors: &mut 
     }
 }
 
-/// A request against its limit.
+/// Validates a request against its limit.
 fn request(requests: &Field, limits: &Field, name: &str, errors: &mut Errors) {
     let asked = amount(&requests.key(name)).unwrap_or_default();
     match amount(&limits.key(name)) {
@@ -137,7 +137,8 @@ fn claims(claims: &Field, context: &Context, errors: &mut Errors) {
     }
 }
 
-/// A claim that is not used as a whole yet; `seen` has those before it, or `claim/request`.
+/// Validates a reference to a claim that no earlier entry uses in full. `seen` holds the earlier
+/// entries, as `claim` or `claim/request`.
 fn one_claim(
     claim: &Field,
     name: &str,

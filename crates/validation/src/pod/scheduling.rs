@@ -1,6 +1,6 @@
-//! Rules of tolerations, spread and gates.
-//! Models pkg/apis/core/validation/validation.go ValidateTolerations,
-//! validateTopologySpreadConstraints and validateSchedulingGates.
+//! Validation of tolerations, topology spread constraints and scheduling gates. Models
+//! pkg/apis/core/validation/validation.go ValidateTolerations, validateTopologySpreadConstraints
+//! and validateSchedulingGates.
 
 use super::super::selector;
 use super::{Errors, Field, affinity};
@@ -8,17 +8,17 @@ use orrery_api::Value;
 use orrery_api::formats as text;
 use orrery_sim::{VecMap, VecSet};
 
-/// What is wrong with a number that must be above zero.
+/// Error detail for a number that must be positive.
 const NOT_POSITIVE: &str = "must be greater than zero";
 
-/// Taints a pod puts up with.
+/// Validates a list of tolerations.
 pub fn tolerations(tolerations: &Field, errors: &mut Errors) {
     for toleration in tolerations.items() {
         self::toleration(&toleration, errors);
     }
 }
 
-/// The effect of a taint. Models validateTaintEffect.
+/// Validates a taint effect. Models validateTaintEffect.
 pub fn taint_effect(effect: &Field, errors: &mut Errors) {
     const EFFECTS: [&str; 3] = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
     if !EFFECTS.contains(&effect.text()) {
@@ -26,7 +26,7 @@ pub fn taint_effect(effect: &Field, errors: &mut Errors) {
     }
 }
 
-/// How evenly pods are to be spread.
+/// Validates `topologySpreadConstraints`.
 pub fn spread(constraints: &Field, errors: &mut Errors) {
     fn pair(constraint: &Value) -> (&str, &str) {
         (constraint.at("topologyKey").text(), constraint.at("whenUnsatisfiable").text())
@@ -54,7 +54,7 @@ pub fn spread(constraints: &Field, errors: &mut Errors) {
     }
 }
 
-/// What holds a pod back from scheduling.
+/// Validates `schedulingGates`.
 pub fn gates(gates: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for gate in gates.value.items().iter().enumerate() {
@@ -92,7 +92,7 @@ fn toleration(toleration: &Field, errors: &mut Errors) {
             errors.invalid(&operator, value.text(), detail);
         }
         "Exists" => {}
-        // Comparing numbers is known of, but its feature gate is off.
+        // Upstream defines the numeric operators, but their feature gate is off.
         other @ ("Lt" | "Gt") => {
             errors.not_supported(&operator, other, &["Equal", "Exists", "Lt", "Gt"]);
         }

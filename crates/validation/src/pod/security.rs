@@ -1,6 +1,5 @@
-//! Rules of security contexts.
-//! Models pkg/apis/core/validation/validation.go ValidateSecurityContext and
-//! validatePodSpecSecurityContext.
+//! Validation of security contexts. Models pkg/apis/core/validation/validation.go
+//! ValidateSecurityContext and validatePodSpecSecurityContext.
 
 use super::super::errors::Json;
 use super::super::go;
@@ -8,7 +7,7 @@ use super::{Errors, Field, volume, windows};
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
-/// The settings of a pod.
+/// Validates a pod's security context.
 pub fn of_pod(context: &Field, spec: &Field, errors: &mut Errors) {
     for name in ["fsGroup", "runAsUser", "runAsGroup"] {
         id(&context.at(name), errors);
@@ -30,7 +29,7 @@ pub fn of_pod(context: &Field, spec: &Field, errors: &mut Errors) {
     one_of(&context.at("seLinuxChangePolicy"), &["MountOption", "Recursive"], errors);
 }
 
-/// The settings of a container.
+/// Validates a container's security context.
 pub fn of_container(context: &Field, host_users: bool, errors: &mut Errors) {
     if context.is_empty() {
         return;
@@ -51,7 +50,7 @@ pub fn of_container(context: &Field, host_users: bool, errors: &mut Errors) {
     app_armor(&context.at("appArmorProfile"), errors);
 }
 
-/// Settings that would let a container escalate although it may not.
+/// Rejects settings that conflict with `allowPrivilegeEscalation: false`.
 fn no_escalation(context: &Field, errors: &mut Errors) {
     let shown = || Json(go::compact(&go::SECURITY_CONTEXT, context.value));
     if context.at("privileged").is_true() {
@@ -74,7 +73,7 @@ fn id(field: &Field, errors: &mut Errors) {
     }
 }
 
-/// A setting that has a few values, if it is given.
+/// Checks that the field, if set, is one of `values`.
 fn one_of(field: &Field, values: &[&str], errors: &mut Errors) {
     if field.is_set() && !values.contains(&field.text()) {
         errors.not_supported(field, field.text(), values);
@@ -110,7 +109,7 @@ fn app_armor(profile: &Field, errors: &mut Errors) {
     if !profile.is_set() {
         return;
     }
-    /// PATH_MAX without the zero at its end.
+    /// PATH_MAX minus the terminating NUL.
     const PROFILE_BYTES_MAX: usize = 4095;
     let (kind, local) = (profile.at("type"), profile.at("localhostProfile"));
     match kind.text() {
@@ -150,7 +149,7 @@ fn sysctls(sysctls: &Field, spec: &Field, errors: &mut Errors) {
         } else if seen.contains(text) {
             errors.duplicate(&name, text, "");
         }
-        // What belongs to a namespace that is the host's is the host's to set.
+        // A pod may not set the sysctls of a namespace that it shares with the host.
         for (shared, sort) in [("hostNetwork", is_network as fn(&str) -> bool), ("hostIPC", is_ipc)]
         {
             if spec.at(shared).is_true() && sort(text) {

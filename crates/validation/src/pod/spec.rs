@@ -1,5 +1,5 @@
-//! Rules of the fields of a pod spec that need no file of their own.
-//! Models pkg/apis/core/validation/validation.go ValidatePodSpec.
+//! Validation of the remaining PodSpec fields. Models pkg/apis/core/validation/validation.go
+//! ValidatePodSpec.
 
 use super::super::errors::Json;
 use super::super::{go, ip};
@@ -7,7 +7,8 @@ use super::{Context, Errors, Field, dns_label, resources, scheduling};
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
-/// The second half of ValidatePodSpec: single fields, one after another.
+/// Validates the fields checked in the second half of ValidatePodSpec: names, deadline,
+/// tolerations, host aliases, preemption policy and overhead.
 pub fn names(spec: &Field, errors: &mut Errors) {
     for name in ["serviceAccountName", "nodeName"] {
         let field = spec.at(name);
@@ -163,7 +164,7 @@ pub fn dns_config(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models validateHostUsers: users of its own go with a host's namespaces badly.
+/// Forbids host namespaces in a pod that has its own user namespace. Models validateHostUsers.
 pub fn host_users(spec: &Field, context: &Context, errors: &mut Errors) {
     if context.host_users {
         return;

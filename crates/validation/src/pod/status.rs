@@ -1,5 +1,5 @@
-//! What the status of a pod may become.
-//! Models pkg/apis/core/validation/validation.go ValidatePodStatusUpdate.
+//! Validation of pod status updates. Models pkg/apis/core/validation/validation.go
+//! ValidatePodStatusUpdate.
 
 use super::super::errors::Json;
 use super::super::{go, ip, meta};
@@ -45,7 +45,7 @@ pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
     addresses(&host_ips, errors);
 }
 
-/// Models validatePodConditions; the path is upstream's.
+/// Validates custom condition types, under upstream's field path. Models validatePodConditions.
 fn conditions(metadata: &Field, conditions: &Value, errors: &mut Errors) {
     let field = metadata.called("conditions", conditions);
     for (index, condition) in conditions.items().iter().enumerate() {
@@ -58,8 +58,8 @@ fn conditions(metadata: &Field, conditions: &Value, errors: &mut Errors) {
     }
 }
 
-/// A container that has ended for good does not run again.
-/// Models ValidateContainerStateTransition and ValidateInitContainerStateTransition.
+/// Forbids a container to leave the terminated state unless its restart policy allows it. Models
+/// ValidateContainerStateTransition and ValidateInitContainerStateTransition.
 fn container_states(new: &Field, old: &Value, spec: &PodSpec, errors: &mut Errors) {
     let path = new.to_string();
     let ephemeral = path.contains("ephemeral");
@@ -89,8 +89,7 @@ fn container_states(new: &Field, old: &Value, spec: &PodSpec, errors: &mut Error
     }
 }
 
-/// Addresses of a pod or its host: one of each family at most.
-/// Models validatePodIPs and validateHostIPs.
+/// Validates pod or host IPs: at most one per IP family. Models validatePodIPs and validateHostIPs.
 fn addresses(list: &Field, errors: &mut Errors) {
     let texts = list.value.items().iter().map(|address| address.at("ip").text());
     for (index, address) in list.value.items().iter().enumerate() {

@@ -1,23 +1,23 @@
-//! Rules of volumes on storage systems.
-//! Models the validate…VolumeSource functions of pkg/apis/core/validation/validation.go.
+//! Validation of volume sources backed by storage systems. Models the validate…VolumeSource
+//! functions of pkg/apis/core/validation/validation.go.
 
 use super::super::common::{csi_driver_name, needs};
 use super::{Errors, Field, dns_label};
 use orrery_api::formats as text;
 
-/// A disk of Google's cloud.
+/// Validates a `gcePersistentDisk` source.
 pub fn gce_disk(source: &Field, errors: &mut Errors) {
     needs(source, &["pdName"], errors);
     within_a_byte(&source.at("partition"), 1, errors);
 }
 
-/// A disk of Amazon's cloud.
+/// Validates an `awsElasticBlockStore` source.
 pub fn aws_disk(source: &Field, errors: &mut Errors) {
     needs(source, &["volumeID"], errors);
     within_a_byte(&source.at("partition"), 1, errors);
 }
 
-/// A disk reached by iSCSI.
+/// Validates an `iscsi` source.
 pub fn iscsi(source: &Field, errors: &mut Errors) {
     needs(source, &["targetPortal"], errors);
     let iqn = source.at("iqn");
@@ -55,7 +55,7 @@ fn iscsi_qualified_name(name: &Field, errors: &mut Errors) {
     errors.invalid(name, text, detail);
 }
 
-/// Whether a text is `iqn.2001-04.com.example:storage`.
+/// Returns whether `text` is an iSCSI qualified name such as `iqn.2001-04.com.example:storage`.
 fn is_iqn(text: &str) -> bool {
     let is_digits = |part: Option<&str>, count| {
         part.is_some_and(|part| part.len() == count && part.bytes().all(|b| b.is_ascii_digit()))
@@ -78,12 +78,12 @@ fn is_iqn(text: &str) -> bool {
         && target.chars().all(is_target)
 }
 
-/// A Gluster volume.
+/// Validates a `glusterfs` source.
 pub fn glusterfs(source: &Field, errors: &mut Errors) {
     needs(source, &["endpoints", "path"], errors);
 }
 
-/// A Flocker dataset.
+/// Validates a `flocker` source.
 pub fn flocker(source: &Field, errors: &mut Errors) {
     let (name, uuid) = (source.at("datasetName"), source.at("datasetUUID"));
     match (name.is_empty(), uuid.is_empty()) {
@@ -99,7 +99,7 @@ pub fn flocker(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// A disk of OpenStack.
+/// Validates a `cinder` (OpenStack) source.
 pub fn cinder(source: &Field, errors: &mut Errors) {
     needs(source, &["volumeID"], errors);
     let secret = source.at("secretRef");
@@ -108,7 +108,7 @@ pub fn cinder(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// A Quobyte volume.
+/// Validates a `quobyte` source.
 pub fn quobyte(source: &Field, errors: &mut Errors) {
     const PAIRS: &str = "must be a host:port pair or multiple pairs separated by commas";
     let (registry, tenant) = (source.at("registry"), source.at("tenant"));
@@ -126,7 +126,7 @@ pub fn quobyte(source: &Field, errors: &mut Errors) {
     needs(source, &["volume"], errors);
 }
 
-/// A disk reached by fibre channel.
+/// Validates an `fc` source.
 pub fn fibre_channel(source: &Field, errors: &mut Errors) {
     let (names, ids, lun) = (source.at("targetWWNs"), source.at("wwids"), source.at("lun"));
     match (names.is_empty(), ids.is_empty()) {
@@ -149,7 +149,7 @@ pub fn fibre_channel(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// A volume of a vendor's own driver, as it was before CSI.
+/// Validates a `flexVolume` source, the predecessor of CSI.
 pub fn flex(source: &Field, errors: &mut Errors) {
     needs(source, &["driver"], errors);
     for (key, option) in source.at("options").entries() {
@@ -162,7 +162,7 @@ pub fn flex(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// A disk of Microsoft's cloud.
+/// Validates an `azureDisk` source.
 pub fn azure_disk(source: &Field, errors: &mut Errors) {
     const MANAGED: &str = "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/\
                            microsoft.compute/disks/{disk-id}";
@@ -190,7 +190,7 @@ pub fn azure_disk(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// A StorageOS volume.
+/// Validates a `storageos` source.
 pub fn storage_os(source: &Field, errors: &mut Errors) {
     needs(source, &["volumeName"], errors);
     for name in ["volumeName", "volumeNamespace"] {
@@ -205,7 +205,7 @@ pub fn storage_os(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// A volume of a CSI driver.
+/// Validates an inline `csi` source.
 pub fn csi(source: &Field, errors: &mut Errors) {
     csi_driver_name(&source.at("driver"), errors);
     let secret = source.at("nodePublishSecretRef");
@@ -219,7 +219,7 @@ pub fn csi(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// A number of 8 bits; the message counts from `named_min`, the rule from zero.
+/// Requires a number in `0..=255`. `reported_min` only changes the lower bound in the message.
 fn within_a_byte(field: &Field, named_min: i64, errors: &mut Errors) {
     if let Some(number) = field.int().filter(|number| !(0..=255).contains(number)) {
         errors.invalid(field, number, format!("must be between {named_min} and 255, inclusive"));

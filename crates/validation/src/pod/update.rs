@@ -1,5 +1,5 @@
-//! What may change in a pod once it exists, and how a refused change is shown.
-//! Models pkg/apis/core/validation/validation.go ValidatePodUpdate.
+//! Validation of pod updates, including the diff printed for a forbidden change. Models
+//! pkg/apis/core/validation/validation.go ValidatePodUpdate.
 
 use super::super::errors::Json;
 use super::super::{go, meta, semantically_equal};
@@ -8,10 +8,10 @@ use orrery_api::{Value, quote};
 use orrery_api::{diff, formats as text};
 use orrery_sim::{VecMap, VecSet};
 
-/// Marks what stands for a static pod.
+/// Annotation that marks the mirror pod of a static pod.
 pub const MIRROR: &str = "kubernetes.io/config.mirror";
 
-/// What a refused change ends with, before the difference itself.
+/// Error detail for a forbidden spec change; the diff follows it.
 const REFUSED: &str = "pod updates may not change fields other than \
     `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,\
     `spec.tolerations` (only additions to existing tolerations),\
@@ -44,8 +44,8 @@ pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// Containers may be added to a pod that runs; those that were added stay as they are.
-/// Models ValidatePodEphemeralContainersUpdate.
+/// Validates an update of the `ephemeralcontainers` subresource: containers may be added, but not
+/// changed or removed. Models ValidatePodEphemeralContainersUpdate.
 pub fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
     let (metadata, old_metadata) = (pod.at("metadata"), old.at("metadata"));
     meta::update(&metadata, &old_metadata, errors);
@@ -80,7 +80,8 @@ pub fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// Annotations of a pod that only its maker sets. Models ValidatePodSpecificAnnotationUpdates.
+/// Forbids changes to the AppArmor and mirror pod annotations. Models
+/// ValidatePodSpecificAnnotationUpdates.
 pub(super) fn annotations(new: &Field, old: &Field, errors: &mut Errors) {
     let armor = "container.apparmor.security.beta.kubernetes.io/";
     let mut check = |key: &str, verb: &str| {
@@ -103,10 +104,11 @@ pub(super) fn annotations(new: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// A rule that ends the whole check.
+/// Marker for an error that ends validation early.
 struct Stop;
 
-/// Models ValidateContainerUpdates: containers stay, their images may change.
+/// Forbids adding or removing containers, and validates their images. Models
+/// ValidateContainerUpdates.
 fn images(new: &Field, old: &Field, errors: &mut Errors) -> Result<(), Stop> {
     if new.len() != old.len() {
         errors.forbidden(new, "pod updates may not add or remove containers");
@@ -122,7 +124,7 @@ fn images(new: &Field, old: &Field, errors: &mut Errors) -> Result<(), Stop> {
     Ok(())
 }
 
-/// A deadline can be set once and then only come closer.
+/// Allows `activeDeadlineSeconds` to be set or lowered, but not raised or removed.
 fn deadline(spec: &Field, old: &Field, errors: &mut Errors) -> Result<(), Stop> {
     let field = spec.at("activeDeadlineSeconds");
     match (field.int(), old.at("activeDeadlineSeconds").int()) {
@@ -174,7 +176,7 @@ fn deleted_gates(new: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// The new spec with everything that may change put back to what it was.
+/// Returns the new spec with all mutable fields reset to their old values.
 fn mask(spec: &Field, old_spec: &Field, errors: &mut Errors) -> Value {
     let old = old_spec.value;
     let mut masked = spec.value.clone();
@@ -207,7 +209,8 @@ fn restore(value: &mut Value, old: &Value, name: &str) {
     }
 }
 
-/// A pod that waits behind gates may be told more exactly where it is to go.
+/// Validates and masks the node selector and node affinity of a pod with scheduling gates, which
+/// may only be narrowed.
 fn mask_gated(masked: &mut Value, spec: &Field, old_spec: &Field, errors: &mut Errors) {
     let old = old_spec.value;
     let (selector, old_selector) = (spec.at("nodeSelector"), old_spec.at("nodeSelector"));

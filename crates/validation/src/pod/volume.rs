@@ -1,15 +1,15 @@
-//! Rules of volumes, and of the paths in them.
-//! Models pkg/apis/core/validation/validation.go ValidateVolumes.
+//! Validation of pod volumes and of paths within them. Models
+//! pkg/apis/core/validation/validation.go ValidateVolumes.
 
 use super::volume_source::{self, SOURCES};
 use super::{Errors, Field, dns_label};
 use orrery_api::Value;
 use orrery_sim::{VecMap, VecSet};
 
-/// What is wrong with the mode of a file.
+/// Error detail for an invalid file mode.
 const MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";
 
-/// All volumes of a pod; returns those that are right, by name.
+/// Validates a pod's volumes and returns the valid ones by name.
 pub fn all<'a>(
     volumes: &'a Field,
     pod_name: Option<&str>,
@@ -41,8 +41,7 @@ pub fn all<'a>(
     valid
 }
 
-/// A path below some directory that does not begin with two dots.
-/// Models ValidateLocalNonReservedPath.
+/// Requires a descending path that does not start with `..`. Models ValidateLocalNonReservedPath.
 pub fn local_path(path: &Field, errors: &mut Errors) {
     let text = path.text();
     descending_path(path, text, errors);
@@ -51,7 +50,7 @@ pub fn local_path(path: &Field, errors: &mut Errors) {
     }
 }
 
-/// A path below some directory. Models validateLocalDescendingPath.
+/// Requires a relative path without `..` components. Models validateLocalDescendingPath.
 pub fn descending_path(field: &Field, path: &str, errors: &mut Errors) {
     if path.starts_with('/') {
         errors.invalid(field, path, "must be a relative path");
@@ -59,26 +58,26 @@ pub fn descending_path(field: &Field, path: &str, errors: &mut Errors) {
     no_backsteps(field, path, errors);
 }
 
-/// A path that never goes up. Models validatePathNoBacksteps.
+/// Rejects a path with a `..` component. Models validatePathNoBacksteps.
 pub fn no_backsteps(field: &Field, path: &str, errors: &mut Errors) {
     if has_backsteps(path) {
         errors.invalid(field, path, "must not contain '..'");
     }
 }
 
-/// Whether a path goes up.
+/// Returns whether a path has a `..` component.
 pub fn has_backsteps(path: &str) -> bool {
     path.split('/').any(|part| part == "..")
 }
 
-/// The mode of a file, if it is given.
+/// Validates a file mode, if set.
 pub fn mode(field: &Field, errors: &mut Errors) {
     if let Some(mode) = field.int().filter(|mode| !(0..=0o777).contains(mode)) {
         errors.invalid(field, mode, MODE);
     }
 }
 
-/// Models validateVolumeSource: one source, and only one.
+/// Requires exactly one volume source and validates it. Models validateVolumeSource.
 fn source(volume: &Field, pod_name: Option<&str>, errors: &mut Errors) {
     let mut given = false;
     for source in &SOURCES {
@@ -105,7 +104,7 @@ fn source(volume: &Field, pod_name: Option<&str>, errors: &mut Errors) {
     }
 }
 
-/// A claim that is made for a volume of this pod, named in `created`, cannot be another's claim.
+/// Rejects a reference to the claim generated for one of the pod's `ephemeral_volumes`.
 fn created_claim(
     volume: &Field,
     created: &VecSet<&str>,

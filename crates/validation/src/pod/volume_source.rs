@@ -1,5 +1,5 @@
-//! Rules of what a volume can be made of, source by source.
-//! Models the validate…VolumeSource functions of pkg/apis/core/validation/validation.go.
+//! Validation of each volume source type. Models the validate…VolumeSource functions of
+//! pkg/apis/core/validation/validation.go.
 
 use super::super::common::needs;
 use super::super::errors::Json;
@@ -11,15 +11,14 @@ use orrery_api::Quantity;
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
-/// A kind of volume: its field, what complaints call it, its rules.
+/// A volume source type, with its validation function and its names in error paths.
 pub struct Source {
-    /// The field in the volume.
+    /// The field name in the volume.
     pub name: &'static str,
-    /// How the complaint about a second source calls it.
+    /// The path segment in the "more than 1 volume type" error.
     pub forbidden_as: &'static str,
-    /// How the rules call it.
+    /// The path segment in errors from `check`.
     pub checked_as: &'static str,
-    /// The rules.
     pub check: fn(&Field, &mut Errors),
 }
 
@@ -27,7 +26,7 @@ const fn source(name: &'static str, check: fn(&Field, &mut Errors)) -> Source {
     Source { name, forbidden_as: name, checked_as: name, check }
 }
 
-/// Every kind of volume, in the order in which upstream looks for them.
+/// All volume source types, in the order in which upstream checks them.
 pub static SOURCES: [Source; 30] = [
     source("emptyDir", empty_dir),
     source("hostPath", host_path),
@@ -64,14 +63,14 @@ pub static SOURCES: [Source; 30] = [
     source("image", image),
 ];
 
-/// Checks a source called `name`, which is one of a pod's.
+/// Validates `source` as the pod volume source type `name`. Unknown types are ignored.
 pub fn check(name: &str, source: &Field, errors: &mut Errors) {
     if let Some(known) = SOURCES.iter().find(|known| known.name == name) {
         (known.check)(source, errors);
     }
 }
 
-/// The name of a volume for iSCSI goes over the wire with the portal.
+/// Limits the length of `<volume name>:<targetPortal>` when an iSCSI initiator name is set.
 pub fn iscsi_name(volume: &Field, errors: &mut Errors) {
     let iscsi = volume.value.at("iscsi");
     let name = volume.at("name");
@@ -83,7 +82,7 @@ pub fn iscsi_name(volume: &Field, errors: &mut Errors) {
     }
 }
 
-/// The claim of an ephemeral volume is named after the pod and the volume.
+/// Validates the name of an ephemeral volume's claim, `<pod name>-<volume name>`.
 pub fn ephemeral_name(volume: &Field, pod_name: Option<&str>, errors: &mut Errors) {
     let name = volume.at("name");
     let Some(pod) = pod_name.filter(|_| !name.is_empty()) else {
@@ -166,7 +165,7 @@ fn downward_api(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// The complaints carry the path of the volume, without an index.
+/// Validates one downward API item. Errors have the path of the source, without the item's index.
 fn downward_api_file(source: &Field, file: &orrery_api::Value, errors: &mut Errors) {
     const FIELDS: [&str; 5] = [
         "metadata.annotations",

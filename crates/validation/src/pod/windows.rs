@@ -1,10 +1,10 @@
-//! Rules that tell Linux and Windows apart.
-//! Models pkg/apis/core/validation/validation.go validateOS, validateWindows and their neighbours.
+//! Validation of `spec.os` and of OS-specific pod fields. Models
+//! pkg/apis/core/validation/validation.go validateOS, validateWindows and related functions.
 
 use super::{CONTAINER_LISTS, Errors, Field};
 use orrery_api::formats as text;
 
-/// Settings of a pod that mean nothing on Windows: where they lie, and what they are called.
+/// Pod fields forbidden on Windows, as (parent, name). An empty parent means the pod spec.
 const POD_LINUX: [(&str, &str); 15] = [
     ("securityContext", "appArmorProfile"),
     ("securityContext", "seLinuxOptions"),
@@ -23,7 +23,7 @@ const POD_LINUX: [(&str, &str); 15] = [
     ("securityContext", "seLinuxChangePolicy"),
 ];
 
-/// Settings of a container that mean nothing on Windows.
+/// Container security context fields forbidden on Windows.
 const CONTAINER_LINUX: [&str; 10] = [
     "appArmorProfile",
     "seLinuxOptions",
@@ -37,7 +37,7 @@ const CONTAINER_LINUX: [&str; 10] = [
     "runAsGroup",
 ];
 
-/// The operating system a pod is for, and the settings that go with it.
+/// Validates `spec.os` and forbids the fields of the other operating system.
 pub fn operating_system(spec: &Field, errors: &mut Errors) {
     let os = spec.at("os");
     let name = os.at("name");
@@ -50,7 +50,7 @@ pub fn operating_system(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Settings for Windows alone. Models validateWindowsSecurityContextOptions.
+/// Validates `windowsOptions`. Models validateWindowsSecurityContextOptions.
 pub fn options(options: &Field, errors: &mut Errors) {
     if !options.is_set() {
         return;
@@ -71,7 +71,7 @@ pub fn options(options: &Field, errors: &mut Errors) {
     }
 }
 
-/// Containers that run as processes of the host. Models validateWindowsHostProcessPod.
+/// Validates HostProcess containers. Models validateWindowsHostProcessPod.
 pub fn host_processes(spec: &Field, errors: &mut Errors) {
     const PATH: [&str; 3] = ["securityContext", "windowsOptions", "hostProcess"];
     let of_pod = spec.value.at_path(&PATH).as_bool();

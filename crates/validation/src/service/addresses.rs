@@ -1,11 +1,11 @@
-//! Rules of a service's own addresses and their families.
-//! Models pkg/apis/core/validation/validation.go ValidateServiceClusterIPsRelatedFields.
+//! Validation of a Service's cluster IPs and IP families. Models
+//! pkg/apis/core/validation/validation.go ValidateServiceClusterIPsRelatedFields.
 
 use super::super::{Errors, Field, ip};
 use super::is_headless;
 use orrery_api::Value;
 
-/// Addresses as they stand.
+/// Validates `clusterIP`, `clusterIPs`, `ipFamilies` and `ipFamilyPolicy`.
 pub(super) fn check(spec: &Field, errors: &mut Errors) {
     if spec.at("type").text() == "ExternalName" {
         return;
@@ -40,8 +40,9 @@ pub(super) fn check(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Addresses that are to replace others: what was given stays.
-/// Models validateUpgradeDowngradeClusterIPs and validateUpgradeDowngradeIPFamilies.
+/// Validates an update: existing cluster IPs and families are immutable, but a secondary one may be
+/// added or released. Models validateUpgradeDowngradeClusterIPs and
+/// validateUpgradeDowngradeIPFamilies.
 pub(super) fn check_change(spec: &Field, old: &Field, errors: &mut Errors) {
     let external = |spec: &Field| spec.at("type").text() == "ExternalName";
     if external(spec) || external(old) {
@@ -62,7 +63,7 @@ fn changed_list(spec: &Field, old: &Field, name: &str, one: &str, errors: &mut E
     let first_changed = !now.is_empty() && !before.is_empty() && now[0] != before[0];
     if now.len() == before.len() {
         for index in (0..now.len()).filter(|index| now[*index] != before[*index]) {
-            // Upstream complains about the first family whichever it was.
+            // Upstream reports index 0, whichever family changed.
             let index = if name == "ipFamilies" { 0 } else { index };
             errors.invalid(&list.index(index), &list, "may not change once set");
         }

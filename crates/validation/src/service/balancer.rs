@@ -1,5 +1,5 @@
-//! Rules of what a service has to do with the world outside: load balancers and their like.
-//! Models pkg/apis/core/validation/validation.go validateLoadBalancerClassField,
+//! Validation of a Service's load balancer and external traffic fields. Models
+//! pkg/apis/core/validation/validation.go validateLoadBalancerClassField,
 //! validateServiceExternalTrafficPolicy and ValidateLoadBalancerStatus.
 
 use super::super::{Errors, Field, ip, meta};
@@ -12,7 +12,7 @@ fn is_balanced(spec: &Field) -> bool {
     spec.at("type").text() == "LoadBalancer"
 }
 
-/// Where traffic may come from; the path is upstream's.
+/// Validates `loadBalancerSourceRanges`, or else its annotation, under upstream's field path.
 pub(super) fn source_ranges(spec: &Field, annotations: &Field, errors: &mut Errors) {
     let ranges = spec.called("LoadBalancerSourceRanges", spec.value.at("loadBalancerSourceRanges"));
     let annotation = annotations.key("service.beta.kubernetes.io/load-balancer-source-ranges");
@@ -33,7 +33,7 @@ pub(super) fn source_ranges(spec: &Field, annotations: &Field, errors: &mut Erro
     }
 }
 
-/// Whether a load balancer gets ports on the nodes; the path is upstream's.
+/// Validates `allocateLoadBalancerNodePorts`, under upstream's field path.
 pub(super) fn allocation(service: &Field, spec: &Field, errors: &mut Errors) {
     let allocate = spec.at("allocateLoadBalancerNodePorts");
     if allocate.is_set() && !is_balanced(spec) {
@@ -44,7 +44,7 @@ pub(super) fn allocation(service: &Field, spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Which sort of load balancer is wanted.
+/// Validates `loadBalancerClass`.
 pub(super) fn class(spec: &Field, errors: &mut Errors) {
     let class = spec.at("loadBalancerClass");
     if !class.is_set() {
@@ -57,7 +57,7 @@ pub(super) fn class(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// What may change of a load balancer.
+/// Forbids changes to `loadBalancerClass` and `healthCheckNodePort` while they are in use.
 pub(super) fn class_change(spec: &Field, old: &Field, errors: &mut Errors) {
     let (now, before) = (spec.at("loadBalancerClass"), old.at("loadBalancerClass"));
     if is_balanced(spec) && is_balanced(old) && now.value != before.value {
@@ -71,7 +71,7 @@ pub(super) fn class_change(spec: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// How traffic from outside is spread.
+/// Validates `externalTrafficPolicy` and `healthCheckNodePort`.
 pub(super) fn external_traffic(spec: &Field, errors: &mut Errors) {
     let policy = spec.at("externalTrafficPolicy");
     if !is_externally_accessible(spec.value) {
@@ -102,7 +102,7 @@ pub(super) fn external_traffic(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// What a load balancer reports. Models ValidateServiceStatusUpdate.
+/// Validates the load balancer status. Models ValidateServiceStatusUpdate.
 pub(super) fn status(service: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&service.at("metadata"), &old.at("metadata"), errors);
     let status = service.at("status");

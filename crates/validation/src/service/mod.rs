@@ -1,4 +1,4 @@
-//! Rules of Services. Models pkg/apis/core/validation/validation.go ValidateService.
+//! Service validation. Models pkg/apis/core/validation/validation.go ValidateService.
 
 mod addresses;
 mod balancer;
@@ -63,7 +63,7 @@ fn update(service: &Field, old: &Field, errors: &mut Errors) {
     create(service, errors);
 }
 
-/// Whether the service has no address of its own by choice. Models isHeadlessService.
+/// Returns whether `clusterIPs` is `["None"]`. Models isHeadlessService.
 fn is_headless(spec: &Value) -> bool {
     matches!(spec.at("clusterIPs").items(), [one] if one.text() == "None")
 }
@@ -121,7 +121,7 @@ fn ports(ports: &Field, errors: &mut Errors) {
     }
 }
 
-/// Ports of the nodes that may not be, and ports that are there twice.
+/// Forbids node ports on a ClusterIP Service, and rejects duplicate node ports and service ports.
 fn node_ports(ports: &Field, kind: &str, errors: &mut Errors) {
     let given = |value: &Value| value.at("nodePort").as_int().filter(|number| *number != 0);
     let items = ports.value.items();
@@ -146,7 +146,7 @@ fn node_ports(ports: &Field, kind: &str, errors: &mut Errors) {
     }
 }
 
-/// The ports whose `number`, such as `nodePort`, an earlier one has for the same protocol.
+/// Returns the ports that repeat an earlier port's protocol and `field`, such as `nodePort`.
 fn repeated<'a>(ports: &'a [Value], number: &'a str) -> impl Iterator<Item = (usize, &'a Value)> {
     let mut seen = VecSet::new();
     let mut is_new =
@@ -154,7 +154,7 @@ fn repeated<'a>(ports: &'a [Value], number: &'a str) -> impl Iterator<Item = (us
     ports.iter().enumerate().filter(move |(_, port)| !is_new(port))
 }
 
-/// Models validateClientIPAffinityConfig and what surrounds it.
+/// Validates session affinity. Models validateClientIPAffinityConfig and the checks around it.
 fn affinity(spec: &Field, errors: &mut Errors) {
     let affinity = spec.at("sessionAffinity");
     let config = spec.at("sessionAffinityConfig");
@@ -183,8 +183,9 @@ fn affinity(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Which endpoints traffic goes to. Models validateServiceExternalTrafficPolicy,
-/// validateServiceInternalTrafficFieldsValue and validateServiceTrafficDistribution.
+/// Validates the traffic policies and traffic distribution. Models
+/// validateServiceExternalTrafficPolicy, validateServiceInternalTrafficFieldsValue and
+/// validateServiceTrafficDistribution.
 fn traffic(spec: &Field, errors: &mut Errors) {
     balancer::external_traffic(spec, errors);
     let internal = spec.at("internalTrafficPolicy");

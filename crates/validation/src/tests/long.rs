@@ -1,5 +1,5 @@
-//! Lists as long as a request allows. There is no clock here: rules that compared every item with
-//! every other would keep this test busy for many minutes.
+//! Tests with lists as long as a request allows. Nothing is timed: a quadratic check would make
+//! these tests run for many minutes.
 
 use crate::validate_create;
 use orrery_testkit::{document, resource_of};
@@ -9,14 +9,14 @@ const ITEMS: usize = 50_000;
 const POD: &str = "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: ";
 const CONTAINER: &str = "{name: c, image: i";
 
-/// A long list of `item`, in which `#` is the number of the item.
+/// Builds a long YAML list of `item`, replacing `#` with each item's index.
 fn list(item: &str) -> String {
     let items: Vec<String> = (0..ITEMS).map(|n| item.replace('#', &n.to_string())).collect();
     format!("[{}]", items.join(", "))
 }
 
-/// How many complaints there are of an object whose text goes on, after `start`, with a list of
-/// `item`, and with `end`.
+/// Returns the number of validation errors in the manifest made of `start`, a long list of `item`,
+/// and `end`.
 fn complaints(start: &str, item: &str, end: &str) -> usize {
     let object = document(&format!("{start}{}{end}", list(item)));
     validate_create(resource_of(&object).expect("a known kind"), &object).len()
@@ -48,7 +48,7 @@ fn two_long_lists_are_compared_as_well() {
     let known = list("{name: a#, resourceClaimName: c}");
     let start =
         format!("{POD}{{resourceClaims: {known}, containers: [{CONTAINER}, resources: {{claims: ");
-    // Every complaint names all claims there are: a few of them are enough.
+    // Each error lists all of the pod's claims, so validation stops after a few.
     assert!((1..ITEMS).contains(&complaints(&start, "{name: b#}", "}}]}}")));
     let keys = list("a#");
     let start = format!(

@@ -1,4 +1,4 @@
-//! Rules against what real servers said, and against a table of our own.
+//! Validation tests, against responses recorded from real API servers and against our own tables.
 
 mod long;
 mod recorded;

@@ -1,11 +1,11 @@
-//! The recorded cases: manifests and the exact words in which they were refused.
+//! Compares validation errors on create with the exact messages recorded from real API servers.
 
 use crate::testkit::verdict;
 use orrery_api::Value;
 use orrery_sim::SharedSort;
 use orrery_testkit::{documents, from_json, outside, recordings, resource_of, steps};
 
-/// The file of a `kubectl create -f` or `apply -f` that does nothing else of interest.
+/// Returns the file argument of a plain `kubectl create -f` or `kubectl apply -f`.
 fn file_of(command: &str) -> Option<&str> {
     let words: Vec<_> = command.split_whitespace().collect();
     let known = ["create", "apply", "-f", "kubectl", "--save-config"];
@@ -14,7 +14,7 @@ fn file_of(command: &str) -> Option<&str> {
     rest.next().is_none().then_some(*file)
 }
 
-/// Whether an answer is about something other than the rules of the object itself.
+/// Returns whether `output` comes from something other than validation on create.
 fn is_elsewhere(answer: &str) -> bool {
     const OTHERS: [&str; 11] = [
         "Error from server",
@@ -47,7 +47,7 @@ fn refuses_what_was_refused_in_the_same_words() {
             let objects = documents(manifest);
             let known = objects.iter().all(|object| resource_of(object).is_some());
             let case = path.file_stem().unwrap().to_string_lossy();
-            // The limits of a LimitRange make this pod wrong, not its own.
+            // This pod is rejected by a LimitRange, not by validation.
             let limited = case.starts_with("68-") && file.is_some_and(|(name, _)| name == "d.yaml");
             if !known || objects.is_empty() || is_elsewhere(output) || limited {
                 continue;
@@ -69,7 +69,7 @@ fn refuses_what_was_refused_in_the_same_words() {
             }
         }
     }
-    println!("{same} of {refused} refusals in the same words");
+    println!("{same} of {refused} rejections match");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
@@ -83,7 +83,7 @@ fn judges_real_manifests_as_they_were_judged() {
         let output = recorded.at("output").text();
         let objects = documents(&std::fs::read_to_string(folder.join(file.as_str())).unwrap());
         let known = objects.iter().all(|object| resource_of(object).is_some());
-        // Other answers are about the cluster the manifest met, or about reading it.
+        // Any other output is about cluster state or about parsing the manifest.
         let accepted = *recorded.at("exit") == Value::Int(0);
         let is_verdict = accepted || output.starts_with("The ");
         if !known || objects.is_empty() || !is_verdict || output.contains("failed to allocate") {
@@ -95,5 +95,5 @@ fn judges_real_manifests_as_they_were_judged() {
         all += 1;
         refused += usize::from(!accepted);
     }
-    println!("{all} manifests judged as recorded, {refused} of them refused");
+    println!("{all} manifests match the recordings, {refused} of them rejected");
 }

@@ -1,9 +1,9 @@
-//! Our own table of what is wrong with an object, and in which words, kept in `refused/`.
+//! Table-driven tests of validation errors and their messages. The tables are in `refused/`.
 //!
-//! A file begins with `good` and a manifest that nothing is wrong with; more of them may follow,
-//! each up to an empty line. An entry is a change to the good object, in YAML, and what is wrong
-//! with the result: `$` creates it, `>` updates the good object to it, `%` updates its status,
-//! lines with `|` are the answer. `at PATH` says where in the object the changes after it apply.
+//! A file starts with `good` and a valid manifest, which ends at an empty line; more may follow. An
+//! entry is a YAML merge patch to the valid object, followed by the expected errors on `|` lines.
+//! `$` creates the patched object, `>` updates the valid object to it, and `%` updates its status.
+//! `at PATH` sets the path at which the following patches apply.
 
 use crate::defaults;
 use crate::testkit::{decode, receive};
@@ -12,7 +12,7 @@ use orrery_api::patch::apply_merge;
 use orrery_api::{Cause, Value};
 use orrery_testkit::{document, resource_of};
 
-/// One entry, with what it applies to.
+/// A test case, with its base manifest and patch path.
 #[derive(Clone, Default)]
 struct Entry {
     good: String,
@@ -22,7 +22,7 @@ struct Entry {
     expected: Vec<String>,
 }
 
-/// The entries of a file.
+/// Parses the entries of a table file.
 fn entries(text: &str) -> Vec<Entry> {
     let (mut entries, mut current) = (Vec::<Entry>::new(), Entry::default());
     let mut lines = text.lines();
@@ -51,7 +51,7 @@ fn entries(text: &str) -> Vec<Entry> {
     entries
 }
 
-/// The place a path such as `spec.containers[0]` leads to.
+/// Returns the value at a path such as `spec.containers[0]`.
 fn place<'a>(object: &'a mut Value, path: &str) -> &'a mut Value {
     let mut place = object;
     for part in path.split('.').filter(|part| !part.is_empty()) {
@@ -64,7 +64,7 @@ fn place<'a>(object: &'a mut Value, path: &str) -> &'a mut Value {
     place
 }
 
-/// What is wrong with the changed object, line by line.
+/// Returns the validation errors of the patched object, line by line.
 fn answer(entry: &Entry) -> Vec<String> {
     let causes: Vec<_> = causes(entry).iter().map(ToString::to_string).collect();
     causes.join("\n").lines().map(str::to_owned).collect()
@@ -96,7 +96,7 @@ fn causes(entry: &Entry) -> Vec<Cause> {
     }
 }
 
-/// All entries of a file are answered as it says.
+/// Asserts that every entry of a file yields its expected errors.
 fn check(file: &str, text: &str) {
     let entries = entries(text);
     assert!(!entries.is_empty(), "{file} has entries");

@@ -1,4 +1,4 @@
-//! The recorded cases once more: changes of objects that exist, and how they were refused.
+//! Compares validation errors on update with the messages recorded from real API servers.
 
 use crate::defaults;
 use crate::testkit::{decode, receive, refusal};
@@ -8,7 +8,7 @@ use orrery_api::{Resource, Value};
 use orrery_sim::SharedSort;
 use orrery_testkit::{documents, json, recordings, resource_of, steps};
 
-/// Just enough of a cluster to change objects in.
+/// A minimal object store to run updates against.
 #[derive(Default)]
 struct Store(Vec<(Resource, Value)>);
 
@@ -47,7 +47,7 @@ impl Store {
         self.0.iter().position(|(other, object)| *other == resource && name(object) == name(like))
     }
 
-    /// The server's answer to a changed object, as kubectl prints it; empty when it is taken.
+    /// Applies an update and returns the error as kubectl prints it, or an empty string on success.
     fn update(&mut self, resource: Resource, at: usize, changed: &Value) -> String {
         let old = self.0[at].1.clone();
         let mut new = decode(resource, changed);
@@ -61,7 +61,7 @@ impl Store {
     }
 }
 
-/// A command line in words, quotes taken off.
+/// Splits a command line into arguments and removes quotes.
 fn words(command: &str) -> Vec<String> {
     let (mut words, mut word, mut quoted) = (Vec::new(), String::new(), None);
     for c in command.chars() {
@@ -77,7 +77,7 @@ fn words(command: &str) -> Vec<String> {
     words
 }
 
-/// A Deployment as `kubectl create deployment` makes it.
+/// Builds a Deployment like `kubectl create deployment`.
 fn deployment(name: &str, image: &str) -> Value {
     let repository = image.rsplit('/').next().unwrap().split([':', '@']).next().unwrap();
     json(&format!(
@@ -88,7 +88,8 @@ fn deployment(name: &str, image: &str) -> Value {
     ))
 }
 
-/// Performs the command; the server's answer, if the command is a change of an object we know.
+/// Runs a command against the store. Returns the server's response if the command patches a stored
+/// object.
 fn perform(store: &mut Store, command: &str, files: &[(String, String)]) -> Option<String> {
     let words = words(command);
     let flag = |name: &str| {
@@ -154,7 +155,7 @@ fn perform(store: &mut Store, command: &str, files: &[(String, String)]) -> Opti
     }
 }
 
-/// What differs from run to run, made alike.
+/// Replaces the UIDs and cluster IPs that vary between runs, and trims line ends.
 fn normal(text: &str) -> String {
     let mut out = text.replace("\"00000000-0000-0000-0000-000000000000\"", "\"UID\"");
     while let Some(start) = out.find("10.96.") {
@@ -179,7 +180,7 @@ fn refuses_changes_in_the_same_words() {
             let (Some(ours), Some(output)) = (answer, &step.output) else {
                 continue;
             };
-            // Refusals that come before or after the rules of the object.
+            // These errors come from stages before or after validation.
             let elsewhere = ["Error from server", "The request is invalid", "already allocated"];
             if elsewhere.iter().any(|part| output.contains(part)) {
                 continue;
@@ -196,6 +197,6 @@ fn refuses_changes_in_the_same_words() {
             }
         }
     }
-    println!("{same} of {all} changes answered in the same words");
+    println!("{same} of {all} updates match");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

@@ -1,14 +1,14 @@
-//! What the API accepts with a word of caution.
+//! API warnings for objects that are valid but deprecated or likely misconfigured.
 //!
-//! Models WarningsOnCreate and WarningsOnUpdate of pkg/registry/*/*/strategy.go. Objects come here
-//! as validation sees them; warnings look at nothing but the object.
+//! Models WarningsOnCreate and WarningsOnUpdate of pkg/registry/*/*/strategy.go. The input is the
+//! object as passed to validation; warnings depend on nothing else.
 
 mod pod;
 
 use crate::Field;
 use orrery_api::{Resource, Value, base64};
 
-/// The warnings about an object that has been accepted, in upstream's order.
+/// Returns the warnings for a valid object, in upstream's order.
 pub fn of(resource: Resource, object: &Value) -> Vec<String> {
     let mut warnings = Warnings::default();
     let root = Field::root(object);
@@ -45,7 +45,7 @@ pub fn of(resource: Resource, object: &Value) -> Vec<String> {
     warnings.0
 }
 
-/// Warnings in the order in which they were found.
+/// Warning messages, in the order in which they were added.
 #[derive(Default)]
 struct Warnings(Vec<String>);
 
@@ -99,10 +99,10 @@ fn cron_job(root: &Field, warnings: &mut Warnings) {
     pod::of(&job.at("template"), warnings);
 }
 
-/// What names of most workloads become a part of.
+/// The `used_in` text for workload names.
 const POD_NAMES: &str = "Pod names and hostnames";
 
-/// A name that cannot be one of a host, though it is used in some.
+/// Warns if the name is not a DNS label, since it is used in hostnames.
 fn not_a_label(root: &Field, used_in: &str, warnings: &mut Warnings) {
     let metadata = root.at("metadata");
     let name = metadata.at("name");
@@ -177,8 +177,9 @@ fn volume(root: &Field, warnings: &mut Warnings) {
     }
 }
 
-/// A certificate and its key that are none. Models pkg/registry/core/secret/strategy.go
-/// warningsForSecret, of which it looks no further than whether there is any PEM.
+/// Warns about a TLS Secret with an invalid certificate or key. Models
+/// pkg/registry/core/secret/strategy.go warningsForSecret, but only checks that PEM data is
+/// present.
 fn secret(root: &Field, warnings: &mut Warnings) {
     if root.at("type").text() != "kubernetes.io/tls" {
         return;
@@ -226,7 +227,8 @@ fn service(root: &Field, warnings: &mut Warnings) {
     warn(close, CLOSE.to_owned());
 }
 
-/// Models the StorageClass strategy's warnings: labels of nodes that are old.
+/// Warns about deprecated node labels in `allowedTopologies`. Models the StorageClass strategy's
+/// warnings.
 fn storage_class(root: &Field, warnings: &mut Warnings) {
     for (at, term) in root.value.at("allowedTopologies").items().iter().enumerate() {
         for (n, expression) in term.at("matchLabelExpressions").items().iter().enumerate() {
@@ -239,7 +241,7 @@ fn storage_class(root: &Field, warnings: &mut Warnings) {
     }
 }
 
-/// Bytes come whole.
+/// Warns about a fractional byte quantity.
 fn fraction(amount: &Field, warnings: &mut Warnings) {
     let quantity = orrery_api::Quantity::parse(amount.text());
     if quantity.is_some_and(|quantity| !quantity.is_whole()) {

@@ -1,11 +1,11 @@
-//! Warnings about pods and the templates of pods.
-//! Models pkg/api/pod/warnings.go warningsForPodSpecAndMeta.
+//! API warnings for pods and pod templates. Models pkg/api/pod/warnings.go
+//! warningsForPodSpecAndMeta.
 
 use super::{Field, Warnings, claim_spec, fraction};
 use crate::label_value;
 use orrery_api::{Value, quote};
 
-/// Volumes that do nothing any more, and what is said of them.
+/// Deprecated volume sources and their warnings.
 pub(super) const DEPRECATED_VOLUMES: &[(&str, &str)] = &[
     ("photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+"),
     ("gitRepo", "deprecated in v1.11, and disabled by default in v1.33+"),
@@ -18,7 +18,7 @@ pub(super) const DEPRECATED_VOLUMES: &[(&str, &str)] = &[
     ("rbd", "deprecated in v1.28, non-functional in v1.31+"),
 ];
 
-/// Labels of nodes that have new names. Models pkg/api/node/util.go.
+/// Deprecated node labels and their warnings. Models pkg/api/node/util.go.
 const DEPRECATED_LABELS: [(&str, &str); 5] = [
     ("beta.kubernetes.io/arch", "deprecated since v1.14; use \"kubernetes.io/arch\" instead"),
     ("beta.kubernetes.io/os", "deprecated since v1.14; use \"kubernetes.io/os\" instead"),
@@ -53,7 +53,7 @@ const DEPRECATED_ANNOTATIONS: [(&str, &str); 3] = [
 
 const NO_SELECTOR: &str = "a null labelSelector results in matching no pod";
 
-/// Warnings about the pod, or the template of pods, that lies here.
+/// Adds the warnings for a pod or pod template.
 pub(super) fn of(pod: &Field, warnings: &mut Warnings) {
     let (metadata, spec) = (pod.at("metadata"), pod.at("spec"));
     placement(&spec, warnings);
@@ -82,7 +82,7 @@ pub(super) fn of(pod: &Field, warnings: &mut Warnings) {
     port_names(&containers, warnings);
     ports(&containers, warnings);
     let grace = spec.at("terminationGracePeriodSeconds");
-    // Nothing is said of a pod itself: it lies at the top.
+    // Only templates get this warning. A pod is the root object, so its field path is empty.
     let is_template = !pod.to_string().is_empty();
     if is_template && grace.int().is_some_and(|seconds| seconds < 0) {
         let text = "must be >= 0; negative values are invalid and will be treated as 1";
@@ -91,7 +91,7 @@ pub(super) fn of(pod: &Field, warnings: &mut Warnings) {
     affinity(&spec.at("affinity"), warnings);
 }
 
-/// What is said of a label of nodes, if it has a new name.
+/// Returns the warning for a deprecated node label.
 pub(super) fn deprecated_label(key: &str) -> Option<&'static str> {
     DEPRECATED_LABELS.iter().find(|(old, _)| *old == key).map(|(_, text)| *text)
 }
@@ -106,7 +106,7 @@ pub(super) fn node_term(term: &Field, warnings: &mut Warnings) {
     }
 }
 
-/// Values that no label can have: nothing refuses them in a wish.
+/// Warns about invalid label values, which validation allows in preferred terms.
 fn values_of_term(term: &Field, warnings: &mut Warnings) {
     for expression in term.at("matchExpressions").items() {
         for value in expression.at("values").items() {
@@ -119,7 +119,7 @@ fn values_of_term(term: &Field, warnings: &mut Warnings) {
     }
 }
 
-/// What says where the pod may run.
+/// Adds the warnings for the node selector, node affinity and topology spread constraints.
 fn placement(spec: &Field, warnings: &mut Warnings) {
     for (key, field) in spec.at("nodeSelector").entries() {
         if let Some(text) = deprecated_label(key) {
@@ -161,7 +161,7 @@ fn volume(volume: &Field, warnings: &mut Warnings) {
     claim_spec(&template.at("spec"), warnings);
 }
 
-/// Items of a list that say at `key` what another one has said.
+/// Warns about list items that repeat an earlier item's value at `key`.
 fn twice(list: &Field, key: &str, warnings: &mut Warnings) {
     let all = list.value.items();
     for (at, item) in all.iter().enumerate() {
@@ -186,7 +186,7 @@ fn container(container: &Field, warnings: &mut Warnings) {
         if before.all(|other| other.at("name").text() != name) {
             continue;
         }
-        // A value that builds on the one before it is meant to.
+        // A value that extends the previous definition through `$(NAME)` is intentional.
         let (value, reference) = (variable.value.at("value").text(), format!("$({name})"));
         let hides = variable.at("valueFrom").is_set() || value == reference;
         if hides || !value.contains(&reference) {
@@ -197,7 +197,7 @@ fn container(container: &Field, warnings: &mut Warnings) {
     }
 }
 
-/// Ports of several containers that go by one name.
+/// Warns about port names used by more than one container.
 fn port_names(containers: &[Field], warnings: &mut Warnings) {
     let mut seen: Vec<(String, String)> = Vec::new();
     for container in containers {
@@ -223,7 +223,7 @@ fn port_names(containers: &[Field], warnings: &mut Warnings) {
     }
 }
 
-/// Ports that are the same, or may be.
+/// Warns about duplicate, overlapping and ambiguous port definitions.
 fn ports(containers: &[Field], warnings: &mut Warnings) {
     let mut seen: Vec<(String, Value)> = Vec::new();
     for container in containers {
