@@ -1,4 +1,4 @@
-//! Rules of admission policies and their bindings, as far as they need no expressions to be read.
+//! Validation of admission policies and their bindings, except for compiling CEL expressions.
 //! Models pkg/apis/admissionregistration/validation/validation.go.
 
 use super::admissionregistration::{conditions, rule};
@@ -7,10 +7,10 @@ use super::{Errors, Field, Rules, meta, selector};
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
-/// Rules of policies.
+/// Validators for ValidatingAdmissionPolicies and MutatingAdmissionPolicies.
 pub(super) const RULES: Rules =
     Rules { create: policy, update: update_policy, status: update_status };
-/// Rules of bindings of policies.
+/// Validators for the bindings of both kinds of policy.
 pub(super) const BINDING_RULES: Rules =
     Rules { create: binding, update: update_binding, status: update_binding };
 
@@ -58,7 +58,7 @@ fn is_mutating(object: &Field) -> bool {
     object.at("kind").text().starts_with("Mutating")
 }
 
-/// The kind of objects that hold parameters. Models validateParamKind.
+/// Models validateParamKind.
 fn parameters(parameters: &Field, errors: &mut Errors) {
     let (version, kind) = (parameters.at("apiVersion"), parameters.at("kind"));
     let text = version.text();
@@ -83,7 +83,7 @@ fn parameters(parameters: &Field, errors: &mut Errors) {
     kind_name(&kind, errors);
 }
 
-/// The name of a kind: a label but for its case.
+/// Requires a kind name that is a DNS-1035 label when lowercased.
 pub(super) fn kind_name(kind: &Field, errors: &mut Errors) {
     let messages = text::dns1035_label(&kind.text().to_lowercase());
     if kind.is_empty() {
@@ -106,7 +106,7 @@ fn resources(resources: &Field, mutates: bool, errors: &mut Errors) {
             self::rule(&rule, errors);
         }
     }
-    // There is nothing left to change when an object is deleted.
+    // Mutating policies cannot match DELETE, which has no object to mutate.
     let rules = resources.at("resourceRules");
     for rule in rules.items().filter(|_| mutates) {
         for operation in rule.value.at("operations").items() {
@@ -143,7 +143,7 @@ fn variable(variable: &Field, errors: &mut Errors) {
     }
 }
 
-/// What must hold, and what is written down about it.
+/// Validates `validations` and `auditAnnotations`; `policy_name` prefixes the annotation keys.
 fn validations(spec: &Field, policy: &str, errors: &mut Errors) {
     let (validations, annotations) = (spec.at("validations"), spec.at("auditAnnotations"));
     if validations.is_empty() && annotations.is_empty() {
@@ -195,7 +195,7 @@ fn validation(validation: &Field, errors: &mut Errors) {
     one_of_if_set(&validation.at("reason"), &REASONS, errors);
 }
 
-/// What is changed, and whether again after others have. Models validateMutation.
+/// Validates `mutations` and `reinvocationPolicy`. Models validateMutation.
 fn mutations(spec: &Field, errors: &mut Errors) {
     let (mutations, again) = (spec.at("mutations"), spec.at("reinvocationPolicy"));
     if mutations.is_empty() {
@@ -233,7 +233,7 @@ fn mutations(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models validateValidatingAdmissionPolicyBindingSpec and its neighbour.
+/// Models validateValidatingAdmissionPolicyBindingSpec and its mutating counterpart.
 fn binding(binding: &Field, errors: &mut Errors) {
     meta::create(&binding.at("metadata"), false, text::name_is_subdomain, errors);
     let (spec, mutates) = (binding.at("spec"), is_mutating(binding));
@@ -256,7 +256,7 @@ fn update_binding(binding: &Field, old: &Field, errors: &mut Errors) {
     self::binding(binding, errors);
 }
 
-/// Which objects hold the parameters. Models validateParamRef.
+/// Models validateParamRef.
 fn reference(reference: &Field, errors: &mut Errors) {
     let (name, selector) = (reference.at("name"), reference.at("selector"));
     errors.each(&name, text::name_is_path_segment(name.text(), false));

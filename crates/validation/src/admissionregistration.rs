@@ -1,5 +1,5 @@
-//! Rules of configurations of webhooks, and of what they have in common with admission policies.
-//! Models pkg/apis/admissionregistration/validation/validation.go.
+//! Validation of admission webhook configurations, including the rules and match conditions that
+//! admission policies share. Models pkg/apis/admissionregistration/validation/validation.go.
 
 use super::common::{all_or_some, distinct, one_of, one_of_if_set};
 use super::{Errors, Field, Rules, meta, selector, webhook};
@@ -7,13 +7,13 @@ use orrery_api::Value;
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
-/// Rules of configurations of webhooks.
+/// Validators for validating and mutating webhook configurations.
 pub(super) const WEBHOOK_RULES: Rules =
     Rules { create: webhooks, update: update_webhooks, status: update_webhooks };
 
 const OPERATIONS: [&str; 5] = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
 const CONDITIONS_MAX: usize = 64;
-/// How long a webhook may take to answer, in seconds.
+/// Maximum `timeoutSeconds` of a webhook.
 const TIMEOUT_MAX: i64 = 30;
 
 fn webhooks(configuration: &Field, errors: &mut Errors) {
@@ -87,7 +87,7 @@ pub(super) fn rule(rule: &Field, errors: &mut Errors) {
     one_of_if_set(&rule.at("scope"), &["*", "Cluster", "Namespaced"], errors);
 }
 
-/// Requires a list to say something, and nothing beside an asterisk.
+/// Requires a non-empty list in which `*`, if present, is the only item.
 fn needs_all_or_some(list: &Field, nouns: &str, errors: &mut Errors) {
     if list.is_empty() {
         errors.required(list, "");
@@ -104,7 +104,7 @@ fn resources(resources: &Field, errors: &mut Errors) {
     if resources.is_empty() {
         errors.required(resources, "");
     }
-    // What was named with an asterisk on one side of the slash.
+    // `wildcards` holds the `resource/*` and `*/subresource` entries seen so far.
     let mut open = VecSet::new();
     for resource in resources.items() {
         let text = resource.text();
@@ -134,8 +134,8 @@ fn resources(resources: &Field, errors: &mut Errors) {
     }
 }
 
-/// Conditions under which a webhook or policy is asked at all. Whether they are expressions is
-/// found out by whoever evaluates them. Models validateMatchConditions.
+/// Validates the `matchConditions` of a webhook or policy. The CEL expressions are compiled by the
+/// code that evaluates them, not here. Models validateMatchConditions.
 pub(super) fn conditions(conditions: &Field, errors: &mut Errors) {
     if conditions.len() > CONDITIONS_MAX {
         errors.too_many(conditions, conditions.len(), CONDITIONS_MAX);

@@ -1,7 +1,6 @@
-//! Rules of CertificateSigningRequests. Models pkg/apis/certificates/validation/validation.go.
+//! Validation of CertificateSigningRequests. Models pkg/apis/certificates/validation/validation.go.
 //!
-//! That a request is signed with the key it is for is not looked at: it takes more than a clock and
-//! a cluster to find out.
+//! The request's self-signature is not verified, since that needs real cryptography.
 
 use super::common::{distinct, one_of, path_segment};
 use super::{Errors, Field, Rules, meta};
@@ -12,7 +11,7 @@ use orrery_sim::VecSet;
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
 const DOMAIN_MAX: usize = 253;
-/// A domain, a slash, a namespace, a dot and a name.
+/// Maximum length of a signer name, `<domain>/<namespace>.<name>`.
 const SIGNER_MAX: usize = 253 + 1 + 63 + 1 + 253;
 const SECONDS_MIN: i64 = 600;
 const REQUEST: &str = "CERTIFICATE REQUEST";
@@ -62,14 +61,15 @@ fn create(request: &Field, errors: &mut Errors) {
         errors.invalid(&lives, seconds, detail);
     }
     status(&request.at("status"), errors);
-    // Any name will do that fits into a path, which is looked at last of all.
+    // Any name that is a valid path segment is allowed. This check runs last.
     if errors.is_empty() {
         let metadata = request.at("metadata");
         path_segment(&metadata.at("name"), errors);
     }
 }
 
-/// Models validateCertificateSigningRequestUpdate; the spec stays what it was.
+/// Models validateCertificateSigningRequestUpdate. The spec cannot change, so it is not
+/// revalidated.
 fn update(request: &Field, old: &Field, errors: &mut Errors) {
     let (now, before) = (request.at("status"), old.at("status"));
     status(&now, errors);
@@ -132,7 +132,7 @@ fn signer(signer: &Field, errors: &mut Errors) {
     }
 }
 
-/// Complains of the first label in `part` of a name that is none.
+/// Reports the first dot-separated label in `part` that fails `check`.
 fn labels(signer: &Field, part: &str, check: fn(&str) -> Messages, errors: &mut Errors) {
     let wrong = part.split('.').map(|label| (label, check(label)));
     if let Some((label, messages)) = wrong.into_iter().find(|(_, found)| !found.is_empty()) {
@@ -178,8 +178,8 @@ fn status(status: &Field, errors: &mut Errors) {
     }
 }
 
-/// What is wrong with the text of a request, as far as its outermost layer tells.
-/// Models ParseCSR and encoding/asn1 Unmarshal.
+/// Returns the parse error of a base64-encoded PEM request, if any. Checks only the PEM type and
+/// the outermost ASN.1 length. Models ParseCSR and encoding/asn1 Unmarshal.
 fn request_problem(text: &str) -> Option<&'static str> {
     let Some((_, bytes)) = block(text).filter(|(kind, _)| kind == REQUEST) else {
         return Some("PEM block type must be CERTIFICATE REQUEST");
@@ -201,8 +201,8 @@ fn request_problem(text: &str) -> Option<&'static str> {
     }
 }
 
-/// The kind and the content of the first block in bytes that are given as base64.
-/// Models encoding/pem Decode.
+/// Returns the type and bytes of the first PEM block in base64-encoded data. Models encoding/pem
+/// Decode.
 fn block(encoded: &str) -> Option<(String, Vec<u8>)> {
     let text = String::from_utf8(base64::decode(encoded).ok()?).ok()?;
     let (before, rest) = text.split_once("-----BEGIN ")?;

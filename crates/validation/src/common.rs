@@ -1,4 +1,5 @@
-//! Rules that many kinds share: values of which there are only a few, names in paths, shares.
+//! Validation helpers shared by many kinds: enums, required and immutable fields, path segments and
+//! percentages.
 
 use super::errors::Json;
 use super::meta::not_negative;
@@ -7,21 +8,21 @@ use orrery_api::formats as text;
 use orrery_api::{Quantity, Value};
 use orrery_sim::VecSet;
 
-/// Requires one of a few values.
+/// Requires the field to be one of `values`.
 pub fn one_of(field: &Field, values: &[&str], errors: &mut Errors) {
     if !values.contains(&field.text()) {
         errors.not_supported(field, field.text(), values);
     }
 }
 
-/// Requires one of a few values, if there is one.
+/// Like [`one_of`], but accepts an unset field.
 pub fn one_of_if_set(field: &Field, values: &[&str], errors: &mut Errors) {
     if field.is_set() {
         one_of(field, values, errors);
     }
 }
 
-/// Requires fields to be given.
+/// Requires each named field of `parent` to be non-empty.
 pub fn needs(holder: &Field, names: &[&str], errors: &mut Errors) {
     for name in names {
         let field = holder.at(name);
@@ -31,7 +32,7 @@ pub fn needs(holder: &Field, names: &[&str], errors: &mut Errors) {
     }
 }
 
-/// Requires a name that can be part of a path. Models IsPathSegmentName.
+/// Requires a non-empty name that is a valid URL path segment. Models IsPathSegmentName.
 pub fn path_segment(field: &Field, errors: &mut Errors) {
     if field.is_empty() {
         return errors.required(field, "");
@@ -39,7 +40,7 @@ pub fn path_segment(field: &Field, errors: &mut Errors) {
     errors.each(field, text::name_is_path_segment(field.text(), false));
 }
 
-/// Requires fields to be what they were. Models ValidateImmutableField.
+/// Requires each named field to equal its value in `old`. Models ValidateImmutableField.
 pub fn fixed(holder: &Field, old: &Field, names: &[&str], errors: &mut Errors) {
     for name in names {
         let (field, before) = (holder.at(name), old.at(name));
@@ -49,7 +50,7 @@ pub fn fixed(holder: &Field, old: &Field, names: &[&str], errors: &mut Errors) {
     }
 }
 
-/// A number of pods or a share of them. Models ValidatePositiveIntOrPercent.
+/// Requires a non-negative integer or a percentage. Models ValidatePositiveIntOrPercent.
 pub fn count_or_percent(field: &Field, errors: &mut Errors) {
     match field.value {
         Value::Str(share) => errors.each(field, text::percent(share)),
@@ -57,14 +58,14 @@ pub fn count_or_percent(field: &Field, errors: &mut Errors) {
     }
 }
 
-/// A share that is no more than everything. Models IsNotMoreThan100Percent.
+/// Models IsNotMoreThan100Percent.
 pub fn at_most_all(field: &Field, errors: &mut Errors) {
     if field.text().ends_with('%') && number(field.value) > 100 {
         errors.invalid(field, field, "must not be greater than 100%");
     }
 }
 
-/// Models getIntOrPercentValue: text that is no number counts as none.
+/// Returns the integer or percentage, or 0 if it does not parse. Models getIntOrPercentValue.
 pub fn number(value: &Value) -> i64 {
     match value {
         Value::Str(share) => share.strip_suffix('%').unwrap_or(share).parse().unwrap_or(0),
@@ -72,7 +73,7 @@ pub fn number(value: &Value) -> i64 {
     }
 }
 
-/// An amount that is more than nothing. Models ValidatePositiveQuantityValue.
+/// Requires a quantity, if set, to be greater than zero. Models ValidatePositiveQuantityValue.
 pub fn positive_amount(field: &Field, detail: &str, errors: &mut Errors) {
     let Some(amount) = Quantity::parse(field.text()) else { return };
     if amount.is_zero() || amount.is_negative() {
@@ -80,7 +81,8 @@ pub fn positive_amount(field: &Field, detail: &str, errors: &mut Errors) {
     }
 }
 
-/// As [`fixed`], for a struct that complaints show as Go holds it.
+/// Like [`require_immutable`] for one struct field, which the error prints as the Go struct
+/// `go_type`.
 pub fn fixed_struct(
     holder: &Field,
     old: &Field,
@@ -93,7 +95,7 @@ pub fn fixed_struct(
     }
 }
 
-/// The name of a driver for storage. Models ValidateCSIDriverName.
+/// Models ValidateCSIDriverName.
 pub fn csi_driver_name(field: &Field, errors: &mut Errors) {
     const BYTES_MAX: usize = 63;
     if field.is_empty() {
@@ -105,7 +107,7 @@ pub fn csi_driver_name(field: &Field, errors: &mut Errors) {
     errors.each(field, text::dns1123_subdomain(&field.text().to_lowercase()));
 }
 
-/// A domain, a slash and a path. Models IsDomainPrefixedPath.
+/// Requires the form `<domain>/<path>`. Models IsDomainPrefixedPath.
 pub fn domain_prefixed_path(field: &Field, errors: &mut Errors) {
     let text = field.text();
     let (domain, path) = match text.split_once('/') {
@@ -126,14 +128,14 @@ pub fn domain_prefixed_path(field: &Field, errors: &mut Errors) {
     }
 }
 
-/// Complains of a text that was `seen` before, in the same list.
+/// Adds the field's string to `seen` and reports a duplicate if it was already there.
 pub fn distinct(field: &Field, seen: &mut VecSet<String>, errors: &mut Errors) {
     if !seen.insert(field.text().to_owned()) {
         errors.duplicate(field, field.text(), "");
     }
 }
 
-/// Whether a list of what a rule is about holds an asterisk, beside which there may be nothing.
+/// Requires `*`, if present, to be the only item in `list`. Returns whether it is present.
 pub fn all_or_some(list: &Field, nouns: &str, errors: &mut Errors) -> bool {
     let is_all = list.value.items().iter().any(|item| item.text() == "*");
     if is_all && list.len() > 1 {

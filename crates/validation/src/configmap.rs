@@ -1,11 +1,11 @@
-//! Rules of ConfigMaps. Models pkg/apis/core/validation/validation.go ValidateConfigMap.
+//! Validation of ConfigMaps. Models pkg/apis/core/validation/validation.go ValidateConfigMap.
 
 use super::{Errors, Field, Rules, meta, semantically_equal};
 use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
-/// How many bytes all values together may take.
+/// Maximum total size of all values.
 const BYTES_MAX: usize = 1024 * 1024;
 
 fn create(map: &Field, errors: &mut Errors) {
@@ -21,7 +21,7 @@ fn create(map: &Field, errors: &mut Errors) {
     }
     for (key, field) in binary.entries() {
         errors.each_of(&field, key, text::config_map_key(key));
-        // What is stored is not the base64, which is a third longer.
+        // The limit applies to the decoded bytes; base64 is a third longer.
         let encoded = field.text();
         bytes += encoded.len() / 4 * 3 - encoded.bytes().rev().take_while(|b| *b == b'=').count();
     }

@@ -1,4 +1,4 @@
-//! Rules of CronJobs. Models pkg/apis/batch/validation/validation.go ValidateCronJobCreate.
+//! Validation of CronJobs. Models pkg/apis/batch/validation/validation.go ValidateCronJobCreate.
 
 use super::common::one_of;
 use super::meta::not_negative;
@@ -8,7 +8,7 @@ use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 
-/// The jobs' names have eleven characters more, and labels have 63 at most.
+/// Maximum name length: Job names add 11 characters and must fit in a 63-character label.
 const NAME_MAX: usize = 52;
 
 fn create(cron: &Field, errors: &mut Errors) {

@@ -1,5 +1,5 @@
-//! Rules of CustomResourceDefinitions, beside those of the schemas in them.
-//! Models apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go.
+//! Validation of CustomResourceDefinitions; their OpenAPI schemas are validated in `schema`. Models
+//! apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go.
 
 use super::admissionpolicy::kind_name;
 use super::common::{distinct, fixed, needs, one_of};
@@ -12,7 +12,8 @@ use orrery_sim::VecSet;
 pub(super) const RULES: Rules = Rules { create, update, status };
 
 const APPROVED: &str = "api-approved.kubernetes.io";
-/// What a version says of itself, and where the server keeps it when all versions say the same.
+/// Per-version fields, each with the top-level field of the internal spec that holds its value when
+/// all versions agree.
 const SHARED: [(&str, &str); 4] = [
     ("schema", "validation"),
     ("subresources", "subresources"),
@@ -53,7 +54,8 @@ fn update(definition: &Field, old: &Field, errors: &mut Errors) {
     rest(definition, errors);
 }
 
-/// What is looked at after the spec.
+/// Validates accepted names, stored versions, API approval and `preserveUnknownFields`, which
+/// create and update both check after the spec.
 fn rest(definition: &Field, errors: &mut Errors) {
     names(&definition.at("status").at("acceptedNames"), errors);
     stored(definition, errors);
@@ -72,8 +74,8 @@ fn status(definition: &Field, old: &Field, errors: &mut Errors) {
     names(&definition.at("status").at("acceptedNames"), errors);
 }
 
-/// A spec as it is within the server, where upstream's rules look at it.
-/// Models apiextensions/v1/conversion.go Convert_v1_CustomResourceDefinitionSpec_To_apiextensions.
+/// Converts a v1 spec to the internal form, on which upstream's validation runs. Models
+/// apiextensions/v1/conversion.go Convert_v1_CustomResourceDefinitionSpec_To_apiextensions.
 fn internal(spec: &Value) -> Value {
     let mut spec = spec.clone();
     let versions = spec.at("versions").items().to_vec();
@@ -135,7 +137,8 @@ fn has_status(holder: &Value) -> bool {
     !holder.at_path(&["subresources", "status"]).is_null()
 }
 
-/// What a version says of itself, or all of them together.
+/// Validates the schema, subresources, printer columns and selectable fields of `parent`, which is
+/// one version or, for values shared by all versions, the spec.
 fn said(holder: &Field, schema: &str, has_status: bool, errors: &mut Errors) {
     let schema = holder.at(schema);
     let schema = schema.at("openAPIV3Schema");
@@ -150,8 +153,7 @@ fn said(holder: &Field, schema: &str, has_status: bool, errors: &mut Errors) {
     selectable(&holder.at("selectableFields"), schema.value, errors);
 }
 
-/// What objects can be selected by, beside their names. Models
-/// ValidateCustomResourceSelectableFields.
+/// Models ValidateCustomResourceSelectableFields.
 fn selectable(fields: &Field, schema: &Value, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for field in fields.items() {
@@ -174,7 +176,8 @@ fn selectable(fields: &Field, schema: &Value, errors: &mut Errors) {
     }
 }
 
-/// The type of what lies at a path, or why there is nothing. Models schema/cel ValidFieldPath.
+/// Returns the type of the property at `path`, or why the path is invalid. Models schema/cel
+/// ValidFieldPath.
 pub fn property<'a>(schema: &'a Value, path: &str) -> Result<&'a str, String> {
     let Some(steps) = path.strip_prefix('.') else {
         let start = path.split(['.', '[']).next().unwrap_or_default();
@@ -207,7 +210,7 @@ fn group(group: &Field, errors: &mut Errors) {
     }
 }
 
-/// One complaint about everything that is wrong with a text that is given.
+/// Runs `check` on the field, if set, and reports all its messages as one comma-separated error.
 fn joined(field: &Field, check: fn(&str) -> text::Messages, errors: &mut Errors) {
     let messages = check(field.text());
     if field.is_set() && !messages.is_empty() {
@@ -241,7 +244,7 @@ fn deprecation(version: &Field, errors: &mut Errors) {
     }
 }
 
-/// Requires versions to differ, and one of them to be the one that is stored.
+/// Requires unique version names and exactly one storage version.
 fn storage(versions: &Field, errors: &mut Errors) {
     let all = versions.value.items();
     let shown = || match versions.is_set() {
@@ -300,7 +303,7 @@ fn column(column: &Field, errors: &mut Errors) {
         let detail = format!("must be one of {}", FORMATS.join(","));
         errors.invalid(&format, format.text(), detail);
     }
-    // Upstream's own name for it.
+    // Upstream's error path uses the Go field name.
     let path = column.called("JSONPath", column.value.at("jsonPath"));
     match path.is_empty() {
         true => errors.required(&path, ""),
@@ -308,7 +311,8 @@ fn column(column: &Field, errors: &mut Errors) {
     }
 }
 
-/// Where the numbers of replicas are. Models ValidateCustomResourceDefinitionSubresources.
+/// Validates the paths of the `scale` subresource. Models
+/// ValidateCustomResourceDefinitionSubresources.
 fn scale(subresources: &Field, errors: &mut Errors) {
     let scale = subresources.value.at("scale");
     let paths: [(&str, &str, &[&str], &str); 3] = [
@@ -336,7 +340,8 @@ fn scale(subresources: &Field, errors: &mut Errors) {
     }
 }
 
-/// Requires a path to begin with a dot, and says whether it does. Models validateSimpleJSONPath.
+/// Requires the path to start with a dot, and returns whether it does. Models
+/// validateSimpleJSONPath.
 fn simple_path(path: &Field, errors: &mut Errors) -> bool {
     let is_simple = path.text().starts_with('.');
     if !is_simple {
@@ -345,7 +350,7 @@ fn simple_path(path: &Field, errors: &mut Errors) -> bool {
     is_simple
 }
 
-/// How objects of one version become those of another. Models validateCustomResourceConversion.
+/// Models validateCustomResourceConversion.
 fn conversion(conversion: &Field, errors: &mut Errors) {
     let strategy = conversion.at("strategy");
     match strategy.is_empty() {
@@ -368,8 +373,7 @@ fn conversion(conversion: &Field, errors: &mut Errors) {
     }
 }
 
-/// The versions in which there may be objects.
-/// Models ValidateCustomResourceDefinitionStoredVersions.
+/// Validates `status.storedVersions`. Models ValidateCustomResourceDefinitionStoredVersions.
 fn stored(definition: &Field, errors: &mut Errors) {
     let status = definition.at("status");
     let stored = status.at("storedVersions");
@@ -377,7 +381,7 @@ fn stored(definition: &Field, errors: &mut Errors) {
         return errors.invalid(&stored, &stored, "must have at least one stored version");
     }
     let versions = definition.value.at_path(&["spec", "versions"]).items();
-    // Every version accounts for one of the names.
+    // Each spec version removes one matching name; the names that remain are missing from the spec.
     let mut left: Vec<&Value> = stored.value.items().iter().collect();
     for version in versions {
         let name = version.at("name");
@@ -427,8 +431,8 @@ fn approval(definition: &Field, errors: &mut Errors) {
     }
 }
 
-/// Shows every schema of a definition's `spec` to `visit`. One that all versions share is called
-/// `spec.validation`, as it was when there was one version only.
+/// Calls `visit` on each schema in a CRD's `spec`. A schema shared by all versions is visited once,
+/// at `spec.validation`, its path from when CRDs had a single version.
 pub fn schemas(spec: &Field, visit: &mut dyn FnMut(&Field)) {
     let whole = internal(spec.value);
     let shared = spec.called("validation", whole.at("validation"));
@@ -441,7 +445,7 @@ pub fn schemas(spec: &Field, visit: &mut dyn FnMut(&Field)) {
     }
 }
 
-/// A rule of a schema as complaints show it.
+/// Formats an `x-kubernetes-validations` rule as it appears in validation errors.
 pub fn shown_rule(rule: &Value) -> Json {
     Json(go::compact(&go::VALIDATION_RULE, rule))
 }

@@ -1,4 +1,4 @@
-//! Rules of DaemonSets. Models pkg/apis/apps/validation/validation.go ValidateDaemonSet.
+//! Validation of DaemonSets. Models pkg/apis/apps/validation/validation.go ValidateDaemonSet.
 
 use super::common::{at_most_all, count_or_percent, number};
 use super::errors::Json;
@@ -42,7 +42,7 @@ fn spec(spec: &Field, errors: &mut Errors) {
     let (selector, template) = (spec.at("selector"), spec.at("template"));
     let before = errors.len();
     selector::label_selector(&selector, errors);
-    // What is no selector selects nothing, and that goes without saying.
+    // An invalid selector gets no additional error for not matching the template.
     if errors.len() == before {
         selector::selects(&selector, &template, errors);
     }

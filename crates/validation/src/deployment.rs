@@ -1,4 +1,4 @@
-//! Rules of Deployments. Models pkg/apis/apps/validation/validation.go ValidateDeployment.
+//! Validation of Deployments. Models pkg/apis/apps/validation/validation.go ValidateDeployment.
 
 use super::common::{at_most_all, count_or_percent, number};
 use super::errors::Json;
@@ -13,7 +13,7 @@ fn create(deployment: &Field, errors: &mut Errors) {
     spec(&deployment.at("spec"), errors);
 }
 
-/// Models ValidateDeploymentUpdate and what the strategy adds to it.
+/// Models ValidateDeploymentUpdate and the checks that the registry strategy adds.
 fn update(deployment: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&deployment.at("metadata"), &old.at("metadata"), errors);
     spec(&deployment.at("spec"), errors);

@@ -1,10 +1,10 @@
-//! Rules of objects that lie in custom resources, whatever they are.
-//! Models apiextensions-apiserver/pkg/apiserver/schema/objectmeta/validation.go.
+//! Validation of embedded resources (`x-kubernetes-embedded-resource`) in custom resources. Models
+//! apiextensions-apiserver/pkg/apiserver/schema/objectmeta/validation.go.
 
 use super::{Errors, Field, admissionpolicy, meta};
 use orrery_api::formats as text;
 
-/// An object within another: it says what it is, and its metadata are like those of any object.
+/// Validates the `apiVersion`, `kind` and `metadata` of an embedded resource of any kind.
 pub fn embedded(object: &Field, errors: &mut Errors) {
     let (version, kind) = (object.at("apiVersion"), object.at("kind"));
     for field in [&version, &kind] {
@@ -26,7 +26,7 @@ pub fn embedded(object: &Field, errors: &mut Errors) {
     if metadata.value.as_map().is_none() {
         return;
     }
-    // It need not have a name.
+    // The name is optional, so a placeholder stands in for a missing one.
     let mut value = metadata.value.clone();
     if metadata.at("name").text().is_empty() {
         *value.entry("name") = "fakename".into();

@@ -1,4 +1,4 @@
-//! Rules of Endpoints. Models pkg/apis/core/validation/validation.go ValidateEndpoints.
+//! Validation of Endpoints. Models pkg/apis/core/validation/validation.go ValidateEndpoints.
 
 use super::{Errors, Field, Rules, ip, meta, pod};
 use orrery_api::formats as text;

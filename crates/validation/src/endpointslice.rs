@@ -1,4 +1,4 @@
-//! Rules of EndpointSlices. Models pkg/apis/discovery/validation/validation.go.
+//! Validation of EndpointSlices. Models pkg/apis/discovery/validation/validation.go.
 
 use super::common::distinct;
 use super::{Errors, Field, Rules, ip, meta};
@@ -21,7 +21,7 @@ fn create(slice: &Field, errors: &mut Errors) {
     parts(slice, slice.at("addressType").text(), errors);
 }
 
-/// What a slice lists, with addresses of one `family`.
+/// Validates `addressType`, ports and endpoints. Addresses must be of `address_type`.
 fn parts(slice: &Field, family: &str, errors: &mut Errors) {
     let kind = slice.at("addressType");
     if kind.is_empty() {
@@ -80,7 +80,7 @@ fn addresses(addresses: &Field, kind: &str, errors: &mut Errors) {
                 ip::check(&address, errors);
                 let Some(parsed) = ip::parse(address.text()) else { continue };
                 if parsed.is_ipv6() != (kind == "IPv6") {
-                    // Upstream does not say which.
+                    // Upstream reports this error on the list, without an index.
                     let detail = format!("must be an {kind} address");
                     errors.invalid(addresses, address.text(), detail);
                 }
@@ -114,7 +114,7 @@ fn domain(field: &Field, errors: &mut Errors) {
     }
 }
 
-/// Whom an endpoint is for. Models validateHints.
+/// Validates zone or node topology hints. Models validateHints.
 fn hints(hints: &Field, check: fn(&str) -> text::Messages, errors: &mut Errors) {
     if hints.len() > HINTS_MAX {
         return errors.too_many(hints, hints.len(), HINTS_MAX);

@@ -1,4 +1,4 @@
-//! Complaints about fields, in Kubernetes' words.
+//! Field errors (`field.ErrorList`), with upstream's messages.
 //!
 //! Models apimachinery/pkg/util/validation/field/errors.go.
 
@@ -9,49 +9,51 @@ use super::Field;
 use orrery_api::{Cause, Quantity, Str, Value, quote};
 use orrery_sim::{SharedSort, VecSet};
 
-/// Complaints that are longer together are kept no more: nobody reads them, and some name every
-/// item of one list for every item of another.
+/// Total message size beyond which further errors are dropped. Some validators produce quadratic
+/// output, listing every item of one list for each item of another.
 const BYTES_MAX: usize = 64 << 20;
 
-/// Complaints in the order in which they were found.
+/// A list of field errors, in the order they were reported.
 #[derive(Debug, Default)]
 pub struct Errors {
     causes: Vec<Cause>,
-    /// How long their messages are together.
+    /// Total length of all messages.
     bytes: usize,
-    /// Whether finalizers may be called as one likes, as long as that is a name.
+    /// Whether any qualified name is a valid finalizer, including non-standard names without a
+    /// domain prefix.
     pub any_finalizer: bool,
 }
 
 impl Errors {
-    /// Whether more complaints would be lost, so that a rule with long ones can stop.
+    /// Returns whether further errors would be dropped, so that validators with long messages can
+    /// stop early.
     pub fn is_full(&self) -> bool {
         self.bytes > BYTES_MAX
     }
 
-    /// What must be given is not.
+    /// Reports a missing required value.
     pub fn required(&mut self, field: &Field, detail: &str) {
         self.push(field, "FieldValueRequired", "Required value", detail);
     }
 
-    /// What is given is not allowed to be so.
+    /// Reports an invalid value.
     pub fn invalid(&mut self, field: &Field, value: impl Shown, detail: impl AsRef<str>) {
         let head = format!("Invalid value: {}", value.shown());
         self.push(field, "FieldValueInvalid", &head, detail.as_ref());
     }
 
-    /// What is given is not allowed to be so, and too much to be shown.
+    /// Reports an invalid value that is too large to print in the message.
     pub fn omitted(&mut self, field: &Field, detail: &str) {
         self.push(field, "FieldValueInvalid", "Invalid value", detail);
     }
 
-    /// What is given is of another type.
+    /// Reports a value of the wrong type.
     pub fn type_invalid(&mut self, field: &Field, value: impl Shown, detail: &str) {
         let head = format!("Invalid value: {}", value.shown());
         self.push(field, "FieldValueTypeInvalid", &head, detail);
     }
 
-    /// What is given is none of the values there are.
+    /// Reports a value that is not one of `supported`.
     pub fn not_supported(&mut self, field: &Field, value: impl Shown, supported: &[&str]) {
         let head = format!("Unsupported value: {}", value.shown());
         let quoted: Vec<_> = supported.iter().map(|value| quote(value)).collect();
@@ -62,30 +64,30 @@ impl Errors {
         self.push(field, "FieldValueNotSupported", &head, &detail);
     }
 
-    /// What is given may not be given here or now.
+    /// Reports a field that is not allowed in the current context.
     pub fn forbidden(&mut self, field: &Field, detail: &str) {
         self.push(field, "FieldValueForbidden", "Forbidden", detail);
     }
 
-    /// What is given must occur once only.
+    /// Reports a value that must be unique but is not.
     pub fn duplicate(&mut self, field: &Field, value: impl Shown, detail: &str) {
         let head = format!("Duplicate value: {}", value.shown());
         self.push(field, "FieldValueDuplicate", &head, detail);
     }
 
-    /// What is named does not exist.
+    /// Reports a reference to something that does not exist.
     pub fn not_found(&mut self, field: &Field, value: impl Shown, detail: &str) {
         let head = format!("Not found: {}", value.shown());
         self.push(field, "FieldValueNotFound", &head, detail);
     }
 
-    /// There is too much text.
+    /// Reports a value longer than `bytes_max`.
     pub fn too_long(&mut self, field: &Field, bytes_max: usize) {
         let detail = format!("may not be more than {bytes_max} bytes");
         self.push(field, "FieldValueTooLong", "Too long", &detail);
     }
 
-    /// There are too many items.
+    /// Reports a list with more than `count_max` items.
     pub fn too_many(&mut self, field: &Field, count: usize, count_max: usize) {
         let head = format!("Too many: {count}");
         let noun = if count_max == 1 { "item" } else { "items" };
@@ -93,48 +95,46 @@ impl Errors {
         self.push(field, "FieldValueTooMany", &head, &detail);
     }
 
-    /// One complaint of [`Errors::invalid`] for every message about the field's own text.
+    /// Calls [`Errors::invalid`] with the field's string value for each message.
     pub fn each(&mut self, field: &Field, messages: orrery_api::formats::Messages) {
         self.each_of(field, field.text(), messages);
     }
 
-    /// One complaint of [`Errors::invalid`] for every message about `value`.
+    /// Calls [`Errors::invalid`] with `value` for each message.
     pub fn each_of(&mut self, field: &Field, value: &str, messages: orrery_api::formats::Messages) {
         for message in messages {
             self.invalid(field, value, message);
         }
     }
 
-    /// What is given is not allowed to be so, wherever that is.
+    /// Reports an invalid value that has no field path; the path prints as `<nil>`.
     pub fn unplaced(&mut self, value: impl Shown, detail: &str) {
         let message = format!("Invalid value: {}: {detail}", value.shown());
         self.add("FieldValueInvalid", message, Str::new_static("<nil>"));
     }
 
-    /// Adds complaints after these.
+    /// Appends the errors of `other`.
     pub fn append(&mut self, mut other: Self) {
         self.causes.append(&mut other.causes);
         self.bytes += other.bytes;
     }
 
-    /// Whether there is no complaint.
     pub fn is_empty(&self) -> bool {
         self.causes.is_empty()
     }
 
-    /// How many complaints there are.
     pub fn len(&self) -> usize {
         self.causes.len()
     }
 
-    /// Adds complaints in the order of their texts.
+    /// Appends the errors of `other`, sorted by their text.
     pub fn append_sorted(&mut self, mut other: Self) {
         other.causes.shared_sort_by_cached_key(ToString::to_string);
         self.causes.append(&mut other.causes);
         self.bytes += other.bytes;
     }
 
-    /// The complaints, each once.
+    /// Returns the errors in order, without duplicates.
     pub fn into_causes(self) -> Vec<Cause> {
         let mut seen = VecSet::new();
         self.causes.into_iter().filter(|cause| seen.insert(cause.clone())).collect()
@@ -155,9 +155,9 @@ impl Errors {
     }
 }
 
-/// A value as a complaint shows it. Models field.Error ErrorBody.
+/// A value that can be printed in a field error. Models field.Error ErrorBody.
 pub trait Shown {
-    /// The value's text: scalars plain, strings in quotes, all else as JSON.
+    /// Formats the value: strings quoted, other scalars bare, and everything else as JSON.
     fn shown(&self) -> Cow<'_, str>;
 }
 
@@ -185,7 +185,7 @@ impl Shown for bool {
     }
 }
 
-/// An amount is shown as it is written.
+/// Prints the quantity as a quoted string.
 impl Shown for Quantity {
     fn shown(&self) -> Cow<'_, str> {
         quote(&self.to_string()).into()
@@ -201,7 +201,7 @@ impl Shown for &Value {
     }
 }
 
-/// The value of the field itself.
+/// Prints the field's value, not its path.
 impl Shown for &Field<'_> {
     fn shown(&self) -> Cow<'_, str> {
         match self.value {
@@ -211,7 +211,7 @@ impl Shown for &Field<'_> {
     }
 }
 
-/// What is JSON already, such as a struct in the form only the server knows.
+/// Preformatted JSON that is printed verbatim, such as an apiserver-internal Go struct.
 pub struct Json(pub String);
 
 impl Shown for Json {

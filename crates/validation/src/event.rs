@@ -1,15 +1,13 @@
-//! Rules of Events, as core/v1 has them.
-//! Models pkg/apis/core/validation/events.go legacyValidateEvent.
+//! Validation of core/v1 Events. Models pkg/apis/core/validation/events.go legacyValidateEvent.
 
 use super::{Errors, Field, Rules, meta};
 use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
-/// How long the short texts of an event may be.
+/// Maximum length of `reportingInstance`, `action` and `reason`.
 const SHORT_BYTES_MAX: usize = 128;
 
-/// How long its message may be.
 const MESSAGE_BYTES_MAX: usize = 1024;
 
 fn create(event: &Field, errors: &mut Errors) {
@@ -43,7 +41,7 @@ fn legacy(event: &Field, errors: &mut Errors) {
     errors.each(&field, text::dns1123_subdomain(namespace.text()));
 }
 
-/// What events must have since they have an `eventTime`.
+/// Validates the fields required of events that have an `eventTime`.
 fn new_fields(event: &Field, errors: &mut Errors) {
     let controller = event.at("reportingComponent");
     if controller.is_empty() {

@@ -1,19 +1,19 @@
-//! A cursor on a value that knows its path, so that rules read like upstream's and every
-//! complaint says where.
+//! Field paths (`field.Path`): a cursor that pairs a value with its path, so that validators read
+//! like upstream's and every error names its field.
 //!
-//! Models apimachinery/pkg/util/validation/field/path.go. A cursor lives on the stack and points to
-//! the one above it: a path becomes text only when there is something to complain about.
+//! Models apimachinery/pkg/util/validation/field/path.go. A cursor lives on the stack and borrows
+//! its parent; the path is formatted only when an error is reported.
 
 use std::fmt;
 
 use orrery_api::{Fields, Str, Value};
 
-/// A value and where it was found.
+/// A value and its path from the root object.
 #[derive(Clone, Copy)]
 pub struct Field<'a> {
     above: Option<&'a Field<'a>>,
     step: Step<'a>,
-    /// What is there; `Null` when nothing is.
+    /// The field's value; `Null` if the field is absent.
     pub value: &'a Value,
 }
 
@@ -28,76 +28,76 @@ enum Step<'a> {
 static NOTHING: Value = Value::Null;
 
 impl<'a> Field<'a> {
-    /// The whole of `value`.
+    /// Returns a cursor on `value` with an empty path.
     pub fn root(value: &'a Value) -> Self {
         Self { above: None, step: Step::Root, value }
     }
 
-    /// The field called `name`.
+    /// Returns the child field `name`.
     pub fn at<'b>(&'b self, name: &'b str) -> Field<'b> {
         Field { above: Some(self), step: Step::Name(name), value: self.value.at(name) }
     }
 
-    /// The entry of a map at `key`, written in brackets.
+    /// Returns the map entry for `key`; its path ends in `[key]`.
     pub fn key<'b>(&'b self, key: &'b str) -> Field<'b> {
         Field { above: Some(self), step: Step::Key(key), value: self.value.at(key) }
     }
 
-    /// The item of a list at `index`.
+    /// Returns the list item at `index`.
     pub fn index(&self, index: usize) -> Field<'_> {
         let value = self.value.items().get(index).unwrap_or(&NOTHING);
         Field { above: Some(self), step: Step::Index(index), value }
     }
 
-    /// Another name for the same place with another value, where upstream's paths are not those
-    /// of the data.
+    /// Returns a child with path `name` and an explicit `value`, for errors whose upstream path
+    /// does not match the object's structure.
     pub fn called<'b>(&'b self, name: &'b str, value: &'b Value) -> Field<'b> {
         Field { above: Some(self), step: Step::Name(name), value }
     }
 
-    /// An entry written in brackets with another value than the one that lies there.
+    /// Like [`Field::called`], but the path ends in `[key]`.
     pub fn key_called<'b>(&'b self, key: &'b str, value: &'b Value) -> Field<'b> {
         Field { above: Some(self), step: Step::Key(key), value }
     }
 
-    /// All items of a list.
+    /// Iterates over the items of a list.
     pub fn items(&self) -> impl Iterator<Item = Field<'_>> {
         let items = self.value.items().iter().enumerate();
         items.map(|(index, value)| Field { above: Some(self), step: Step::Index(index), value })
     }
 
-    /// All entries of a map, written in brackets.
+    /// Iterates over the entries of a map; their paths end in `[key]`.
     pub fn entries(&self) -> impl Iterator<Item = (&Str, Field<'_>)> {
         let entries = self.value.as_map().into_iter().flat_map(Fields::iter);
         entries.map(|(key, value)| (key, Field { above: Some(self), step: Step::Key(key), value }))
     }
 
-    /// Whether there is a value.
+    /// Returns whether the field is present and not null.
     pub fn is_set(&self) -> bool {
         !self.value.is_null()
     }
 
-    /// Whether there is no value, or a zero one.
+    /// Returns whether the field is absent or has its zero value.
     pub fn is_empty(&self) -> bool {
         self.value.is_empty()
     }
 
-    /// The text of a string; empty when there is none.
+    /// Returns the string value, or `""` if there is none.
     pub fn text(&self) -> &'a str {
         self.value.text()
     }
 
-    /// A whole number, if there is one.
+    /// Returns the integer value, if any.
     pub fn int(&self) -> Option<i64> {
         self.value.as_int()
     }
 
-    /// A boolean; false when there is none.
+    /// Returns whether the value is the boolean `true`.
     pub fn is_true(&self) -> bool {
         self.value.as_bool() == Some(true)
     }
 
-    /// How many items or entries there are.
+    /// Returns the number of list items or map entries.
     pub fn len(&self) -> usize {
         match self.value {
             Value::Map(fields) => fields.len(),
@@ -126,8 +126,8 @@ impl fmt::Display for Field<'_> {
     }
 }
 
-/// Whether Go's semantic equality holds: what is nothing equals what is empty.
-/// Models apimachinery/pkg/api/equality Semantic.DeepEqual.
+/// Returns whether two values are equal, treating null, empty lists and empty maps alike. Models
+/// apimachinery/pkg/api/equality Semantic.DeepEqual.
 pub fn semantically_equal(a: &Value, b: &Value) -> bool {
     let bare = |value: &Value| match value {
         Value::Null => true,

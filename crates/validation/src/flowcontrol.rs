@@ -1,5 +1,5 @@
-//! Rules of FlowSchemas and PriorityLevelConfigurations.
-//! Models pkg/apis/flowcontrol/validation/validation.go.
+//! API Priority and Fairness: validation of FlowSchemas and PriorityLevelConfigurations. Models
+//! pkg/apis/flowcontrol/validation/validation.go.
 
 use super::common::{all_or_some, distinct, needs, one_of};
 use super::errors::Json;
@@ -8,20 +8,20 @@ use orrery_api::Value;
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
-/// Rules of schemas.
+/// Validators for FlowSchemas.
 pub(super) const SCHEMA_RULES: Rules =
     Rules { create: schema, update: update_schema, status: update_status };
-/// Rules of levels.
+/// Validators for PriorityLevelConfigurations.
 pub(super) const LEVEL_RULES: Rules =
     Rules { create: level, update: update_level, status: update_status };
 
 const PRECEDENCE_MAX: i64 = 10_000;
 const QUEUES_MAX: i64 = 10_000_000;
-/// The bits of a hash that picks the queues of a flow.
+/// Number of hash bits available for shuffle sharding a flow onto queues.
 const HASH_BITS: u32 = 60;
 const VERBS: [&str; 9] =
     ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
-/// Who a rule can be about, and the field that says more about them.
+/// Subject kinds, each with the field that identifies a subject of that kind.
 const SUBJECTS: [(&str, &str); 3] =
     [("ServiceAccount", "serviceAccount"), ("User", "user"), ("Group", "group")];
 
@@ -249,7 +249,7 @@ fn level_spec(spec: &Field, name: &str, errors: &mut Errors) {
     }
 }
 
-/// What a level gets of all that may run at once, and what it lends.
+/// Validates `nominalConcurrencyShares` and `lendablePercent`.
 fn shares(level: &Field, errors: &mut Errors) {
     let (shares, lent) = (level.at("nominalConcurrencyShares"), level.at("lendablePercent"));
     if let Some(number) = shares.int().filter(|number| *number < 0) {
@@ -311,13 +311,13 @@ fn queues(queuing: &Field, errors: &mut Errors) {
     }
 }
 
-/// How many ways there are to deal `some` of `all` queues, each of which may come again; nothing if
-/// there are too many to count.
+/// Returns the number of ways to deal `hand_size` of `deck_size` queues with repetition, or `None`
+/// on overflow.
 fn hands(all: i64, some: i64) -> Option<i64> {
     all.checked_pow(u32::try_from(some).ok()?)
 }
 
-/// What is said of the state of a schema or level.
+/// Validates the status conditions of a FlowSchema or priority level.
 fn conditions(object: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     let status = object.at("status");
@@ -335,8 +335,9 @@ fn update_status(object: &Field, old: &Field, errors: &mut Errors) {
     conditions(object, errors);
 }
 
-/// The spec of a schema without which requests would have no level.
-/// Models apiserver/pkg/apis/flowcontrol/bootstrap MandatoryFlowSchemas.
+/// Returns the fixed spec of the mandatory FlowSchema `name`, if there is one. These schemas ensure
+/// that every request has a priority level. Models apiserver/pkg/apis/flowcontrol/bootstrap
+/// MandatoryFlowSchemas.
 fn fixed_schema(name: &str) -> Option<Value> {
     let (precedence, method, groups) = match name {
         "exempt" => (1, Value::Null, &["system:masters"][..]),
@@ -370,7 +371,8 @@ fn fixed_schema(name: &str) -> Option<Value> {
     ]))
 }
 
-/// The spec of the level of requests that no other schema takes.
+/// Returns the fixed spec of the `catch-all` priority level, for requests that match no other
+/// schema.
 fn catch_all() -> Value {
     let limited = Value::map([
         ("nominalConcurrencyShares", Value::Int(5)),

@@ -1,5 +1,5 @@
-//! Rules of HorizontalPodAutoscalers.
-//! Models pkg/apis/autoscaling/validation/validation.go ValidateHorizontalPodAutoscaler.
+//! Validation of HorizontalPodAutoscalers. Models pkg/apis/autoscaling/validation/validation.go
+//! ValidateHorizontalPodAutoscaler.
 
 use super::common::{one_of, path_segment, positive_amount};
 use super::meta::not_negative;
@@ -8,7 +8,7 @@ use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 
-/// The sources of metrics: their types, and the fields that hold them.
+/// Metric source types, each with the field that holds the source.
 const SOURCES: [(&str, &str); 5] = [
     ("ContainerResource", "containerResource"),
     ("External", "external"),
@@ -17,7 +17,7 @@ const SOURCES: [(&str, &str); 5] = [
     ("Resource", "resource"),
 ];
 
-/// How long the past may count, and how long the period of a policy may be, in seconds.
+/// Maximum stabilization window and, below, maximum scaling policy period, in seconds.
 const WINDOW_MAX: i64 = 3600;
 const PERIOD_MAX: i64 = 1800;
 
@@ -72,8 +72,8 @@ fn spec(spec: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models ValidateCrossVersionObjectReference. What is scaled `needs_group`: of the core group only
-/// one kind can be.
+/// Models ValidateCrossVersionObjectReference. `needs_group` is set for the scale target, since
+/// ReplicationController is the only scalable kind in the core group.
 fn reference(reference: &Field, needs_group: bool, errors: &mut Errors) {
     let kind = reference.at("kind");
     path_segment(&kind, errors);
@@ -116,7 +116,7 @@ fn metric(metric: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models validateObjectSource and its siblings.
+/// Models validateObjectSource and the validators of the other metric sources.
 fn source(kind: &str, source: &Field, errors: &mut Errors) {
     let target = source.at("target");
     let (value, average) = (target.at("value"), target.at("averageValue"));
@@ -165,8 +165,7 @@ fn source(kind: &str, source: &Field, errors: &mut Errors) {
     }
 }
 
-/// The resource and the container of which it is watched.
-/// Models validateContainerResourceSource.
+/// Validates the resource name and container name. Models validateContainerResourceSource.
 fn container(name: &Field, container: &Field, errors: &mut Errors) {
     if !name.is_empty() {
         quantity::container_resource_name(name, name.text(), errors);

@@ -1,17 +1,17 @@
-//! Rules of Ingresses and IngressClasses.
-//! Models pkg/apis/networking/validation/validation.go ValidateIngress and ValidateIngressClass.
+//! Validation of Ingresses and IngressClasses. Models pkg/apis/networking/validation/validation.go
+//! ValidateIngress and ValidateIngressClass.
 
 use super::common::{domain_prefixed_path, fixed, one_of, path_segment};
 use super::{Errors, Field, Rules, ip, meta};
 use orrery_api::formats as text;
 
-/// Rules of Ingresses.
+/// Validators for Ingresses.
 pub(super) const RULES: Rules = Rules { create, update, status };
-/// Rules of classes.
+/// Validators for IngressClasses.
 pub(super) const CLASS_RULES: Rules =
     Rules { create: class, update: update_class, status: update_class };
 
-/// How long the name of a controller may be.
+/// Maximum length of an IngressClass's `spec.controller`.
 const CONTROLLER_MAX: usize = 250;
 
 fn create(ingress: &Field, errors: &mut Errors) {
@@ -90,7 +90,7 @@ fn no_address(name: &Field, errors: &mut Errors) {
     }
 }
 
-/// The name of a host, or of all hosts of a domain.
+/// Requires a DNS subdomain, optionally with a wildcard prefix.
 fn host(name: &Field, errors: &mut Errors) {
     let messages = match name.text().contains('*') {
         true => text::wildcard_subdomain(name.text()),

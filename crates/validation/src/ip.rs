@@ -1,4 +1,4 @@
-//! Addresses and address ranges. Models k8s.io/utils/net ParseIPSloppy and
+//! Parsing and validation of IP addresses and CIDRs. Models k8s.io/utils/net ParseIPSloppy and
 //! apimachinery/pkg/util/validation/ip.go.
 
 use std::borrow::Cow;
@@ -6,7 +6,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use super::{Errors, Field};
 
-/// Reads an address; numbers of an IPv4 address may have leading zeros.
+/// Parses an IP address, allowing leading zeros in IPv4 octets.
 pub fn parse(text: &str) -> Option<IpAddr> {
     if text.contains(':') {
         return text.parse::<Ipv6Addr>().ok().map(IpAddr::V6);
@@ -23,12 +23,12 @@ pub fn parse(text: &str) -> Option<IpAddr> {
     parts.next().is_none().then_some(IpAddr::V4(Ipv4Addr::from(octets)))
 }
 
-/// Whether the text is an IPv6 address.
 pub fn is_v6(text: &str) -> bool {
     matches!(parse(text), Some(IpAddr::V6(_)))
 }
 
-/// Whether the texts are one address of each family. Models IsDualStackIPStrings.
+/// Returns whether `texts` includes both IP families; any string that is not IPv6 counts as IPv4.
+/// Models IsDualStackIPStrings.
 pub fn is_dual_stack<'a>(texts: impl Iterator<Item = &'a str>) -> bool {
     let (mut v4, mut v6) = (false, false);
     for text in texts {
@@ -37,19 +37,21 @@ pub fn is_dual_stack<'a>(texts: impl Iterator<Item = &'a str>) -> bool {
     v4 && v6
 }
 
-/// Requires an address. Models IsValidIPForLegacyField.
+/// Requires a valid IP address. Models IsValidIPForLegacyField.
 pub fn check(field: &Field, errors: &mut Errors) {
     if let Some(detail) = address_problem(field.text()) {
         errors.invalid(field, field.text(), detail);
     }
 }
 
-/// What is wrong with an address that must be written as everybody writes it. Models IsValidIP.
+/// Returns an error message unless `text` is a valid IP address in canonical form. Models
+/// IsValidIP.
 pub fn canonical_problem(text: &str) -> Option<Cow<'static, str>> {
     address_problem(text).map(Cow::Borrowed).or_else(|| written_otherwise(text, parse(text)?))
 }
 
-/// What makes an address none, or one that programs read differently. Models parseIP.
+/// Returns an error message if `text` is not an IP address or is ambiguous between parsers. Models
+/// parseIP.
 fn address_problem(text: &str) -> Option<&'static str> {
     match parse(text) {
         None => Some("must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"),
@@ -59,14 +61,14 @@ fn address_problem(text: &str) -> Option<&'static str> {
     }
 }
 
-/// Requires an address range. Models IsValidCIDRForLegacyField.
+/// Requires a valid CIDR. Models IsValidCIDRForLegacyField.
 pub fn check_range(field: &Field, text: &str, errors: &mut Errors) {
     if let Some(detail) = range_problem(text) {
         errors.invalid(field, text, detail);
     }
 }
 
-/// Requires an address range that is written as everybody writes it. Models IsValidCIDR.
+/// Requires a valid CIDR in canonical form. Models IsValidCIDR.
 pub fn check_canonical_range(field: &Field, errors: &mut Errors) {
     let text = field.text();
     let canonical = || range(text).map(|(start, bits)| format!("{start}/{bits}"));
@@ -76,7 +78,8 @@ pub fn check_canonical_range(field: &Field, errors: &mut Errors) {
     }
 }
 
-/// What makes a range none, or one that programs read differently. Models parseCIDR.
+/// Returns an error message if `text` is not a CIDR or is ambiguous between parsers. Models
+/// parseCIDR.
 fn range_problem(text: &str) -> Option<&'static str> {
     let Some((start, bits)) = range(text) else {
         return Some("must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)");
@@ -103,7 +106,7 @@ fn written_otherwise(text: &str, canonical: impl ToString) -> Option<Cow<'static
         .then(|| format!("must be in canonical form ({})", orrery_api::quote(&canonical)).into())
 }
 
-/// Whether some programs would read a number of an IPv4 address as octal.
+/// Returns whether an IPv4 octet has a leading zero, which some parsers read as octal.
 fn has_leading_zeros(address: &str) -> bool {
     let has = |part: &str| part.len() > 1 && part.starts_with('0');
     !address.contains(':') && address.split('.').any(has)
@@ -113,8 +116,8 @@ fn is_mapped(address: IpAddr) -> bool {
     matches!(address, IpAddr::V6(v6) if v6.to_ipv4_mapped().is_some())
 }
 
-/// Requires an address that means one machine among many: neither none, nor this one, nor one of
-/// this link alone. Models pkg/apis/core/validation ValidateNonSpecialIP.
+/// Rejects unspecified, loopback, link-local and link-local multicast addresses. Models
+/// pkg/apis/core/validation ValidateNonSpecialIP.
 pub fn check_not_special(field: &Field, errors: &mut Errors) {
     let text = field.text();
     let Some(address) = parse(text) else {
@@ -141,7 +144,7 @@ pub fn check_not_special(field: &Field, errors: &mut Errors) {
     }
 }
 
-/// Whether a range lies within another and is smaller; `None` when one of them is no range.
+/// Returns whether `inner` is a strict subset of `outer`, or `None` if either is not a CIDR.
 pub fn is_strictly_within(inner: &str, outer: &str) -> Option<bool> {
     let (inner_start, inner_bits) = range(inner)?;
     let (outer_start, outer_bits) = range(outer)?;
@@ -155,7 +158,7 @@ pub fn is_strictly_within(inner: &str, outer: &str) -> Option<bool> {
     Some(same && inner_bits > outer_bits)
 }
 
-/// The first address of a range, and how many bits all of its addresses share.
+/// Parses a CIDR into its address (not masked) and prefix length.
 pub fn range(text: &str) -> Option<(IpAddr, u32)> {
     let (address, bits) = text.split_once('/').filter(|_| is_range(text))?;
     Some((parse(address)?, bits.parse().ok()?))

@@ -1,4 +1,4 @@
-//! Rules of Leases. Models pkg/apis/coordination/validation/validation.go ValidateLease.
+//! Validation of Leases. Models pkg/apis/coordination/validation/validation.go ValidateLease.
 
 use super::{Errors, Field, Rules, meta};
 use orrery_api::formats as text;

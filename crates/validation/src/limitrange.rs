@@ -1,4 +1,4 @@
-//! Rules of LimitRanges. Models pkg/apis/core/validation/validation.go ValidateLimitRange.
+//! Validation of LimitRanges. Models pkg/apis/core/validation/validation.go ValidateLimitRange.
 
 use super::common::distinct;
 use super::{Errors, Field, Rules, meta, quantity};
@@ -68,13 +68,14 @@ fn item(item: &Field, kind: &str, errors: &mut Errors) {
     names.iter().for_each(|name| relations(item, name, errors));
 }
 
-/// How the amounts of one resource must stand to one another.
+/// Validates the ordering of one resource's min, max and defaults, and that its ratio is at
+/// least 1.
 fn relations(item: &Field, name: &str, errors: &mut Errors) {
     let amount = |list: &str| Quantity::parse(item.value.at(list).at(name).text());
     let [min, max, default, request, ratio] =
         ["min", "max", "default", "defaultRequest", "maxLimitRequestRatio"].map(amount);
-    // What is complained about, the two amounts of which the first is too great, their names, and
-    // whether it is the first that is shown.
+    // Each rule has the list to report on, two named quantities of which the first must not exceed
+    // the second, and whether the error prints the first or the second.
     let rules = [
         ("min", (min, "min value"), (max, "max value"), true),
         ("defaultRequest", (min, "min value"), (request, "default request value"), false),

@@ -1,6 +1,6 @@
-//! Rules of metadata: names, labels, annotations, owners, finalizers.
+//! Validation of ObjectMeta: names, labels, annotations, owner references and finalizers.
 //!
-//! Models apimachinery/pkg/api/validation/objectmeta.go, and the stricter wrapper in
+//! Models apimachinery/pkg/api/validation/objectmeta.go and the stricter wrapper in
 //! pkg/apis/core/validation/validation.go.
 
 use super::errors::Json;
@@ -9,16 +9,16 @@ use orrery_api::Value;
 use orrery_api::formats::{self as text, NameCheck};
 use orrery_sim::VecSet;
 
-/// How many bytes all annotations together may take.
+/// Maximum total size of all annotation keys and values.
 const ANNOTATIONS_BYTES_MAX: usize = 256 * 1024;
 
-/// What complaints call a change of something that stays as it is.
+/// Error message for a change to an immutable field.
 pub const IMMUTABLE: &str = "field is immutable";
 
-/// What complaints call a number below zero.
+/// Error message for a negative number.
 pub const NEGATIVE: &str = "must be greater than or equal to 0";
 
-/// Metadata of an object that has its name. Models ValidateObjectMeta.
+/// Validates metadata on create, after the name has been generated. Models ValidateObjectMeta.
 pub fn create(meta: &Field, namespaced: bool, name_check: NameCheck, errors: &mut Errors) {
     let generate_name = meta.at("generateName");
     if !generate_name.is_empty() {
@@ -46,8 +46,8 @@ pub fn create(meta: &Field, namespaced: bool, name_check: NameCheck, errors: &mu
     standard_finalizers(&finalizers, errors);
 }
 
-/// Metadata that is to replace other metadata. Models ValidateObjectMetaUpdate; the store sees to
-/// it that there is a resource version.
+/// Validates a metadata update. Models ValidateObjectMetaUpdate, except that the storage layer
+/// ensures there is a resource version.
 pub fn update(meta: &Field, old: &Field, errors: &mut Errors) {
     let finalizers = meta.at("finalizers");
     if old.at("deletionTimestamp").is_set() {
@@ -68,7 +68,7 @@ pub fn update(meta: &Field, old: &Field, errors: &mut Errors) {
     for (at, name) in FIXED.into_iter().enumerate() {
         let (new, old) = (meta.at(name), old.at(name));
         if new.value != old.value {
-            // The first three are texts, and the zero value of text is the empty one.
+            // The first three fields are strings, so an unset value prints as `""`, not `null`.
             match at < 3 {
                 true => errors.invalid(&new, new.text(), IMMUTABLE),
                 false => errors.invalid(&new, &new, IMMUTABLE),
@@ -81,7 +81,7 @@ pub fn update(meta: &Field, old: &Field, errors: &mut Errors) {
     standard_finalizers(&finalizers, errors);
 }
 
-/// Labels, or anything that must look like them. Models ValidateLabels.
+/// Validates labels, or any map with the same syntax. Models ValidateLabels.
 pub fn labels(labels: &Field, errors: &mut Errors) {
     for (key, value) in labels.entries() {
         errors.each_of(labels, key, text::qualified_name(key));
@@ -89,7 +89,7 @@ pub fn labels(labels: &Field, errors: &mut Errors) {
     }
 }
 
-/// Annotations. Models ValidateAnnotations: keys are labels' keys in which case does not matter.
+/// Models ValidateAnnotations. Keys follow the syntax of label keys, ignoring case.
 pub fn annotations(annotations: &Field, errors: &mut Errors) {
     let mut bytes = 0;
     for (key, value) in annotations.entries() {
@@ -105,14 +105,15 @@ pub fn annotations(annotations: &Field, errors: &mut Errors) {
     }
 }
 
-/// A number that counts something. Models ValidateNonnegativeField.
+/// Models ValidateNonnegativeField.
 pub fn not_negative(field: &Field, errors: &mut Errors) {
     if let Some(number) = field.int().filter(|number| *number < 0) {
         errors.invalid(field, number, NEGATIVE);
     }
 }
 
-/// A finalizer, which is a key of its own or one of Kubernetes'. Models validateFinalizerName.
+/// Requires a standard Kubernetes finalizer or a fully qualified name. Models
+/// validateFinalizerName.
 pub fn finalizer(field: &Field, name: &str, errors: &mut Errors) {
     errors.each_of(field, name, text::qualified_name(name));
     standard_finalizer(field, name, errors);
@@ -189,7 +190,7 @@ fn owners(owners: &Field, errors: &mut Errors) {
     }
 }
 
-/// The complaints carry the path of the list, without an index.
+/// Validates one owner reference. Errors use the path of the list, without an index.
 fn owner_reference(owners: &Field, owner: &Field, errors: &mut Errors) {
     let value = owner.value;
     let api_version = value.at("apiVersion").text();

@@ -1,4 +1,4 @@
-//! Rules of Namespaces. Models pkg/apis/core/validation/validation.go ValidateNamespace.
+//! Validation of Namespaces. Models pkg/apis/core/validation/validation.go ValidateNamespace.
 
 use super::{Errors, Field, Rules, meta};
 use orrery_api::formats as text;
@@ -18,8 +18,8 @@ fn update(namespace: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&namespace.at("metadata"), &old.at("metadata"), errors);
 }
 
-/// A namespace is going if and only if it is being deleted.
-/// Models ValidateNamespaceStatusUpdate.
+/// Requires the phase to be Terminating if `deletionTimestamp` is set, and Active otherwise. Models
+/// ValidateNamespaceStatusUpdate.
 fn status(namespace: &Field, old: &Field, errors: &mut Errors) {
     let metadata = namespace.at("metadata");
     meta::update(&metadata, &old.at("metadata"), errors);

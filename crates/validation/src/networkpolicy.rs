@@ -1,5 +1,5 @@
-//! Rules of NetworkPolicies.
-//! Models pkg/apis/networking/validation/validation.go ValidateNetworkPolicy.
+//! Validation of NetworkPolicies. Models pkg/apis/networking/validation/validation.go
+//! ValidateNetworkPolicy.
 
 use super::common::{one_of, one_of_if_set};
 use super::{Errors, Field, Rules, ip, meta, selector};
@@ -51,7 +51,7 @@ fn port(port: &Field, errors: &mut Errors) {
             in_range(&first, *number);
             let Some(last_port) = last_port else { return };
             if last_port < *number {
-                // It shows the port that the last one falls short of.
+                // The error is reported on `endPort` but prints the value of `port`.
                 errors.invalid(&last, *number, "must be greater than or equal to `port`");
             }
             let wrong = text::port_number(last_port);

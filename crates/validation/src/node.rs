@@ -1,4 +1,4 @@
-//! Rules of Nodes. Models pkg/apis/core/validation/validation.go ValidateNode.
+//! Validation of Nodes. Models pkg/apis/core/validation/validation.go ValidateNode.
 
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, ip, meta, pod, quantity};
@@ -16,7 +16,7 @@ fn create(node: &Field, errors: &mut Errors) {
     pod_ranges(&spec.at("podCIDRs"), errors);
 }
 
-/// Models ValidateNodeUpdate, which judges the status, too.
+/// Models ValidateNodeUpdate, which also validates the status.
 fn update(node: &Field, old: &Field, errors: &mut Errors) {
     let metadata = node.at("metadata");
     meta::update(&metadata, &old.at("metadata"), errors);
@@ -46,7 +46,7 @@ fn update(node: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models validateNodeTaints; the path is upstream's.
+/// Models validateNodeTaints. As upstream, errors are reported under `metadata.taints`.
 fn taints(taints: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for (index, value) in taints.value.items().iter().enumerate() {
@@ -69,7 +69,7 @@ fn taints(taints: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models ValidateNodeResources; the path names resources without brackets.
+/// Models ValidateNodeResources. Error paths append the resource name with a dot, not in brackets.
 fn resources(status: &Field, errors: &mut Errors) {
     for list in ["capacity", "allocatable"] {
         let amounts = status.at(list);

@@ -1,31 +1,31 @@
-//! Whether a text is a regular expression, and why not in Go's words.
-//! Models regexp/syntax/parse.go: it is read from left to right, and the first mistake counts.
+//! Regular expression syntax checks, with Go's error messages. Models regexp/syntax/parse.go:
+//! parses from left to right and stops at the first error.
 
-/// How often at most something may be repeated by a number.
+/// Maximum count in `{n,m}`.
 const REPEATS_MAX: u32 = 1000;
 
-/// Why `text` is no regular expression, if it is none.
+/// Returns Go's error message if `text` is not a valid regular expression.
 pub fn problem(text: &str) -> Option<String> {
     let reader = Reader { whole: text, rest: text, open: 0, last: Last::Nothing };
     reader.read().err().map(|(what, part)| format!("error parsing regexp: {what}: `{part}`"))
 }
 
-/// What is wrong, and the part of the text that is.
+/// An error description and the offending part of the expression.
 type Wrong<'a> = (&'static str, &'a str);
 
-/// What a repetition would repeat.
+/// The preceding element, to which a repetition operator would apply.
 #[derive(Clone, Copy)]
 enum Last<'a> {
     Nothing,
     Something,
-    /// A repetition, with the text from there on.
+    /// A repetition operator, with the input from that operator onward.
     Repetition(&'a str),
 }
 
 struct Reader<'a> {
     whole: &'a str,
     rest: &'a str,
-    /// How many groups are open.
+    /// Number of unclosed groups.
     open: usize,
     last: Last<'a>,
 }
@@ -58,7 +58,7 @@ impl<'a> Reader<'a> {
         (self.rest, self.last) = (&self.rest[length..], last);
     }
 
-    /// What opens a group: its name or flags come first.
+    /// Parses the opening of a group, including its name or flags.
     fn group(&mut self) -> Result<(), Wrong<'a>> {
         let start = self.rest;
         let Some(inner) = start.strip_prefix("(?") else {
@@ -90,7 +90,7 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Characters in brackets; the first one may be a closing bracket.
+    /// Parses a character class. A `]` in first position is a literal.
     fn class(&mut self) -> Result<(), Wrong<'a>> {
         let start = self.rest;
         let mut rest = start[1..].strip_prefix('^').unwrap_or(&start[1..]);
@@ -116,7 +116,7 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// A repetition whose sign is `length` long; a question mark after it makes it lazy.
+    /// Parses a repetition operator of `length` bytes and an optional non-greedy `?`.
     fn repeat(&mut self, length: usize) -> Result<(), Wrong<'a>> {
         let start = self.rest;
         let length = length + usize::from(start[length..].starts_with('?'));
@@ -133,7 +133,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// A number of repetitions, or else a brace like any other character.
+    /// Parses a `{n,m}` repetition, or treats the `{` as a literal if it does not start one.
     fn count(&mut self) -> Result<(), Wrong<'a>> {
         let inner = self.rest[1..].split_once('}').map(|(inner, _)| inner);
         let bounds = inner.and_then(|inner| {
@@ -156,7 +156,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// One character of a class, escaped or not; `None` at the end of the text.
+/// Consumes one possibly escaped character of a class. Returns `None` at the end of the input.
 fn one<'a>(rest: &mut &'a str) -> Option<Result<char, Wrong<'a>>> {
     let text = *rest;
     let first = text.chars().next()?;
@@ -171,7 +171,7 @@ fn one<'a>(rest: &mut &'a str) -> Option<Result<char, Wrong<'a>>> {
     Some(Ok(if first == '\\' { text[1..].chars().next()? } else { first }))
 }
 
-/// How long the escaped character is with which `text` begins.
+/// Returns the length in bytes of the escape sequence at the start of `text`.
 fn escape(text: &str) -> Result<usize, Wrong<'_>> {
     let Some(next) = text[1..].chars().next() else {
         return Err(("trailing backslash at end of expression", ""));

@@ -1,5 +1,5 @@
-//! Rules of PersistentVolumes and of claims to them.
-//! Models pkg/apis/core/validation/validation.go ValidatePersistentVolume and
+//! Validation of PersistentVolumes and PersistentVolumeClaims. Models
+//! pkg/apis/core/validation/validation.go ValidatePersistentVolume and
 //! ValidatePersistentVolumeClaim.
 
 use super::common::{csi_driver_name, needs, one_of, one_of_if_set, positive_amount};
@@ -9,17 +9,17 @@ use orrery_api::diff::unified as unified_diff;
 use orrery_api::formats as text;
 use orrery_api::{Fields, Quantity, Value, volumes};
 
-/// Rules of volumes.
+/// Validators for PersistentVolumes.
 pub(super) const RULES: Rules = Rules { create, update, status };
-/// Rules of claims.
+/// Validators for PersistentVolumeClaims.
 pub(super) const CLAIM_RULES: Rules = Rules { create: create_claim, update: update_claim, status };
 
 const ACCESS_MODES: [&str; 4] =
     ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
 const VOLUME_MODES: [&str; 2] = ["Block", "Filesystem"];
 
-/// What a volume can be made of, in upstream's order: the field, what complaints call it, and the
-/// fields that must be given. Sources that pods have too obey the rules they obey there.
+/// Volume sources in upstream's order: the field name, its name in error paths, and its required
+/// fields. `None` means the source is validated like the pod volume source of the same name.
 const SOURCES: [(&str, &str, Option<&[&str]>); 22] = [
     ("hostPath", "hostPath", None),
     ("gcePersistentDisk", "persistentDisk", None),
@@ -85,8 +85,8 @@ fn status(object: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// What a volume is; one that lies within its attachment has no life of its own.
-/// Models ValidatePersistentVolumeSpec.
+/// Models ValidatePersistentVolumeSpec. `is_inline` is set for a VolumeAttachment's
+/// `inlineVolumeSpec`, which has no lifecycle of its own.
 pub(super) fn spec(spec: &Field, is_inline: bool, errors: &mut Errors) {
     if is_inline {
         inline(spec, errors);
@@ -246,7 +246,7 @@ fn update_claim(claim: &Field, old: &Field, errors: &mut Errors) {
     let (spec, old_spec) = (claim.at("spec"), old.at("spec").value);
     let mut given = old_spec.clone();
     let mut wanted = spec.value.clone();
-    // A volume is named once, by whoever binds it.
+    // The binder may set `volumeName` once.
     if old_spec.at("volumeName").is_empty() {
         copy(spec.value, &["volumeName"], &mut given);
     }
@@ -254,7 +254,7 @@ fn update_claim(claim: &Field, old: &Field, errors: &mut Errors) {
         copy(old_spec, &["resources", "requests", "storage"], &mut wanted);
         copy(old_spec, &["volumeAttributesClassName"], &mut wanted);
     }
-    // One that has never said anything of its class may be given one.
+    // A claim that never specified a storage class may be assigned one.
     if !volumes::has_class(old.value) {
         copy(old_spec, &["storageClassName"], &mut wanted);
     }
@@ -269,7 +269,7 @@ fn update_claim(claim: &Field, old: &Field, errors: &mut Errors) {
     let storage = ["resources", "requests", "storage"];
     let smaller = amount(spec.value, &storage) < amount(old_spec, &storage);
     let capacity = amount(old.value, &["status", "capacity", "storage"]);
-    // What could not be expanded may be given up again, but no volume shrinks.
+    // The request may be lowered after a failed expansion, but a volume never shrinks.
     if smaller && amount(spec.value, &storage) <= capacity {
         let resources = spec.at("resources");
         let requests = resources.at("requests");
@@ -277,7 +277,7 @@ fn update_claim(claim: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// What a volume is to be filled from. Models validateDataSource and validateDataSourceRef.
+/// Models validateDataSource and validateDataSourceRef.
 fn data_source(source: &Field, errors: &mut Errors) {
     if !source.is_set() {
         return;
@@ -294,7 +294,7 @@ fn data_source(source: &Field, errors: &mut Errors) {
     }
 }
 
-/// Makes what is at `path` in `to` what it is in `from`.
+/// Copies the value at `path` from `from` to `to`, or removes it from `to` if `from` has none.
 fn copy(from: &Value, path: &[&str], to: &mut Value) {
     match from.at_path(path) {
         Value::Null => {

@@ -1,4 +1,5 @@
-//! Kinds with few rules of their own, or none but those of metadata.
+//! Validation of PodTemplates, ControllerRevisions, RuntimeClasses and APIServices, and the
+//! metadata-only fallback for kinds without their own validators.
 
 use super::common::needs;
 use super::errors::Json;
@@ -8,18 +9,14 @@ use orrery_api::formats as text;
 use orrery_api::{base64, quote};
 use orrery_sim::VecSet;
 
-/// Rules of metadata alone. Models rest.BeforeCreate and BeforeUpdate.
+/// Metadata-only validators. Models rest.BeforeCreate and BeforeUpdate.
 pub(super) const RULES: Rules = Rules { create, update, status: update };
-/// Rules of PodTemplates.
 pub(super) const POD_TEMPLATE_RULES: Rules =
     Rules { create: pod_template, update: update_pod_template, status: update };
-/// Rules of ControllerRevisions.
 pub(super) const REVISION_RULES: Rules =
     Rules { create: revision, update: update_revision, status: update };
-/// Rules of RuntimeClasses.
 pub(super) const RUNTIME_CLASS_RULES: Rules =
     Rules { create: runtime_class, update: update_runtime_class, status: update };
-/// Rules of APIServices.
 pub(super) const API_RULES: Rules = Rules { create: api, update: update_api, status: update };
 
 fn create(object: &Field, errors: &mut Errors) {
@@ -71,7 +68,7 @@ fn runtime_class(class: &Field, errors: &mut Errors) {
     let scheduling = class.at("scheduling");
     meta::labels(&scheduling.at("nodeSelector"), errors);
     let tolerations = scheduling.at("tolerations");
-    // Upstream's path has one step too many.
+    // Upstream's error path repeats `tolerations`.
     pod::tolerations(&tolerations.called("tolerations", tolerations.value), errors);
     let mut seen = VecSet::new();
     for toleration in tolerations.items() {
@@ -120,7 +117,8 @@ fn api(api: &Field, errors: &mut Errors) {
     api_service(&spec, errors);
 }
 
-/// Who answers for the API: the server itself, or a service that proves who it is.
+/// Validates the backend of an APIService: either a Service with its TLS settings, or the apiserver
+/// itself, for which TLS settings are not allowed.
 fn api_service(spec: &Field, errors: &mut Errors) {
     let (service, bundle) = (spec.at("service"), spec.at("caBundle"));
     let insecure = spec.at("insecureSkipTLSVerify");

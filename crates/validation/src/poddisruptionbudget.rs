@@ -1,5 +1,5 @@
-//! Rules of PodDisruptionBudgets.
-//! Models pkg/apis/policy/validation/validation.go ValidatePodDisruptionBudget.
+//! Validation of PodDisruptionBudgets. Models pkg/apis/policy/validation/validation.go
+//! ValidatePodDisruptionBudget.
 
 use super::common::{at_most_all, count_or_percent, one_of_if_set};
 use super::errors::Json;
@@ -12,7 +12,7 @@ pub(super) const RULES: Rules = Rules { create, update, status };
 fn create(budget: &Field, errors: &mut Errors) {
     let before = errors.len();
     spec(&budget.at("spec"), errors);
-    // Metadata is looked at by the code for all kinds, once the rules of this one are kept.
+    // Upstream leaves metadata to the generic validation, which runs only if the spec is valid.
     if errors.len() == before {
         meta::create(&budget.at("metadata"), true, text::name_is_path_segment, errors);
     }

@@ -1,4 +1,4 @@
-//! Rules of PriorityClasses. Models pkg/apis/scheduling/validation/validation.go.
+//! Validation of PriorityClasses. Models pkg/apis/scheduling/validation/validation.go.
 
 use super::common::{fixed, one_of};
 use super::{Errors, Field, Rules, meta};
@@ -6,11 +6,11 @@ use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
-/// The classes that every cluster has. Models pkg/apis/scheduling/types.go.
+/// Names and values of the built-in system priority classes. Models pkg/apis/scheduling/types.go.
 pub const SYSTEM: [(&str, i64); 2] =
     [("system-cluster-critical", 2_000_000_000), ("system-node-critical", 2_000_001_000)];
 
-/// The greatest value that is left to users.
+/// Highest user-definable priority.
 const VALUE_MAX: i64 = 1_000_000_000;
 
 fn create(class: &Field, errors: &mut Errors) {

@@ -1,4 +1,4 @@
-//! Rules of amounts and of the names of resources.
+//! Validation of resource quantities and resource names.
 //!
 //! Models pkg/apis/core/validation/validation.go and pkg/apis/core/helper/helpers.go.
 
@@ -7,10 +7,10 @@ use super::{Errors, Field};
 use orrery_api::Quantity;
 use orrery_api::formats as text;
 
-/// How a resource may be called in one place or another.
+/// A validator for the resource names allowed in some context.
 pub type ResourceNameCheck = fn(field: &Field, name: &str, errors: &mut Errors);
 
-/// Resources that Kubernetes knows.
+/// Standard resource names.
 const STANDARD: [&str; 20] = [
     "cpu",
     "memory",
@@ -34,7 +34,7 @@ const STANDARD: [&str; 20] = [
     "services.loadbalancers",
 ];
 
-/// Of those, what is counted in whole pieces.
+/// Standard resources whose quantities must be integers.
 const COUNTED: [&str; 9] = [
     "pods",
     "resourcequotas",
@@ -47,12 +47,13 @@ const COUNTED: [&str; 9] = [
     "services.loadbalancers",
 ];
 
-/// The amount at a field; `None` when there is none.
+/// Parses the field as a quantity. Returns `None` if it is absent or malformed.
 pub fn amount(field: &Field) -> Option<Quantity> {
     Quantity::parse(field.text())
 }
 
-/// An amount of a resource. Models ValidateResourceQuantityValue.
+/// Requires a non-negative quantity, and an integer for countable resources. Models
+/// ValidateResourceQuantityValue.
 pub fn resource_amount(field: &Field, resource: &str, errors: &mut Errors) {
     let Some(quantity) = amount(field) else {
         return;
@@ -63,7 +64,7 @@ pub fn resource_amount(field: &Field, resource: &str, errors: &mut Errors) {
     }
 }
 
-/// An amount that is no debt. Models ValidateNonnegativeQuantity.
+/// Models ValidateNonnegativeQuantity.
 pub fn not_negative(field: &Field, quantity: Quantity, errors: &mut Errors) {
     if quantity.is_negative() {
         errors.invalid(field, quantity, NEGATIVE);
@@ -100,22 +101,23 @@ pub fn quota_resource_name(field: &Field, name: &str, errors: &mut Errors) {
     }
 }
 
-/// Whether a quota can limit the resource. Models IsStandardQuotaResourceName.
+/// Returns whether a ResourceQuota can limit the resource. Models IsStandardQuotaResourceName.
 pub fn is_standard_quota(name: &str) -> bool {
     is_standard(name) && name != "storage"
 }
 
-/// Whether more of it may be promised than there is. Models IsOvercommitAllowed.
+/// Models IsOvercommitAllowed.
 pub fn is_overcommit_allowed(name: &str) -> bool {
     is_native(name) && !is_huge_page(name)
 }
 
-/// Whether it is memory in big pages. Models IsHugePageResourceName.
+/// Models IsHugePageResourceName.
 pub fn is_huge_page(name: &str) -> bool {
     name.starts_with("hugepages-")
 }
 
-/// Whether an amount is so many whole pages. Models IsHugePageResourceValueDivisible.
+/// Returns whether `quantity` is a multiple of the page size in `name`. Models
+/// IsHugePageResourceValueDivisible.
 pub fn is_whole_pages(name: &str, quantity: Quantity) -> bool {
     let size = name.strip_prefix("hugepages-").and_then(Quantity::parse).map_or(0, Quantity::value);
     size > 0 && quantity.is_whole() && quantity.value() % size == 0

@@ -1,14 +1,14 @@
-//! Rules of roles and of their bindings. Models pkg/apis/rbac/validation/validation.go.
+//! RBAC: validation of roles and role bindings. Models pkg/apis/rbac/validation/validation.go.
 
 use super::common::path_segment;
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, selector};
 use orrery_api::formats as text;
 
-/// Rules of Roles.
+/// Validators for Roles and ClusterRoles.
 pub(super) const ROLE_RULES: Rules =
     Rules { create: role, update: update_role, status: update_role };
-/// Rules of RoleBindings.
+/// Validators for RoleBindings and ClusterRoleBindings.
 pub(super) const BINDING_RULES: Rules =
     Rules { create: binding, update: update_binding, status: update_binding };
 

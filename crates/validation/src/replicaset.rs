@@ -1,5 +1,5 @@
-//! Rules of ReplicaSets, and of the template they share with Deployments.
-//! Models pkg/apis/apps/validation/validation.go ValidateReplicaSet.
+//! Validation of ReplicaSets, including the pod template checks shared with Deployments. Models
+//! pkg/apis/apps/validation/validation.go ValidateReplicaSet.
 
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, meta, pod, selector, semantically_equal};
@@ -18,7 +18,7 @@ fn update(set: &Field, old: &Field, errors: &mut Errors) {
     fixed_selector(set, old, errors);
 }
 
-/// Models ValidateReplicaSetStatus, which ReplicationControllers share.
+/// Models ValidateReplicaSetStatus. Also used for ReplicationControllers.
 pub(super) fn status(set: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&set.at("metadata"), &old.at("metadata"), errors);
     let status = set.at("status");
@@ -44,7 +44,7 @@ pub(super) fn status(set: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// A selector cannot change: pods would be forgotten.
+/// Rejects changes to `spec.selector`, which would orphan existing pods.
 pub(super) fn fixed_selector(object: &Field, old: &Field, errors: &mut Errors) {
     let spec = object.at("spec");
     let selector = spec.at("selector");
@@ -53,7 +53,8 @@ pub(super) fn fixed_selector(object: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// The template of pods that are kept up for ever. Models ValidatePodTemplateSpecForReplicaSet.
+/// Validates the pod template and that the selector matches it. Models
+/// ValidatePodTemplateSpecForReplicaSet.
 pub(super) fn template(spec: &Field, errors: &mut Errors) {
     let template = spec.at("template");
     selector::selects(&spec.at("selector"), &template, errors);
@@ -61,7 +62,7 @@ pub(super) fn template(spec: &Field, errors: &mut Errors) {
     endless(&template.at("spec"), "ReplicaSet", errors);
 }
 
-/// Pods that are kept up for ever start again and have no deadline.
+/// Requires a pod spec to have `restartPolicy: Always` and no `activeDeadlineSeconds`.
 pub(super) fn endless(spec: &Field, owner: &str, errors: &mut Errors) {
     let policy = spec.at("restartPolicy");
     if policy.text() != "Always" {

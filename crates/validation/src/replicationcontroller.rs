@@ -1,5 +1,5 @@
-//! Rules of ReplicationControllers.
-//! Models pkg/apis/core/validation/validation.go ValidateReplicationController.
+//! Validation of ReplicationControllers. Models pkg/apis/core/validation/validation.go
+//! ValidateReplicationController.
 
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, meta, pod, replicaset};

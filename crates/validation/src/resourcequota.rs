@@ -1,4 +1,5 @@
-//! Rules of ResourceQuotas. Models pkg/apis/core/validation/validation.go ValidateResourceQuota.
+//! Validation of ResourceQuotas. Models pkg/apis/core/validation/validation.go
+//! ValidateResourceQuota.
 
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, quantity};
@@ -76,8 +77,8 @@ fn amounts(holder: &Field, lists: &[&str], errors: &mut Errors) {
     }
 }
 
-/// The resources of a quota that mean nothing in a scope.
-/// Models helper.IsResourceQuotaScopeValidForResource.
+/// Returns the standard resources in `hard` that `scope` does not support. Models
+/// helper.IsResourceQuotaScopeValidForResource.
 fn out_of_scope<'a>(scope: &'a str, hard: &'a Value) -> impl Iterator<Item = &'a str> {
     let compute =
         ["cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory"];
@@ -99,7 +100,7 @@ fn conflicting(names: &[&str], at: &Field, shown: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models validateScopedResourceSelectorRequirement; the complaints carry no index.
+/// Models validateScopedResourceSelectorRequirement. Error paths have no list index.
 fn scope_selector(selector: &Field, hard: &Value, scopes: &Field, errors: &mut Errors) {
     let list = selector.at("matchExpressions");
     let mut names = Vec::new();

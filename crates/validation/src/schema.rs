@@ -1,8 +1,9 @@
-//! Rules of the schemas in CustomResourceDefinitions.
+//! Validation of the OpenAPI v3 schemas in CustomResourceDefinitions.
 //!
 //! Models apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go
 //! ValidateCustomResourceDefinitionOpenAPISchema, and pkg/apiserver/schema/validation.go
-//! ValidateStructural: every field has a type, and what `allOf` and its like say only narrows.
+//! ValidateStructural: every field has a type, and logical junctors such as `allOf` only add value
+//! constraints.
 
 use super::common::{one_of, one_of_if_set};
 use super::customresourcedefinition::property;
@@ -11,19 +12,20 @@ use super::{Errors, Field, go, structural};
 use orrery_api::Value;
 use orrery_sim::VecSet;
 
-/// Schemas within schemas that are looked at.
+/// Maximum nesting depth; deeper schemas are not validated.
 pub const DEPTH_MAX: usize = 100;
-/// The types there are.
+/// Supported values of `type`.
 const TYPES: [&str; 6] = ["array", "boolean", "integer", "number", "object", "string"];
-/// Parts of JSON Schema that are not taken.
+/// JSON Schema keywords that CRDs do not support.
 pub const UNKNOWN: [&str; 6] =
     ["id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"];
-/// What combines schemas.
+/// Logical junctors that take a list of schemas.
 pub const COMBINED: [&str; 3] = ["allOf", "oneOf", "anyOf"];
 
-/// Fields of which the metadata of an object consists, beside those in `metadata`.
+/// The TypeMeta and ObjectMeta fields of a resource.
 const META: [&str; 3] = ["apiVersion", "kind", "metadata"];
-/// What may not be said at the root when the status is apart: it would be lost for the status.
+/// Keywords forbidden at the root when the status subresource is enabled, since they would be lost
+/// when the status is validated on its own.
 const NOT_AT_ROOT: [&str; 15] = [
     "additionalProperties",
     "allOf",
@@ -42,7 +44,8 @@ const NOT_AT_ROOT: [&str; 15] = [
     "x-kubernetes-map-type",
 ];
 
-/// The schema of a version, `openAPIV3Schema`; `has_status` is whether the status is written apart.
+/// Validates a version's `openAPIV3Schema`. `has_status` is whether the status subresource is
+/// enabled.
 pub fn check(root: &Field, has_status: bool, errors: &mut Errors) {
     if has_status {
         status_apart(root, errors);
@@ -70,17 +73,17 @@ fn status_apart(root: &Field, errors: &mut Errors) {
     }
 }
 
-/// What is around a schema.
+/// State that a schema inherits from its ancestors.
 #[derive(Clone, Copy, Default)]
 struct Place<'a> {
-    /// Whether it is about metadata.
+    /// Whether the schema is under a resource's `apiVersion`, `kind` or `metadata`.
     in_meta: bool,
-    /// Why there may be no default.
+    /// The reason `default` is forbidden here, or `None` if it is allowed.
     no_default: Option<&'a str>,
 }
 
-/// What holds of every schema, wherever it stands.
-/// Models ValidateCustomResourceDefinitionOpenAPISchema.
+/// Recursively applies the checks that hold for every schema. Models
+/// ValidateCustomResourceDefinitionOpenAPISchema.
 fn generic(schema: &Field, place: Place, depth: usize, errors: &mut Errors) {
     if depth > DEPTH_MAX || schema.value.as_map().is_none() {
         return;
@@ -118,7 +121,7 @@ fn generic(schema: &Field, place: Place, depth: usize, errors: &mut Errors) {
         .for_each(|rule| self::rule(&rule, schema.value, errors));
 }
 
-/// The parts of JSON Schema a schema may have. Models specStandardValidatorV3 validate.
+/// Rejects unsupported JSON Schema keywords and values. Models specStandardValidatorV3 validate.
 fn parts(schema: &Field, place: Place, errors: &mut Errors) {
     let (kind, default, items) = (schema.at("type"), schema.at("default"), schema.at("items"));
     if !kind.is_empty() {
@@ -143,7 +146,8 @@ fn parts(schema: &Field, place: Place, errors: &mut Errors) {
     }
 }
 
-/// The texts of a rule; whether it is an expression is found out by whoever evaluates it.
+/// Validates an `x-kubernetes-validations` rule. Its CEL expression is compiled by the code that
+/// evaluates it, not here.
 fn rule(rule: &Field, schema: &Value, errors: &mut Errors) {
     let (expression, message) = (rule.at("rule"), rule.at("message"));
     let breaks = |text: &str| text.trim().contains(['\n', '\r']);
@@ -160,7 +164,7 @@ fn rule(rule: &Field, schema: &Value, errors: &mut Errors) {
         ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
     one_of_if_set(&rule.at("reason"), &REASONS, errors);
     let path = rule.at("fieldPath");
-    // Names in brackets are not looked up.
+    // Paths in bracket notation are not resolved.
     if !path.text().is_empty()
         && !path.text().contains('[')
         && property(schema, path.text()).is_err()
@@ -169,7 +173,7 @@ fn rule(rule: &Field, schema: &Value, errors: &mut Errors) {
     }
 }
 
-/// What Kubernetes adds to JSON Schema.
+/// Validates the `x-kubernetes-*` extensions.
 fn extensions(schema: &Field, errors: &mut Errors) {
     let unknown = schema.at("x-kubernetes-preserve-unknown-fields");
     if unknown.value.as_bool() == Some(false) {
@@ -205,7 +209,7 @@ fn extensions(schema: &Field, errors: &mut Errors) {
     }
 }
 
-/// Requires a schema that says `name` to be of the type `wanted`.
+/// Requires a schema that sets the extension `name` to have the type `expected`.
 fn of_type(schema: &Field, name: &str, wanted: &str, errors: &mut Errors) {
     let kind = schema.at("type");
     let detail = format!("must be {wanted} if {name} is specified");
@@ -217,7 +221,7 @@ fn of_type(schema: &Field, name: &str, wanted: &str, errors: &mut Errors) {
     }
 }
 
-/// What can be in a set is compared as a whole.
+/// Requires the array or object items of a `set` list to be atomic.
 fn set_items(items: &Field, errors: &mut Errors) {
     let (name, is_whole) = match items.at("type").text() {
         "array" => (
@@ -228,14 +232,14 @@ fn set_items(items: &Field, errors: &mut Errors) {
         _ => return,
     };
     if !is_whole {
-        // Upstream shows the type of a list in either case.
+        // Upstream prints the list type even when the error is about the map type.
         let shown = items.value.at("x-kubernetes-list-type");
         let detail = "must be atomic as item of a list with x-kubernetes-list-type=set";
         errors.invalid(&items.at(name), shown, detail);
     }
 }
 
-/// The keys by which the items of a list are told apart.
+/// Validates the keys and item schema of a `map` list.
 fn list_map(schema: &Field, keys: &Field, errors: &mut Errors) {
     if keys.is_empty() {
         errors.required(keys, "must not be empty if x-kubernetes-list-type is map");
@@ -268,7 +272,8 @@ fn list_map(schema: &Field, keys: &Field, errors: &mut Errors) {
     }
 }
 
-/// Every item has a value for every key. Models validateMapListKeysMapSet.
+/// Requires each list map key to be non-nullable and either required or defaulted. Models
+/// validateMapListKeysMapSet.
 fn key_values(items: &Field, keys: &Field, errors: &mut Errors) {
     let needed: VecSet<&str> = items.value.at("required").items().iter().map(Value::text).collect();
     let properties = items.at("properties");

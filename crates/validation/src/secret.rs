@@ -1,4 +1,4 @@
-//! Rules of Secrets. Models pkg/apis/core/validation/validation.go ValidateSecret.
+//! Validation of Secrets. Models pkg/apis/core/validation/validation.go ValidateSecret.
 
 use super::{Errors, Field, Rules, meta, semantically_equal};
 use orrery_api::base64;
@@ -6,7 +6,7 @@ use orrery_api::formats as text;
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
-/// How many bytes all values together may take.
+/// Maximum total size of all decoded values.
 const BYTES_MAX: usize = 1024 * 1024;
 
 fn create(secret: &Field, errors: &mut Errors) {
@@ -24,7 +24,7 @@ fn create(secret: &Field, errors: &mut Errors) {
     of_type(secret, &metadata, &data, errors);
 }
 
-/// What secrets of a type must hold.
+/// Validates the keys and annotations that the Secret's `type` requires.
 fn of_type(secret: &Field, metadata: &Field, data: &Field, errors: &mut Errors) {
     let mut need = |keys: &[&str]| {
         for key in keys.iter().map(|key| data.key(key)).filter(|field| !field.is_set()) {
@@ -41,7 +41,7 @@ fn of_type(secret: &Field, metadata: &Field, data: &Field, errors: &mut Errors) 
         }
         "kubernetes.io/dockercfg" => json(&data.key(".dockercfg"), errors),
         "kubernetes.io/dockerconfigjson" => json(&data.key(".dockerconfigjson"), errors),
-        // One of the two is enough.
+        // Either key is sufficient.
         "kubernetes.io/basic-auth"
             if ["username", "password"].iter().all(|k| !data.at(k).is_set()) =>
         {
@@ -53,7 +53,7 @@ fn of_type(secret: &Field, metadata: &Field, data: &Field, errors: &mut Errors) 
     }
 }
 
-/// What must be JSON. Its complaint keeps the secret to itself.
+/// Requires a value that decodes to valid JSON. The error redacts the value.
 fn json(field: &Field, errors: &mut Errors) {
     if !field.is_set() {
         return errors.required(field, "");

@@ -1,4 +1,4 @@
-//! Rules of label selectors. Models apimachinery/pkg/apis/meta/v1/validation/validation.go.
+//! Validation of label selectors. Models apimachinery/pkg/apis/meta/v1/validation/validation.go.
 
 use super::errors::Json;
 use super::{Errors, Field, go, meta};
@@ -7,7 +7,7 @@ use orrery_api::formats as text;
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 
-/// A label selector that may be absent. Models ValidateLabelSelector.
+/// Validates an optional label selector. Models ValidateLabelSelector.
 pub fn label_selector(selector: &Field, errors: &mut Errors) {
     if !selector.is_set() {
         return;
@@ -18,9 +18,9 @@ pub fn label_selector(selector: &Field, errors: &mut Errors) {
     }
 }
 
-/// The selector of a workload and the labels of its template: the selector must be given, be
-/// valid, select something and select the template. Returns whether it is a selector at all.
-/// Models the common part of ValidateDeploymentSpec and ValidateReplicaSetSpec.
+/// Requires a workload's selector to be set, valid and non-empty. Returns `false` only if it is
+/// malformed, in which case callers skip the template. Models the common part of
+/// ValidateDeploymentSpec and ValidateReplicaSetSpec.
 pub fn of_workload(selector: &Field, errors: &mut Errors) -> bool {
     if !selector.is_set() {
         errors.required(selector, "");
@@ -36,7 +36,7 @@ pub fn of_workload(selector: &Field, errors: &mut Errors) -> bool {
     valid
 }
 
-/// Requires a selector to select the pods of its own template.
+/// Requires the selector to match the labels of the pod template.
 pub fn selects(selector: &Field, template: &Field, errors: &mut Errors) {
     let metadata = template.at("metadata");
     let labels = metadata.at("labels");
@@ -45,15 +45,15 @@ pub fn selects(selector: &Field, template: &Field, errors: &mut Errors) {
     }
 }
 
-/// Requires a selector that is given to say something.
+/// Requires a selector, if set, to have at least one requirement.
 pub fn not_empty(selector: &Field, detail: &str, errors: &mut Errors) {
     if selector.is_set() && is_empty(selector) {
         errors.invalid(selector, shown(selector), detail);
     }
 }
 
-/// Whether the selector leaves out `labels`. One that is empty is complained about elsewhere; one
-/// that is absent selects nothing.
+/// Returns whether the selector fails to match `labels`. An absent selector matches nothing; an
+/// empty one matches everything and is rejected by [`not_empty`].
 pub fn misses(selector: &Field, labels: &Field) -> bool {
     if !selector.is_set() {
         return true;
@@ -62,7 +62,7 @@ pub fn misses(selector: &Field, labels: &Field) -> bool {
     !selector.is_everything() && !selector.matches(&StrMap::load(labels.value))
 }
 
-/// The selector as complaints show it.
+/// Formats the selector as it appears in validation errors.
 pub fn shown(selector: &Field) -> Json {
     match selector.value.is_null() {
         true => Json("null".to_owned()),

@@ -1,5 +1,5 @@
-//! Rules of ServiceCIDRs and of the IPAddresses taken from them.
-//! Models pkg/apis/networking/validation/validation.go.
+//! Validation of ServiceCIDRs and the IPAddresses allocated from them. Models
+//! pkg/apis/networking/validation/validation.go.
 
 use super::common::path_segment;
 use super::errors::Json;
@@ -8,9 +8,9 @@ use super::{Errors, Field, Rules, go, ip, meta, semantically_equal};
 use orrery_api::formats as text;
 use orrery_api::formats::Messages;
 
-/// Rules of address ranges.
+/// Validators for ServiceCIDRs.
 pub(super) const RULES: Rules = Rules { create, update, status: update_metadata };
-/// Rules of addresses.
+/// Validators for IPAddresses.
 pub(super) const ADDRESS_RULES: Rules =
     Rules { create: address, update: update_address, status: update_metadata };
 
@@ -33,7 +33,7 @@ fn create(range: &Field, errors: &mut Errors) {
     }
 }
 
-/// One or two ranges, each of another family.
+/// Requires canonical CIDRs, at most one per IP family.
 fn families(ranges: &Field, errors: &mut Errors) {
     for range in ranges.items() {
         ip::check_canonical_range(&range, errors);
@@ -47,7 +47,7 @@ fn families(ranges: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models ValidateServiceCIDRUpdate: one range may get a second, and nothing else changes.
+/// Models ValidateServiceCIDRUpdate. The only allowed change is appending a second CIDR.
 fn update(range: &Field, old: &Field, errors: &mut Errors) {
     update_metadata(range, old, errors);
     create(range, errors);

@@ -1,4 +1,4 @@
-//! Rules of StatefulSets. Models pkg/apis/apps/validation/validation.go ValidateStatefulSet.
+//! Validation of StatefulSets. Models pkg/apis/apps/validation/validation.go ValidateStatefulSet.
 
 use super::common::{at_most_all, count_or_percent, number, one_of};
 use super::errors::Json;
@@ -12,21 +12,21 @@ use orrery_api::{Fields, Value};
 pub(super) const RULES: Rules = Rules { create, update, status };
 
 fn create(set: &Field, errors: &mut Errors) {
-    // Its pods are called after it, and their names are those of hosts.
+    // The name must be a DNS label, since pod names and hostnames derive from it.
     meta::create(&set.at("metadata"), true, text::name_is_label, errors);
     spec(&set.at("spec"), Scope { is_new: true, template: true }, errors);
 }
 
-/// How much of a spec is looked at.
+/// Options that select which parts of a spec are validated.
 #[derive(Clone, Copy)]
 struct Scope {
-    /// Also at what cannot be changed any more.
+    /// Whether to validate the immutable `volumeClaimTemplates` and `serviceName`.
     is_new: bool,
-    /// Also at the spec of its pods.
+    /// Whether to validate the template's pod spec as well as its metadata.
     template: bool,
 }
 
-/// What may be changed of a spec.
+/// Spec fields that an update may change.
 const CHANGEABLE: [&str; 7] = [
     "replicas",
     "ordinals",
@@ -41,7 +41,7 @@ const CHANGEABLE: [&str; 7] = [
 fn update(set: &Field, old: &Field, errors: &mut Errors) {
     let mut before = Errors::default();
     spec(&old.at("spec"), Scope { is_new: false, template: true }, &mut before);
-    // One that was wrong already may be scaled and deleted all the same.
+    // A StatefulSet that was already invalid must remain scalable and deletable.
     spec(&set.at("spec"), Scope { is_new: false, template: before.is_empty() }, errors);
     meta::update(&set.at("metadata"), &old.at("metadata"), errors);
     let fixed = |spec: &Value| {
@@ -127,8 +127,8 @@ fn spec(spec: &Field, scope: Scope, errors: &mut Errors) {
     replicaset::endless(&template.at("spec"), "StatefulSet", errors);
 }
 
-/// The template as its controller makes pods of it: with a volume for each claim, and with a host
-/// name and a subdomain of its own.
+/// Returns the template as the controller will use it: with a volume for each claim template, and
+/// without `hostname` and `subdomain`, which the controller sets.
 fn as_made(spec: &Field) -> Value {
     let mut template = spec.value.at("template").clone();
     let claims = spec.value.at("volumeClaimTemplates").items();

@@ -1,5 +1,5 @@
-//! Rules of storage drivers, of what they tell about nodes and room, and of attached volumes.
-//! Models pkg/apis/storage/validation/validation.go.
+//! Validation of CSIDrivers, CSINodes, CSIStorageCapacities and VolumeAttachments. Models
+//! pkg/apis/storage/validation/validation.go.
 
 use super::common::{csi_driver_name, distinct, fixed, one_of};
 use super::errors::Json;
@@ -11,23 +11,23 @@ use orrery_api::Value;
 use orrery_api::formats as text;
 use orrery_sim::{VecMap, VecSet};
 
-/// Rules of drivers.
+/// Validators for CSIDrivers.
 pub(super) const DRIVER_RULES: Rules =
     Rules { create: driver, update: update_driver, status: update_driver };
-/// Rules of the drivers a node has.
+/// Validators for CSINodes.
 pub(super) const NODE_RULES: Rules =
     Rules { create: node, update: update_node, status: update_node };
-/// Rules of the room a driver has.
+/// Validators for CSIStorageCapacities.
 pub(super) const CAPACITY_RULES: Rules =
     Rules { create: capacity, update: update_capacity, status: update_capacity };
-/// Rules of volumes at nodes.
+/// Validators for VolumeAttachments.
 pub(super) const ATTACHMENT_RULES: Rules =
     Rules { create: attachment, update: update_attachment, status: update_attachment };
 
-/// How long tokens may live, in seconds.
+/// Bounds on a token request's `expirationSeconds`.
 const TOKEN_SECONDS_MIN: i64 = 600;
 const TOKEN_SECONDS_MAX: i64 = 1 << 32;
-/// How often at most a node tells how much room it has, in seconds.
+/// Minimum `nodeAllocatableUpdatePeriodSeconds`.
 const UPDATE_SECONDS_MIN: i64 = 10;
 const NODE_ID_BYTES_MAX: usize = 256;
 const ATTACHMENT_BYTES_MAX: usize = 256 * 1024;
@@ -46,13 +46,13 @@ fn update_driver(driver: &Field, old: &Field, errors: &mut Errors) {
     driver_spec(&spec, errors);
     let attach = spec.at("attachRequired");
     if !semantically_equal(attach.value, old_spec.value.at("attachRequired")) {
-        // Upstream's own name for it.
+        // Upstream misspells the field in the error path.
         errors.invalid(&spec.at("attachedRequired"), &attach, IMMUTABLE);
     }
     fixed(&spec, &old_spec, &["volumeLifecycleModes"], errors);
 }
 
-/// Models validateCSIDriverSpec; what it requires has defaults.
+/// Models validateCSIDriverSpec, without its checks for required fields, which are all defaulted.
 fn driver_spec(spec: &Field, errors: &mut Errors) {
     let policy = spec.at("fsGroupPolicy");
     one_of(&policy, &["File", "None", "ReadWriteOnceWithFSType"], errors);
@@ -116,7 +116,7 @@ fn node(node: &Field, errors: &mut Errors) {
     }
 }
 
-/// The labels by which a driver tells places apart; complaints name the driver.
+/// Validates a driver's `topologyKeys`. Errors use the path of the driver.
 fn topology_keys(driver: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for key in driver.value.at("topologyKeys").items().iter().map(Value::text) {
@@ -130,7 +130,7 @@ fn topology_keys(driver: &Field, errors: &mut Errors) {
     }
 }
 
-/// Models ValidateCSINodeUpdate: what a driver said of a node stays, but for how much room it has.
+/// Models ValidateCSINodeUpdate. A driver's entry is immutable except for `allocatable`.
 fn update_node(node: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&node.at("metadata"), &old.at("metadata"), errors);
     self::node(node, errors);

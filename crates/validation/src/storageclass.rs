@@ -1,18 +1,18 @@
-//! Rules of StorageClasses and VolumeAttributesClasses.
-//! Models pkg/apis/storage/validation/validation.go.
+//! Validation of StorageClasses and VolumeAttributesClasses. Models
+//! pkg/apis/storage/validation/validation.go.
 
 use super::common::{distinct, fixed, one_of};
 use super::{Errors, Field, Rules, meta, semantically_equal};
 use orrery_api::formats as text;
 use orrery_sim::{VecMap, VecSet};
 
-/// Rules of classes of volumes.
+/// Validators for StorageClasses.
 pub(super) const RULES: Rules = Rules { create, update, status: update };
-/// Rules of classes of what a volume can do.
+/// Validators for VolumeAttributesClasses.
 pub(super) const ATTRIBUTES_RULES: Rules =
     Rules { create: attributes, update: update_attributes, status: update_attributes };
 
-/// How many parameters a class may have, and how long they may be together.
+/// Maximum number of parameters and, below, their maximum total size.
 const PARAMETERS_MAX: usize = 512;
 const PARAMETERS_BYTES_MAX: usize = 256 * 1024;
 
@@ -64,7 +64,7 @@ fn update_attributes(class: &Field, old: &Field, errors: &mut Errors) {
     }
 }
 
-/// Who makes the volumes. Models validateProvisioner.
+/// Validates a provisioner or driver name. Models validateProvisioner.
 fn driver(name: &Field, errors: &mut Errors) {
     match name.is_empty() {
         true => errors.required(name, ""),
@@ -92,19 +92,21 @@ fn parameters(parameters: &Field, errors: &mut Errors) {
     }
 }
 
-/// Where volumes may be made: terms that differ. Models validateAllowedTopologies.
+/// Validates each term and rejects duplicates. Models validateAllowedTopologies.
 fn topologies(terms: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for term in terms.items() {
         let labels = topology(&term, errors);
-        // One that says nothing is like the empty ones upstream begins with.
+        // An empty term counts as a duplicate, since upstream's list of seen terms starts with
+        // empty entries.
         if labels.is_empty() || !seen.insert(labels) {
             errors.duplicate(&term.at("matchLabelExpressions"), "", "");
         }
     }
 }
 
-/// The labels a term asks for, each with its values. Models ValidateTopologySelectorTerm.
+/// Validates a term and returns its label keys with their values. Models
+/// ValidateTopologySelectorTerm.
 fn topology(term: &Field, errors: &mut Errors) -> VecMap<String, VecSet<String>> {
     let mut labels = VecMap::new();
     for requirement in term.at("matchLabelExpressions").items() {

@@ -1,6 +1,6 @@
-//! Rules that make the schema of a custom resource structural: every field has a type, and what
-//! `allOf` and its like say only narrows what is said elsewhere.
-//! Models apiextensions-apiserver/pkg/apiserver/schema/{validation,complete,convert}.go.
+//! Structural schema validation for CustomResourceDefinitions: every field has a type, and logical
+//! junctors such as `allOf` only constrain fields that are specified outside them. Models
+//! apiextensions-apiserver/pkg/apiserver/schema/{validation,complete,convert}.go.
 
 use super::schema::{COMBINED, DEPTH_MAX, UNKNOWN};
 use super::{Errors, Field, pattern};
@@ -10,7 +10,7 @@ const EMBEDDED: &str = "x-kubernetes-embedded-resource";
 const OPEN: &str = "x-kubernetes-preserve-unknown-fields";
 const INT_OR_STRING: &str = "x-kubernetes-int-or-string";
 
-/// Where a schema stands.
+/// The position of a schema within its parent.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Level {
     Root,
@@ -18,7 +18,7 @@ enum Level {
     Field,
 }
 
-/// The schema of a version. Models ValidateStructural.
+/// Requires a version's schema to be structural. Models ValidateStructural.
 pub fn check(root: &Field, errors: &mut Errors) {
     if !is_convertible(root.value, 0) {
         return;
@@ -29,8 +29,8 @@ pub fn check(root: &Field, errors: &mut Errors) {
     errors.append_sorted(found);
 }
 
-/// Whether a schema consists of what structural ones are made of, so that it is worth while to see
-/// whether it is one. Models NewStructural.
+/// Returns whether a schema uses only keywords that a structural schema can represent. If not, the
+/// structural checks are skipped. Models NewStructural.
 fn is_convertible(schema: &Value, depth: usize) -> bool {
     let Some(fields) = schema.as_map().filter(|_| depth <= DEPTH_MAX) else { return true };
     let is_out = UNKNOWN.iter().any(|name| !schema.at(name).is_empty())
@@ -89,7 +89,7 @@ fn structural(schema: &Field, level: Level, depth: usize, errors: &mut Errors) {
     }
 }
 
-/// A schema has a type, unless it takes whatever there is.
+/// Requires a `type`, unless the schema is int-or-string or preserves unknown fields.
 fn typed(schema: &Field, level: Level, errors: &mut Errors) {
     let (kind, is_on) = (schema.at("type"), |name| schema.at(name).is_true());
     if is_on(EMBEDDED) && kind.text() != "object" {
@@ -111,8 +111,8 @@ fn typed(schema: &Field, level: Level, errors: &mut Errors) {
     }
 }
 
-/// What every object has; at the root only names may be narrowed.
-/// Models validateStructuralMetadataInvariants.
+/// Validates the schemas of `kind`, `apiVersion` and `metadata`. At the root, `metadata` may
+/// constrain only `name` and `generateName`. Models validateStructuralMetadataInvariants.
 fn metadata(properties: &Field, is_root: bool, errors: &mut Errors) {
     for (name, wanted) in [("kind", "string"), ("apiVersion", "string"), ("metadata", "object")] {
         let property = properties.key(name);
@@ -135,8 +135,8 @@ fn metadata(properties: &Field, is_root: bool, errors: &mut Errors) {
     }
 }
 
-/// What `allOf` and its like say of a schema; that it is a number or a text may be said where
-/// `may_be_either`. Models validateValueValidation.
+/// Validates a schema's logical junctors and `pattern`. `allow_int_or_string` permits an `anyOf` of
+/// integer and string. Models validateValueValidation.
 fn narrowing(schema: &Field, may_be_either: bool, depth: usize, errors: &mut Errors) {
     for name in COMBINED {
         let parts = schema.at(name);
@@ -197,8 +197,8 @@ fn nested(schema: &Field, may_be_either: bool, depth: usize, errors: &mut Errors
     }
 }
 
-/// Requires of `schema` the fields that what narrows it speaks of.
-/// Models validateValueValidationCompleteness.
+/// Requires every field mentioned in the junctors of `value_validation` to be specified in `schema`
+/// too. Models validateValueValidationCompleteness.
 fn complete(narrowing: &Field, schema: &Field, depth: usize, errors: &mut Errors) {
     if depth > DEPTH_MAX {
         return;

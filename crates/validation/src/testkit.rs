@@ -7,8 +7,7 @@ use orrery_testkit::{json, resource_of};
 
 use crate::{defaults, validate_create};
 
-/// What is left of a value when it is read as an object of `resource`: amounts in their canonical
-/// form, nothing that is unknown, nothing that is null.
+/// Decodes `object` as a `resource`: canonicalizes quantities and drops unknown and null fields.
 pub fn decode(resource: Resource, object: &Value) -> Value {
     decode_type(resource.ty(), object)
 }
@@ -41,12 +40,11 @@ fn decode_value(ty: &Ty, value: &Value) -> Value {
     }
 }
 
-/// What a server does to an object that is to be created, up to its validation: decode, default,
-/// admit, prepare.
+/// Runs the apiserver's create steps that precede validation: decode, default, admit and prepare.
 pub fn receive(resource: Resource, object: &Value) -> Value {
     let mut object = decode(resource, object);
     defaults::apply(resource, &mut object);
-    // As the recordings write what is different every time.
+    // The recordings use these placeholders for values that differ between runs.
     *object.entry_path(&["metadata", "uid"]) = "UID".into();
     *object.entry_path(&["metadata", "creationTimestamp"]) = "TIME".into();
     if resource.info().namespaced {
@@ -70,7 +68,7 @@ pub fn receive(resource: Resource, object: &Value) -> Value {
     object
 }
 
-/// What admission adds to a pod: service account and its token, priority, tolerations.
+/// Applies pod admission: service account and token volume, priority and default tolerations.
 fn admit(pod: &mut Value) {
     let spec = pod.entry("spec");
     let mut put = |key: &str, value: Value| {
@@ -132,7 +130,7 @@ fn mount_token(spec: &mut Value) {
     }
 }
 
-/// What kubectl prints about an object that is to be created; empty when it may be.
+/// Returns the error kubectl prints on creating `object`, or an empty string if it is valid.
 pub fn verdict(object: &Value) -> String {
     let resource = resource_of(object).expect("a known kind");
     let received = receive(resource, object);
@@ -140,7 +138,7 @@ pub fn verdict(object: &Value) -> String {
     refusal(resource, received.at_path(&["metadata", "name"]).text(), &causes)
 }
 
-/// What kubectl prints when the server refuses. Models kubectl/pkg/cmd/util/helpers.go.
+/// Formats an Invalid error as kubectl prints it. Models kubectl/pkg/cmd/util/helpers.go.
 pub fn refusal(resource: Resource, name: &str, causes: &[Cause]) -> String {
     let head = format!("The {} \"{name}\" is invalid: ", resource.info().kind);
     match causes {

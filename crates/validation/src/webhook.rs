@@ -1,5 +1,5 @@
-//! Rules of the addresses of webhooks. Models apiserver/pkg/util/webhook/validation.go, and as much
-//! of Go's net/url Parse as tells whether something is a URL.
+//! Validation of webhook client configs. Models apiserver/pkg/util/webhook/validation.go, and
+//! enough of Go's net/url Parse to detect invalid URLs.
 
 use super::{Errors, Field};
 use orrery_api::formats as text;
@@ -9,7 +9,7 @@ use orrery_sim::VecSet;
 const VERSIONS: [&str; 2] = ["v1", "v1beta1"];
 const FORM: &str = "; desired format: https://host[/path]";
 
-/// Where a webhook is: at a URL or behind a service.
+/// Validates a `clientConfig`, which must have exactly one of `url` and `service`.
 pub fn client(client: &Field, errors: &mut Errors) {
     let (url, service) = (client.at("url"), client.at("service"));
     match (url.is_set(), service.is_set()) {
@@ -19,8 +19,8 @@ pub fn client(client: &Field, errors: &mut Errors) {
     }
 }
 
-/// The versions of reviews a webhook understands, of which the server must speak one.
-/// Models validateAdmissionReviewVersions and validateConversionReviewVersions.
+/// Validates a webhook's review versions, of which the apiserver must support at least one. Models
+/// validateAdmissionReviewVersions and validateConversionReviewVersions.
 pub fn versions(versions: &Field, detail: &str, errors: &mut Errors) {
     if versions.is_empty() {
         return errors.required(versions, detail);
@@ -40,7 +40,7 @@ pub fn versions(versions: &Field, detail: &str, errors: &mut Errors) {
 
 /// Models ValidateWebhookService.
 fn service(service: &Field, errors: &mut Errors) {
-    // Upstream takes one for the other.
+    // Upstream swaps `name` and `namespace` in these errors.
     for (shown, meant) in [("name", "namespace"), ("namespace", "name")] {
         if service.at(meant).is_empty() {
             errors.required(&service.at(shown), "");
@@ -96,7 +96,6 @@ fn url(field: &Field, errors: &mut Errors) {
     }
 }
 
-/// The parts of a URL.
 #[derive(Default)]
 struct Url<'a> {
     scheme: String,
@@ -107,7 +106,7 @@ struct Url<'a> {
 }
 
 impl<'a> Url<'a> {
-    /// The parts of `text`, or why it is no URL.
+    /// Parses `text`, or returns Go's error message.
     fn parse(text: &'a str) -> Result<Self, String> {
         if text.bytes().any(|b| b.is_ascii_control()) {
             return Err("net/url: invalid control character in URL".into());
@@ -130,7 +129,7 @@ impl<'a> Url<'a> {
     }
 }
 
-/// What comes before the first colon, if that can be a scheme, and the rest.
+/// Splits `text` into its scheme, empty if there is none, and the remainder.
 fn scheme(text: &str) -> Result<(&str, &str), String> {
     let is_part = |b: u8| b.is_ascii_alphanumeric() || b"+-.".contains(&b);
     match text.split_once(':') {
@@ -144,7 +143,7 @@ fn scheme(text: &str) -> Result<(&str, &str), String> {
     }
 }
 
-/// Whether what follows a percent sign is always a byte.
+/// Requires two hex digits after every `%`.
 fn escapes(text: &str) -> Result<(), String> {
     for (at, _) in text.match_indices('%') {
         let digits = text.as_bytes().iter().skip(at + 1).take(2);

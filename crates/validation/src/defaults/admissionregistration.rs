@@ -1,9 +1,9 @@
-//! Defaults of webhooks and of admission policies.
-//! Models pkg/apis/admissionregistration/v1/defaults.go.
+//! Defaults for admission webhooks and admission policies. Models
+//! pkg/apis/admissionregistration/v1/defaults.go.
 
 use super::{Value, each, unset, within};
 
-/// SetDefaults_ValidatingWebhook and SetDefaults_MutatingWebhook.
+/// Models SetDefaults_ValidatingWebhook and SetDefaults_MutatingWebhook.
 pub(super) fn webhooks(configuration: &mut Value) {
     let mutating = configuration.at("kind").text() == "MutatingWebhookConfiguration";
     each(configuration, "webhooks", |webhook| {
@@ -18,25 +18,25 @@ pub(super) fn webhooks(configuration: &mut Value) {
     });
 }
 
-/// SetDefaults_ValidatingAdmissionPolicySpec.
+/// Models SetDefaults_ValidatingAdmissionPolicySpec.
 pub(super) fn policy(policy: &mut Value) {
     let spec = policy.entry("spec");
     unset(spec, "failurePolicy", "Fail");
     within(spec, "matchConstraints", resources);
 }
 
-/// What a policy is bound to.
+/// Defaults the `matchResources` of a policy binding.
 pub(super) fn binding(binding: &mut Value) {
     within(binding.entry("spec"), "matchResources", resources);
 }
 
-/// The service behind a webhook or an API is reached at the port of HTTPS.
-/// Models SetDefaults_ServiceReference.
+/// Defaults the service port of a webhook or APIService to 443. Models
+/// SetDefaults_ServiceReference.
 pub(super) fn service_port(holder: &mut Value) {
     within(holder, "service", |service| unset(service, "port", 443));
 }
 
-/// SetDefaults_MatchResources.
+/// Models SetDefaults_MatchResources.
 fn resources(resources: &mut Value) {
     matching(resources);
     for rules in ["resourceRules", "excludeResourceRules"] {

@@ -1,5 +1,5 @@
-//! Defaults of CustomResourceDefinitions.
-//! Models apiextensions-apiserver/pkg/apis/apiextensions/v1/defaults.go.
+//! Defaults for CustomResourceDefinitions. Models
+//! apiextensions-apiserver/pkg/apis/apiextensions/v1/defaults.go.
 
 use super::{Value, admissionregistration, empty, unset, within};
 

@@ -1,4 +1,4 @@
-//! Defaults of DaemonSets. Models pkg/apis/apps/v1/defaults.go SetDefaults_DaemonSet.
+//! Defaults for DaemonSets. Models pkg/apis/apps/v1/defaults.go SetDefaults_DaemonSet.
 
 use super::{Value, empty, pod_spec, unset};
 

@@ -1,4 +1,4 @@
-//! Defaults of Deployments. Models pkg/apis/apps/v1/defaults.go SetDefaults_Deployment.
+//! Defaults for Deployments. Models pkg/apis/apps/v1/defaults.go SetDefaults_Deployment.
 
 use super::{Value, empty, pod_spec, unset};
 

@@ -1,4 +1,4 @@
-//! Defaults of EndpointSlices. Models pkg/apis/discovery/v1/defaults.go SetDefaults_EndpointPort.
+//! Defaults for EndpointSlices. Models pkg/apis/discovery/v1/defaults.go SetDefaults_EndpointPort.
 
 use super::{Value, each, unset};
 

@@ -1,14 +1,14 @@
-//! Defaults of FlowSchemas and PriorityLevelConfigurations.
-//! Models pkg/apis/flowcontrol/v1/defaults.go.
+//! Defaults for FlowSchemas and PriorityLevelConfigurations. Models
+//! pkg/apis/flowcontrol/v1/defaults.go.
 
 use super::{Value, empty, unset, within};
 
-/// SetDefaults_FlowSchemaSpec.
+/// Models SetDefaults_FlowSchemaSpec.
 pub(super) fn schema(schema: &mut Value) {
     empty(schema.entry("spec"), "matchingPrecedence", 1000);
 }
 
-/// SetDefaults_LimitedPriorityLevelConfiguration and its neighbours.
+/// Models SetDefaults_LimitedPriorityLevelConfiguration and the queuing and exempt defaults.
 pub(super) fn level(level: &mut Value) {
     let spec = level.entry("spec");
     within(spec, "limited", |limited| {

@@ -1,8 +1,8 @@
-//! Defaults of HorizontalPodAutoscalers. Models pkg/apis/autoscaling/v2/defaults.go.
+//! Defaults for HorizontalPodAutoscalers. Models pkg/apis/autoscaling/v2/defaults.go.
 
 use super::{Value, unset, within};
 
-/// How much of what pods ask for they are to use when nothing else is said, in percent.
+/// Default CPU utilization target, as a percentage of the pods' requests.
 const UTILIZATION: i64 = 80;
 
 pub(super) fn apply(autoscaler: &mut Value) {

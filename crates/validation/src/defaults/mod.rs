@@ -1,11 +1,11 @@
-//! What the API fills in when a person leaves it out.
+//! API defaulting: fills in the fields that a client omits.
 //!
-//! Models pkg/apis/*/v1/defaults.go and the generated zz_generated.defaults.go beside it, together
-//! with the few conversions that copy one field to another. Pure: what depends on other objects
-//! (addresses, accounts, priorities) is admission's and allocation's work, not done here.
+//! Models pkg/apis/*/v1/defaults.go and the generated zz_generated.defaults.go, plus the few
+//! conversions that copy one field to another. Defaulting is pure: values that depend on other
+//! objects (IP addresses, service accounts, priorities) are set by admission and allocation.
 //!
-//! Invariant: applying defaults twice is applying them once, and nothing a person wrote is changed
-//! but resource amounts finer than a thousandth, which are rounded up.
+//! Invariant: defaulting is idempotent and does not change values the client set, except that
+//! resource quantities are rounded up to milli precision.
 
 mod admissionregistration;
 mod customresourcedefinition;
@@ -45,7 +45,7 @@ pub use strategy::{
 
 use orrery_api::{Quantity, Resource, Value};
 
-/// Fills in the defaults of an object of `resource`, whose types have been checked.
+/// Applies the defaults of `resource` to an object that has already been type-checked.
 pub fn apply(resource: Resource, object: &mut Value) {
     let apply: fn(&mut Value) = match resource {
         Resource::APISERVICES => |api| within(api, "spec", admissionregistration::service_port),
@@ -95,44 +95,43 @@ pub fn apply(resource: Resource, object: &mut Value) {
         Resource::SERVICES => service::apply,
         Resource::STATEFULSETS => statefulset::apply,
         Resource::STORAGECLASSES => storage::class,
-        // All others have none.
+        // The remaining kinds have no defaults.
         _ => return,
     };
     apply(object);
 }
 
-/// Puts `default` at `key` where there is nothing: the default of a pointer.
+/// Sets `key` to `default` if it is absent, like defaulting a Go pointer field.
 fn unset(value: &mut Value, key: &'static str, default: impl Into<Value>) {
     if value.at(key).is_null() {
         *value.entry(key) = default.into();
     }
 }
 
-/// Puts `default` at `key` where there is nothing or the zero value: the default of what is no
-/// pointer.
+/// Sets `key` to `default` if it is absent or zero, like defaulting a Go non-pointer field.
 fn empty(value: &mut Value, key: &'static str, default: impl Into<Value>) {
     if value.at(key).is_empty() {
         *value.entry(key) = default.into();
     }
 }
 
-/// Changes what is at `key`, if something is.
+/// Applies `change` to the value at `key`, if present.
 fn within(value: &mut Value, key: &str, change: impl FnOnce(&mut Value)) {
     if !value.at(key).is_null() {
         change(value.entry(key));
     }
 }
 
-/// Changes each item of the list at `key`, if there is one.
+/// Applies `change` to each item of the list at `key`, if present.
 fn each(value: &mut Value, key: &str, change: impl Fn(&mut Value)) {
     if !value.at(key).items().is_empty() {
         value.entry(key).make_list().iter_mut().for_each(change);
     }
 }
 
-/// Keeps an old field for one thing and the newer `list` of them in step: where they disagree, the
-/// old field counts. The items of the list have the thing at `key`, or are it.
-/// Models pkg/apis/core/v1/conversion.go, which knows the list alone within the server.
+/// Syncs a legacy `singular` field with the newer `list` field; if they disagree, the legacy field
+/// wins. Each list item holds the value at `key`, or is the value if `key` is `None`. Models
+/// pkg/apis/core/v1/conversion.go, whose internal type has only the list.
 fn in_step(value: &mut Value, one: &'static str, list: &'static str, key: Option<&'static str>) {
     let first = value.at(list).items().first();
     let first = first.map(|item| key.map_or(item, |key| item.at(key)).clone());
@@ -150,8 +149,8 @@ fn in_step(value: &mut Value, one: &'static str, list: &'static str, key: Option
     }
 }
 
-/// Rounds the amounts of the resource list at `key` up to thousandths.
-/// Models pkg/apis/core/v1/defaults.go SetDefaults_ResourceList.
+/// Rounds the quantities in the resource list at `key` up to milli precision. Models
+/// pkg/apis/core/v1/defaults.go SetDefaults_ResourceList.
 fn round_up(value: &mut Value, key: &str) {
     let rounded = |amount: &Value| {
         let quantity = Quantity::parse(amount.text())?;
