@@ -1,7 +1,7 @@
-//! What a real server said of real manifests, compared with what ours says.
+//! Manifest validation and defaulting, compared with recordings of a real API server.
 //!
-//! `tests/known_failures` lists what differs still, in lines `manifest:verdict NAME REASON` and
-//! `manifest:defaulted NAME REASON`; an entry that has come right must go.
+//! `tests/known_failures` lists the remaining differences as `manifest:verdict NAME REASON` and
+//! `manifest:defaulted NAME REASON`; a stale entry fails the test.
 
 use std::fs;
 

@@ -102,7 +102,7 @@ fn hunks(parts: &[Block], context: usize) -> Vec<Vec<Block>> {
     hunks
 }
 
-/// The texts cut into stretches, in order.
+/// Splits both texts into equal and changed spans, in order.
 pub fn blocks(old: &[&str], new: &[&str]) -> Vec<Block> {
     let mut index = Index::new(new);
     let mut matches = Vec::new();
@@ -125,7 +125,7 @@ pub fn blocks(old: &[&str], new: &[&str]) -> Vec<Block> {
         }
         (i, j) = (start_old + count, start_new + count);
         match parts.last_mut().filter(|part| part.same) {
-            // Neighbouring matches are one.
+            // Adjacent matches are merged.
             Some(last) => (last.old.end, last.new.end) = (i, j),
             None if count > 0 => {
                 parts.push(Block { same: true, old: start_old..i, new: start_new..j });
@@ -136,7 +136,7 @@ pub fn blocks(old: &[&str], new: &[&str]) -> Vec<Block> {
     parts
 }
 
-/// Where each line of the new text occurs.
+/// The positions of each line in the new text.
 struct Index<'a> {
     lines: VecMap<&'a str, Vec<usize>>,
     comparisons_left: usize,
@@ -155,8 +155,8 @@ impl<'a> Index<'a> {
         Self { lines: places, comparisons_left: COMPARISONS_MAX }
     }
 
-    /// The longest stretch that is the same in both ranges, the first of them: where it starts in
-    /// each and how long it is.
+    /// Finds the earliest longest match within the two ranges. Returns its start in `old`, its
+    /// start in `new` and its length.
     fn longest_match(
         &mut self,
         old: &[&str],
@@ -187,7 +187,7 @@ impl<'a> Index<'a> {
             }
             lengths = next;
         }
-        // Frequent lines were not considered; those beside the stretch belong to it all the same.
+        // Frequent lines are not indexed, so the match is extended over equal lines on both sides.
         let (mut i, mut j, mut count) = best;
         while i > in_old.start && j > in_new.start && old[i - 1] == new[j - 1] {
             (i, j, count) = (i - 1, j - 1, count + 1);
@@ -230,7 +230,7 @@ mod tests {
         assert!(text.starts_with("@@ -1,7 +1,7 @@\n"), "{text}");
     }
 
-    /// In long texts frequent lines anchor nothing, yet stay where they are.
+    /// In long texts, frequent lines do not anchor a match but are still reported as unchanged.
     #[test]
     fn long_texts() {
         let old: Vec<_> =

@@ -1,35 +1,36 @@
-//! What the last step did: a sentence, who took part, and what it changed.
+//! Summarizes the last step: its caption, the components involved and the objects changed.
 
-use orrery_cluster::{Cluster, Record};
+use orrery_cluster::{Cluster, Record, Said};
 use orrery_etcd as etcd;
+use orrery_etcd::raft::MessageType;
 use orrery_sim::RecordId;
 use orrery_timeline as timeline;
 use orrery_view::clock::Grain;
 use orrery_view::flight::StepView;
-use orrery_view::story::Deed;
+use orrery_view::story::{Deed, Errand};
 use orrery_view::stream::RecordKind;
 use orrery_view::subject::{Place, Subject};
 
 use super::deeds::{Records, kind, tell};
-use super::names::stored_at;
+use super::names::{place_at, stored_at};
 
-/// Records looked at for something worth telling while time runs.
+/// Maximum number of records searched for a caption while playing.
 const LATEST_MAX: usize = 200;
 
 type Entry = timeline::Record<Record>;
 
-/// What a step of `grain` did that began before record `from`.
+/// Summarizes a step of `step_size` whose first record is `from`.
 pub fn step(from: RecordId, grain: Grain, records: &Records, cluster: &Cluster) -> StepView {
     let made = || {
         let made = records.from(from).take_while(|(id, _)| *id < cluster.next_record());
         made.map(|(_, record)| record)
     };
-    // A step by message is one event; of a longer one, only its last event is what it led to.
+    // A step by message is one event; a longer step is summarized by its last event.
     let last = made().last().map(|record| record.position);
     let event = || made().filter(|record| Some(record.position) == last);
     let wakes = event().next().is_some_and(|record| matches!(record.payload, Record::Timer(..)));
     let wanted = |record: &&Entry| match grain {
-        // What came of a timer tells more than that it went off.
+        // A timer's effect is more informative than its firing.
         Grain::Message | Grain::Phase if wakes => is_outcome(&record.payload),
         Grain::Message | Grain::Tick | Grain::Phase => true,
         Grain::Term => matches!(record.payload, Record::Etcd(_, etcd::Record::Role { .. })),
@@ -49,13 +50,30 @@ pub fn step(from: RecordId, grain: Grain, records: &Records, cluster: &Cluster) 
         if step.parts.len() == 2 && step.parts.iter().any(outside) {
             step.parts.push(Place::Balancer);
         }
-        step.deed = Some(told.deed);
+        step.deed = match told.deed {
+            // A command that resumes is not worth a caption.
+            Deed::Woke(_, Errand::GoOn) => None,
+            Deed::Woke(place, Errand::Tick) if sends_heartbeats(&place, cluster) => {
+                Some(Deed::Woke(place, Errand::SendHeartbeats))
+            }
+            deed => Some(deed),
+        };
     }
     step.changed = event().filter_map(|record| changed(record, records, cluster)).collect();
     step
 }
 
-/// Whether a record tells of an entry of etcd's log that was committed.
+/// Returns whether the etcd member at `place` has just sent a heartbeat.
+fn sends_heartbeats(place: &Place, cluster: &Cluster) -> bool {
+    cluster.in_flight().any(|(_, _, packet)| {
+        let said = Said::of(&packet.payload);
+        packet.sent >= cluster.now()
+            && matches!(said, Said::Raft { kind: MessageType::MsgHeartbeat, .. })
+            && place_at(packet.from, cluster.places()) == *place
+    })
+}
+
+/// Returns whether a record reports a committed etcd log entry.
 fn is_commit(record: &Record) -> bool {
     is_write(record) || matches!(record, Record::Etcd(_, etcd::Record::Committed { .. }))
 }
@@ -64,14 +82,14 @@ fn is_write(record: &Record) -> bool {
     matches!(record, Record::Etcd(_, etcd::Record::Written { .. }))
 }
 
-/// Whether a record is what an event came to: a commit, another role, something done.
+/// Returns whether a record is the result of an event: a commit, a role change or an action.
 fn is_outcome(record: &Record) -> bool {
     is_commit(record)
         || matches!(record, Record::Etcd(_, etcd::Record::Role { .. }))
         || record.is_action()
 }
 
-/// What the last event did.
+/// Summarizes the last event.
 pub fn last(records: &Records, cluster: &Cluster) -> StepView {
     match cluster.moment().position.checked_sub(1) {
         Some(position) => step(records.first_at(position), Grain::Message, records, cluster),
@@ -79,7 +97,7 @@ pub fn last(records: &Records, cluster: &Cluster) -> StepView {
     }
 }
 
-/// The latest thing worth telling while time runs.
+/// Summarizes the latest notable record, for use while playing.
 pub fn latest(records: &Records, cluster: &Cluster) -> StepView {
     let last = RecordId(cluster.next_record().0.saturating_sub(1));
     let recent = records.back_from(last).take(LATEST_MAX).map(|(_, record)| record);
@@ -92,7 +110,7 @@ pub fn latest(records: &Records, cluster: &Cluster) -> StepView {
     StepView { deed, ..StepView::default() }
 }
 
-/// What a record tells the changing of, as far as a person sees it.
+/// Returns the object or etcd member that a record visibly changes.
 fn changed(record: &Entry, records: &Records, cluster: &Cluster) -> Option<Subject> {
     match &record.payload {
         Record::Etcd(_, etcd::Record::Written { key, .. }) => {

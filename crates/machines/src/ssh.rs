@@ -1,6 +1,6 @@
-//! The arguments of `ssh`.
+//! `ssh` argument parsing.
 //!
-//! Models ssh(1) of OpenSSH. Everybody who can log in may, with a key that is not asked about.
+//! Models ssh(1) of OpenSSH. Authentication always succeeds, and keys are never checked.
 
 use orrery_api::Str;
 use orrery_programs::getopt::{Args, Style, Syntax};
@@ -12,11 +12,11 @@ const SYNTAX: Syntax<'static> = Syntax {
 const USAGE: &str = "usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-l login_name]\n           \
                      [-o option] [-p port] destination [command [argument ...]]\n";
 
-/// The machine that is meant, and what is to be run there; without that somebody types.
+/// Returns the destination host and the remote command, which is `None` for an interactive session.
 ///
 /// # Errors
 ///
-/// How it is used.
+/// Returns the usage text if there is no destination.
 pub fn read(args: &[Str]) -> Result<(String, Option<Str>), String> {
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
     let operands = Args::parse(&args, SYNTAX).operands;

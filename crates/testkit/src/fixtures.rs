@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use orrery_api::{Resource, Value};
 
-/// Recordings of one kind that were made for this project: those in `tests/recordings`, or in the
-/// folder `$ORRERY_CONFORMANCE` where that has some.
+/// Returns the directory of this project's own recordings of `kind`: under `$ORRERY_CONFORMANCE` if
+/// it exists there, otherwise under `tests/recordings`.
 pub fn recordings(kind: &str) -> PathBuf {
     named(kind).unwrap_or_else(|| checkout().join("tests/recordings").join(kind))
 }
@@ -40,7 +40,7 @@ pub fn checkout() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// The documents of a YAML text.
+/// Parses all documents of a YAML stream.
 pub fn documents(text: &str) -> Vec<Value> {
     use serde::Deserialize;
     let documents = serde_yaml::Deserializer::from_str(text);
@@ -48,17 +48,17 @@ pub fn documents(text: &str) -> Vec<Value> {
     values.map(from_yaml).filter(|value| !value.is_null()).collect()
 }
 
-/// The only document of a YAML text.
+/// Parses a single YAML document.
 pub fn document(text: &str) -> Value {
     documents(text).pop().expect("a document")
 }
 
-/// A JSON text.
+/// Parses JSON text.
 pub fn json(text: &str) -> Value {
     from_json(&serde_json::from_str(text).expect("JSON"))
 }
 
-/// A value from serde's.
+/// Converts a `serde_json` value.
 pub fn from_json(value: &serde_json::Value) -> Value {
     match value {
         serde_json::Value::Null => Value::Null,
@@ -98,22 +98,22 @@ fn from_yaml(value: serde_yaml::Value) -> Value {
     }
 }
 
-/// The resource an object says it is of.
+/// Returns the resource that matches an object's `apiVersion` and `kind`.
 pub fn resource_of(object: &Value) -> Option<Resource> {
     Resource::of_kind(object.at("apiVersion").text(), object.at("kind").text())
 }
 
-/// One command of a recorded case, with what it printed.
+/// One command of a recorded case, with its output.
 pub struct Step {
     /// The command after the `$`.
     pub command: String,
-    /// Its output; `None` where two recordings differed.
+    /// The output; `None` if it differed between two recordings.
     pub output: Option<String>,
-    /// The files there were.
+    /// The (name, contents) of the files that existed when the command ran.
     pub files: Vec<(String, String)>,
 }
 
-/// The commands of a recorded case.
+/// Parses the commands of a recorded case.
 pub fn steps(text: &str) -> Vec<Step> {
     let (mut steps, mut files) = (Vec::<Step>::new(), Vec::new());
     let mut lines = text.lines();

@@ -1,4 +1,4 @@
-//! What sheets say of clusters that scripts have brought about.
+//! Tests of the panels, on clusters set up by scripts.
 
 use super::*;
 use orrery_cluster::Command;
@@ -14,7 +14,7 @@ fn played(text: &str) -> Session {
     runner.into_session()
 }
 
-/// Asserts that a sheet has some texts, and not those that begin with `!`.
+/// Asserts that a panel contains each of `texts`, and none of those prefixed with `!`.
 #[track_caller]
 fn check(session: &Session, topic: &Topic, texts: &[&str]) {
     let sheet = format!("{:?}", Sheets::default().look(session, topic, Lang::En, None).blocks);
@@ -91,7 +91,7 @@ fn use_is_shown_beside_requests_and_limits() {
     check(
         &session,
         &Topic::Work(ObjectId::node("worker-1").into()),
-        &["containerd", "peak use 1500m"],
+        &["containerd", "peak usage 1500m"],
     );
     check(
         &session,
@@ -109,7 +109,7 @@ fn the_cloud_shows_what_is_paid_for() {
     check(
         &session,
         &Topic::Cloud,
-        &["$0.1000 an hour", "203.0.113.10", "1/2", "cloud start node-2"],
+        &["$0.1000 per hour", "203.0.113.10", "1/2", "cloud start node-2"],
     );
 }
 
@@ -133,5 +133,5 @@ wait 20s",
     check(&session, &of("Service", "web"), &["quota exceeded", "or use a NodePort"]);
     session.execute(Command::Type { line: "cloud ok".into() });
     session.play(session.cluster().now() + orrery_sim::Duration::from_secs(60), u64::MAX);
-    check(&session, &of("Service", "web"), &["!What to do"]);
+    check(&session, &of("Service", "web"), &["!How to fix it"]);
 }

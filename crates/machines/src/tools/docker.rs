@@ -1,7 +1,6 @@
-//! `docker` and `nerdctl`, which was made to be used like it.
+//! `docker` and the Docker-compatible `nerdctl`.
 //!
-//! Docker shows the containers of pods among all others; nerdctl shows those of one namespace of
-//! containerd.
+//! Docker lists pod containers together with all others; nerdctl lists one containerd namespace.
 
 use super::ctr::{self, head};
 use super::foreign::{self, Listed};
@@ -17,7 +16,7 @@ const SYNTAX: Syntax<'static> = Syntax {
     ..Syntax::new(Style::Pflag, "e|env|name|network|restart|tail|p|v")
 };
 
-/// Whether the runtime of a machine comes with this client.
+/// Returns whether the machine's runtime ships with this client.
 pub fn is_installed(client: &str, look: &Look<'_>) -> bool {
     matches!(
         (look.about.runtime, client),
@@ -25,7 +24,7 @@ pub fn is_installed(client: &str, look: &Look<'_>) -> bool {
     )
 }
 
-/// `docker COMMAND`.
+/// Runs `docker COMMAND`.
 pub fn docker(args: &[&str], look: &Look<'_>) -> Outcome {
     const DOWN: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \
                         docker daemon running?\n";
@@ -40,7 +39,7 @@ pub fn docker(args: &[&str], look: &Look<'_>) -> Outcome {
     }
 }
 
-/// `nerdctl [-n NAMESPACE] COMMAND`.
+/// Runs `nerdctl [-n NAMESPACE] COMMAND`.
 pub fn nerdctl(args: &[&str], look: &Look<'_>) -> Outcome {
     let ((namespace, words), socket) = (ctr::words(args, "default"), Engine::Containerd.socket());
     let done = match look.is_runtime_down() {
@@ -52,7 +51,7 @@ pub fn nerdctl(args: &[&str], look: &Look<'_>) -> Outcome {
     done.unwrap_or_else(|why| Outcome::failed(1, format!("FATA[0000] {why}\n")))
 }
 
-// long: one arm a command.
+// long: one match arm per subcommand.
 fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
     let (command, rest) = match words {
         ["container", "ls", rest @ ..] => ("ps", rest),

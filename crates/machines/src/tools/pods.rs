@@ -1,4 +1,4 @@
-//! More of `crictl`: sandboxes, images, what containers take, and what it refuses.
+//! `crictl inspectp`, `inspecti` and `stats`, and the errors of `crictl rm` and `rmi`.
 
 use super::crictl::{complaint, digest, short, state};
 use super::text::{size, table};
@@ -8,7 +8,7 @@ use orrery_kubelet::Kubelet;
 use orrery_programs::getopt::Args;
 use orrery_sim::{Fingerprint, SharedSort, Time};
 
-/// `crictl inspectp ID...`: how a sandbox is, as far as it is simulated.
+/// Runs `crictl inspectp ID...`, which prints the simulated subset of a sandbox's status.
 pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, look: &Look<'_>) -> Outcome {
     let mut text = String::new();
     for id in &args.operands {
@@ -54,7 +54,7 @@ pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, look: &Look<'_>) -> Outcome {
     Outcome::said(text)
 }
 
-/// `crictl inspecti IMAGE...`.
+/// Runs `crictl inspecti IMAGE...`.
 pub fn image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     let all = kubelet.runtime().images.list();
     let mut text = String::new();
@@ -79,8 +79,8 @@ pub fn image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     Outcome::said(text)
 }
 
-/// `crictl stats [ID]`: what containers take. Departure: the processor is the mean since
-/// the start, and the numbers of the disk are made up.
+/// Runs `crictl stats [ID]`. Departure: CPU usage is the mean since the container started, and the
+/// disk figures are invented.
 pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     let used = kubelet.clone().used(now);
     let id = args.operands.first().copied().unwrap_or_default();
@@ -108,7 +108,7 @@ pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Outcome {
     Outcome::said(table(&rows))
 }
 
-/// What `crictl rm` and `rmi` say where there is nothing to do.
+/// Returns the error of `crictl rm` or `rmi` for a missing target or a running container.
 pub fn refused(command: &str, args: &Args<'_>, kubelet: &Kubelet, now: Time) -> Option<Outcome> {
     let words = &args.operands;
     let wanted = *words.first()?;

@@ -5,7 +5,7 @@
 
 use super::{Args, Call, Outcome};
 
-/// `diff [-q] FILE FILE`. It ends with 1 where they differ.
+/// Implements `diff [-q] FILE FILE`. Exits with 1 if the files differ.
 pub fn diff(call: &mut Call<'_>) -> Outcome {
     let args = Args::coreutils(call.args, "U");
     let [first, second] = args.operands[..] else {
@@ -34,7 +34,7 @@ pub fn diff(call: &mut Call<'_>) -> Outcome {
     Ok(1)
 }
 
-/// The changes that make `new` of `old`.
+/// Formats the hunks that turn `old` into `new`.
 fn changes(old: &[&str], new: &[&str]) -> String {
     let changed = orrery_api::diff::blocks(old, new).into_iter().filter(|block| !block.same);
     changed
@@ -42,7 +42,7 @@ fn changes(old: &[&str], new: &[&str]) -> String {
         .collect()
 }
 
-/// One change: lines that are gone and lines that are new, each with how many come before them.
+/// Formats one hunk from the removed and added lines, each with the number of lines before them.
 fn hunk((gone, before): (&[&str], usize), (new, above): (&[&str], usize)) -> String {
     let range = |lines: &[&str], from: usize| match lines.len() {
         0 => from.to_string(),

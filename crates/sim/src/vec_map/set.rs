@@ -7,11 +7,10 @@ use std::ops::RangeBounds;
 
 use super::{Iter, VecMap};
 
-/// An ordered set. Its methods behave like their namesakes on `BTreeSet`.
+/// An ordered set whose methods behave like those of `BTreeSet`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct VecSet<K>(VecMap<K, ()>);
 
-#[allow(missing_docs)]
 impl<K> VecSet<K> {
     pub const fn new() -> Self {
         Self(VecMap::new())
@@ -46,7 +45,6 @@ impl<K> VecSet<K> {
     }
 }
 
-#[allow(missing_docs)]
 impl<K: Ord> VecSet<K> {
     pub fn contains<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where

@@ -1,7 +1,7 @@
-//! `openssl`: keys, requests and certificates, shown and made.
+//! `openssl`: generates and prints keys, certificate requests and certificates.
 //!
-//! Models openssl 3.0 as far as people use it beside Kubernetes: how long the certificates of a
-//! node are valid and for whom, and certificates for users, signed with the key of the cluster.
+//! Models openssl 3.0 as far as Kubernetes administration needs it: inspecting the validity and
+//! subjects of a node's certificates, and signing user certificates with the cluster CA.
 
 mod issue;
 mod keys;
@@ -47,7 +47,7 @@ fn write_output(args: &Args<'_>, look: &Look<'_>, text: String) -> Outcome {
     }
 }
 
-/// Bytes in hexadecimal.
+/// Formats bytes as lowercase hexadecimal.
 fn hex(bytes: &[u8]) -> String {
     bytes.iter().fold(String::new(), |mut text, byte| {
         _ = write!(text, "{byte:02x}");
@@ -55,7 +55,7 @@ fn hex(bytes: &[u8]) -> String {
     })
 }
 
-/// `Dec 23 16:47:04 2026 GMT`.
+/// Formats a time like `Dec 23 16:47:04 2026 GMT`.
 fn date(time: Time) -> String {
     let text = Timestamp::at(time).rfc1123();
     match text.split_whitespace().collect::<Vec<_>>()[..] {
@@ -66,7 +66,7 @@ fn date(time: Time) -> String {
     }
 }
 
-/// `openssl COMMAND`.
+/// Runs `openssl COMMAND`.
 pub fn openssl(args: &[&str], look: &Look<'_>) -> Outcome {
     let Some((command, args)) = args.split_first() else {
         return Outcome::failed(1, "openssl: name a command, such as x509\n");
@@ -87,7 +87,8 @@ pub fn openssl(args: &[&str], look: &Look<'_>) -> Outcome {
     }
 }
 
-/// `openssl s_client -connect HOST:PORT`: the certificate of a server on this machine.
+/// Runs `openssl s_client -connect HOST:PORT`, which prints the certificate of a server on this
+/// machine.
 fn connect(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     const SERVERS: [(&str, &str); 4] = [
         ("6443", "/etc/kubernetes/pki/apiserver.crt"),
@@ -110,7 +111,7 @@ fn connect(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     ))
 }
 
-/// `openssl x509`: shows a certificate.
+/// Runs `openssl x509`, which prints a certificate.
 fn x509(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     let (file, text) = read_input(args, look);
     let Some(text) = text else {

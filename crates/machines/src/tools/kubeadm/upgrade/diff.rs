@@ -1,12 +1,12 @@
-//! `kubeadm upgrade diff`: how the manifests of a master would change.
+//! `kubeadm upgrade diff`: shows how a master's static pod manifests would change.
 //!
-//! Models cmd/kubeadm/app/cmd/upgrade/diff.go, which shows no lines around what differs.
+//! Models cmd/kubeadm/app/cmd/upgrade/diff.go, which prints no context lines.
 
 use super::{component, state, unread};
 use crate::MANIFESTS;
 use crate::tools::kubeadm::{Arguments, Look, Outcome, reading};
 
-/// `kubeadm upgrade diff VERSION`.
+/// Runs `kubeadm upgrade diff VERSION`.
 pub fn run(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
     let Some(version) = given.words.first() else {
         return Err(
