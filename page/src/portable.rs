@@ -31,9 +31,7 @@ pub fn Portable() -> impl IntoView {
 
 /// The export script, with copy and download buttons.
 #[component]
-fn Outwards(
-    script: String,
-) -> impl IntoView {
+fn Outwards(script: String) -> impl IntoView {
     let page = page();
     let script = StoredValue::new(script);
     let copy = move |_| {

@@ -66,10 +66,7 @@ pub fn PlainWords(
 
 /// The icon for a pod's display state.
 #[component]
-pub fn Look(
-    #[prop(into)]
-    look: Signal<PodLook>,
-) -> impl IntoView {
+pub fn Look(#[prop(into)] look: Signal<PodLook>) -> impl IntoView {
     let symbol = move || format!("#look-{}", look.get().slug());
     view! {
         <svg class="look" viewBox="0 0 10 10" aria-hidden="true"><use_ href=symbol></use_></svg>

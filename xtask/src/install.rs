@@ -39,9 +39,7 @@ pub fn prove(_filter: &[String]) -> Result<()> {
         Some(kubectl) => ask(&home, &orrery, &kubectl),
         None if env::var_os("CI").is_some() => Err("CI needs kubectl 1.32 to 1.36".to_owned()),
         None => {
-            println!(
-                "skipped: kubectl not found; install version 1.32 to 1.36, or set KUBECTL"
-            );
+            println!("skipped: kubectl not found; install version 1.32 to 1.36, or set KUBECTL");
             Ok(())
         }
     }

@@ -148,16 +148,9 @@ pub enum Call {
         patch: Patch,
     },
     /// Deletes an object.
-    Delete {
-        resource: Resource,
-        key: Key,
-        options: DeleteOptions,
-    },
+    Delete { resource: Resource, key: Key, options: DeleteOptions },
     /// Deletes the selected objects.
-    DeleteCollection {
-        selection: Selection,
-        options: DeleteOptions,
-    },
+    DeleteCollection { selection: Selection, options: DeleteOptions },
     /// Runs an authentication or authorization review.
     Review(Review),
     /// Requests a service account token.

@@ -14,9 +14,7 @@ use orrery_etcd::Tuning;
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Command {
     /// Enters a line in the terminal.
-    Type {
-        line: String,
-    },
+    Type { line: String },
     /// Writes a file that the terminal can read.
     Write {
         /// The file name.
@@ -37,13 +35,9 @@ pub enum Command {
         host: String,
     },
     /// Stops one process.
-    Stop {
-        component: Component,
-    },
+    Stop { component: Component },
     /// Starts one process.
-    Start {
-        component: Component,
-    },
+    Start { component: Component },
     /// Cuts the link between two hosts.
     Cut {
         /// The first host's name.

@@ -24,9 +24,7 @@ pub enum MemberDeed {
         micros: u64,
     },
     /// Fills or frees the disk.
-    FullDisk {
-        is_full: bool,
-    },
+    FullDisk { is_full: bool },
     /// Corrupts a value on disk.
     CorruptData,
     /// Corrupts the snapshot on disk, so the member cannot restart.

@@ -24,17 +24,10 @@ pub enum Record {
         leader_name: Text,
     },
     /// A key was written. Emitted only by the first member to apply the write.
-    Written {
-        revision: u64,
-        key: Key,
-        change: KeyChange,
-    },
+    Written { revision: u64, key: Key, change: KeyChange },
     /// An entry that wrote no key was applied, such as a leader's empty entry, a conf change or a
     /// lease grant. Emitted only by the first member to apply it.
-    Committed {
-        term: u64,
-        index: u64,
-    },
+    Committed { term: u64, index: u64 },
     /// A log line from the Raft core.
     Said(Arc<Line>),
     /// The process exited on its own.

@@ -23,11 +23,9 @@ pub fn are_described(flags: &Flags) -> bool {
     flags.is_given("filename") || flags.is_given("kustomize")
 }
 
-pub const SELECTOR: &[Flag] =
-    &[Flag::text("selector", "Label selector to filter on.").short('l')];
+pub const SELECTOR: &[Flag] = &[Flag::text("selector", "Label selector to filter on.").short('l')];
 
-pub const FIELD_SELECTOR: &[Flag] =
-    &[Flag::text("field-selector", "Field selector to filter on.")];
+pub const FIELD_SELECTOR: &[Flag] = &[Flag::text("field-selector", "Field selector to filter on.")];
 
 pub const ALL_NAMESPACES: &[Flag] =
     &[Flag::switch("all-namespaces", "Include all namespaces.").short('A')];

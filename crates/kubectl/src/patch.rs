@@ -29,8 +29,7 @@ pub const COMMAND: Command = Command {
             Flag::text("patch", "The patch, as JSON or YAML.").short('p'),
             Flag::text("patch-file", "A file that holds the patch."),
             Flag::text("subresource", "The subresource to patch: status or scale."),
-            Flag::text("type", "The patch type: json, merge or strategic.")
-                .default("strategic"),
+            Flag::text("type", "The patch type: json, merge or strategic.").default("strategic"),
         ],
     ],
     required: &[],

@@ -572,10 +572,7 @@ mod tests {
         check("node a cpu=1 disc=2", &["1:14: \"disc=2\""]);
         check("cluster kubeadm version=1.36.9", &["1:25: \"1.36.9\": versions are"]);
         check("node a\nnode a", &["2:6: \"a\": duplicate node"]);
-        check(
-            "master a\nmaster a\nmaster",
-            &["2:8: \"a\": duplicate master", "3:7: the name"],
-        );
+        check("master a\nmaster a\nmaster", &["2:8: \"a\": duplicate master", "3:7: the name"]);
         check("wait 3\nwait 99999999999999h", &["1:6: \"3\": a duration", "2:6:"]);
         check("| output", &["1:1: \"|\": an output"]);
         check("wait 1s\nnodes 3", &["2:1: \"nodes\": setup must precede"]);

@@ -202,9 +202,7 @@ impl Setup {
             self.config.ground =
                 found.ok_or_else(|| word.problem("expected yes, no or unmanaged"))?.1;
         } else {
-            return Err(
-                word.problem("expected version=, cni=, joined= or cloud=")
-            );
+            return Err(word.problem("expected version=, cni=, joined= or cloud="));
         }
         Ok(())
     }
@@ -487,8 +485,9 @@ fn amount(machine: &mut Machine, word: Word<'_>) -> Result<(), Problem> {
         machine.runtime =
             found.ok_or_else(|| name.problem("a runtime is containerd, cri-o or docker"))?;
     } else {
-        return Err(word
-            .problem("expected cpu=, memory=, disk=, pods=, joined=, rented= or runtime="));
+        return Err(
+            word.problem("expected cpu=, memory=, disk=, pods=, joined=, rented= or runtime=")
+        );
     }
     Ok(())
 }

@@ -96,10 +96,7 @@ pub enum Effect<M, T, R> {
         cause: RecordId,
     },
     /// A record to append to the timeline.
-    Record {
-        causes: Causes,
-        payload: R,
-    },
+    Record { causes: Causes, payload: R },
 }
 
 /// The effects of handling one input: messages `M`, timer tokens `T` and records `R`.

@@ -168,9 +168,7 @@ fn RecordRow(
 }
 
 #[component]
-fn Filters(
-    filter: RwSignal<StreamFilter>,
-) -> impl IntoView {
+fn Filters(filter: RwSignal<StreamFilter>) -> impl IntoView {
     let page = page();
     let total = move || page.lang.get().record_rows(page.board.stream.with(|s| s.total));
     view! {
@@ -198,10 +196,7 @@ fn Filters(
 }
 
 #[component]
-fn KindToggle(
-    kind: RecordKind,
-    filter: RwSignal<StreamFilter>,
-) -> impl IntoView {
+fn KindToggle(kind: RecordKind, filter: RwSignal<StreamFilter>) -> impl IntoView {
     let word: fn(Lang) -> &'static str = match kind {
         RecordKind::Command => Lang::kind_command,
         RecordKind::Message => Lang::kind_message,
@@ -232,9 +227,7 @@ fn KindToggle(
 }
 
 #[component]
-fn HostFilter(
-    filter: RwSignal<StreamFilter>,
-) -> impl IntoView {
+fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
     let page = page();
     let shown = move || {
         let host = filter.with(|filter| filter.host.clone());

@@ -97,9 +97,7 @@ fn Queued() -> impl IntoView {
 }
 
 #[component]
-fn OutputLine(
-    line: Line,
-) -> impl IntoView {
+fn OutputLine(line: Line) -> impl IntoView {
     let page = page();
     let class = match line.kind {
         LineKind::Prompt => "terminal__line terminal__line--prompt",

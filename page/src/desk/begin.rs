@@ -27,9 +27,7 @@ const KINDS: [Kind; 4] = [
 
 /// The form for a new cluster: masters, workers, worker size, zones, network, machines and runtime.
 #[component]
-pub fn Begin(
-    desk: Desk,
-) -> impl IntoView {
+pub fn Begin(desk: Desk) -> impl IntoView {
     let page = desk.page;
     let masters = RwSignal::new(untrack(|| page.board.masters.len()));
     let workers = RwSignal::new(untrack(|| page.board.workers.len()) as u32);

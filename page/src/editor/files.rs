@@ -142,9 +142,7 @@ pub fn FileBar() -> impl IntoView {
 }
 
 #[component]
-fn FileTab(
-    file: OpenFile,
-) -> impl IntoView {
+fn FileTab(file: OpenFile) -> impl IntoView {
     let page = page();
     let files = page.files;
     let number = file.number;

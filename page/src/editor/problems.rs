@@ -65,9 +65,7 @@ pub fn Problems(
 }
 
 #[component]
-fn Problem(
-    one: Diagnostic,
-) -> impl IntoView {
+fn Problem(one: Diagnostic) -> impl IntoView {
     let page = page();
     let reveal = page.reveal;
     let (icon, word): (_, fn(Lang) -> &'static str) = match one.severity {

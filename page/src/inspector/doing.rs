@@ -10,9 +10,7 @@ use orrery_view::words::Lang;
 use super::summary::FieldView;
 
 #[component]
-pub fn DoingView(
-    doing: Doing,
-) -> impl IntoView {
+pub fn DoingView(doing: Doing) -> impl IntoView {
     let lang = page().lang;
     let Doing { queues, last } = doing;
     let is_idle = queues.is_empty();

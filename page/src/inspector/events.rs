@@ -13,9 +13,7 @@ use orrery_view::inspector::{EventView, InspectorView};
 use orrery_view::words::Lang;
 
 #[component]
-pub fn Events(
-    view: Arc<InspectorView>,
-) -> impl IntoView {
+pub fn Events(view: Arc<InspectorView>) -> impl IntoView {
     if view.events.is_empty() {
         let (title, hint) = (t(Lang::no_events), t(Lang::no_events_hint));
         return view! {
@@ -37,9 +35,7 @@ pub fn Events(
 }
 
 #[component]
-fn Event(
-    event: EventView,
-) -> impl IntoView {
+fn Event(event: EventView) -> impl IntoView {
     let page = page();
     let (from, count) = (event.from.to_string(), event.count);
     let said = move || page.lang.get().event_from(&from, count);

@@ -10,9 +10,7 @@ use orrery_view::inspector::InspectorView;
 
 /// The tail of the logs.
 #[component]
-pub fn Logs(
-    view: Arc<InspectorView>,
-) -> impl IntoView {
+pub fn Logs(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
     let text = memo(move || {
         // The clock updates a few times per second, often enough to follow the logs.

@@ -9,9 +9,7 @@ use orrery_view::raft::MessageView;
 use orrery_view::words::{Lang, Texts};
 
 #[component]
-pub fn Message(
-    message: MessageView,
-) -> impl IntoView {
+pub fn Message(message: MessageView) -> impl IntoView {
     let page = page();
     let field = move |(name, value, means): (&'static str, SmolStr, Texts)| {
         view! {

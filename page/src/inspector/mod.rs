@@ -184,9 +184,7 @@ fn Head() -> impl IntoView {
 }
 
 #[component]
-fn Facts(
-    view: Arc<InspectorView>,
-) -> impl IntoView {
+fn Facts(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
     let space = view.namespace.to_string();
     let state = view.state.clone().map(|(look, word)| {

@@ -10,17 +10,13 @@ use orrery_view::inspector::{Field, InspectorView, Section, Value};
 
 /// The fields, grouped into sections.
 #[component]
-pub fn Summary(
-    view: Arc<InspectorView>,
-) -> impl IntoView {
+pub fn Summary(view: Arc<InspectorView>) -> impl IntoView {
     let sections = view.summary.clone().into_iter();
     sections.map(|section| view! { <SectionView section=section/> }).collect_view()
 }
 
 #[component]
-fn SectionView(
-    section: Section,
-) -> impl IntoView {
+fn SectionView(section: Section) -> impl IntoView {
     let title = section.title.to_string();
     view! {
         {(!title.is_empty()).then(|| view! { <h3 class="section-title">{title}</h3> })}
@@ -36,9 +32,7 @@ fn SectionView(
 
 /// A key and its value in a description list.
 #[component]
-pub fn FieldView(
-    field: Field,
-) -> impl IntoView {
+pub fn FieldView(field: Field) -> impl IntoView {
     let page = page();
     let value = match field.value {
         Value::Text(text) => text.to_string().into_any(),

@@ -15,9 +15,7 @@ use super::doing::DoingView;
 use super::message::Message;
 
 #[component]
-pub fn Why(
-    view: Arc<InspectorView>,
-) -> impl IntoView {
+pub fn Why(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
     let answer = view.answer.clone().map(|answer| {
         let sentence = move || page.lang.get().answer(&answer);
@@ -44,9 +42,7 @@ pub fn Why(
 
 /// The apiserver stages that the object's write request passed through, and what each did.
 #[component]
-fn Stages(
-    write: WriteView,
-) -> impl IntoView {
+fn Stages(write: WriteView) -> impl IntoView {
     let page = page();
     let stages = StageView::ALL.map(|stage| {
         let note = write.note(stage);

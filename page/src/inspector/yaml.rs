@@ -15,9 +15,7 @@ use orrery_view::words::Lang;
 
 /// Highlighted YAML with a copy button.
 #[component]
-pub fn Yaml(
-    view: Arc<InspectorView>,
-) -> impl IntoView {
+pub fn Yaml(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
     if view.yaml.is_empty() {
         return view! { <p class="dim">{t(Lang::no_yaml)}</p> }.into_any();

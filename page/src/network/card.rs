@@ -31,10 +31,7 @@ pub fn place_of(id: &str) -> Option<Place> {
 
 /// The pods of one row on one node. Row 0 holds the clients; the other rows are Services.
 #[component]
-pub fn Cell(
-    row: usize,
-    column: usize,
-) -> impl IntoView {
+pub fn Cell(row: usize, column: usize) -> impl IntoView {
     let page = page();
     let scene: Scene = expect_context();
     let cell = seen(page, move |view| {
@@ -91,10 +88,7 @@ pub fn Cell(
 
 /// A pod's card: name, state, IP and the requests it received.
 #[component]
-fn Card(
-    place: Place,
-    spot: Memo<Option<Spot>>,
-) -> impl IntoView {
+fn Card(place: Place, spot: Memo<Option<Spot>>) -> impl IntoView {
     let page = page();
     let scene: Scene = expect_context();
     let Some(pod) = spot.get_untracked() else { return ().into_any() };
@@ -177,9 +171,7 @@ fn disc(scene: Scene, place: Place) -> Option<impl IntoView> {
 
 /// The number of requests a pod received, as dots and a count.
 #[component]
-fn Got(
-    count: u32,
-) -> impl IntoView {
+fn Got(count: u32) -> impl IntoView {
     let page = page();
     let dots = (0..count.min(DOTS_MAX)).map(|at| view! { <i style=format!("--at:{at}")></i> });
     view! {

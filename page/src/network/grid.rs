@@ -139,9 +139,7 @@ fn style(columns: &[Column], scene: Scene) -> String {
 
 /// A column header: the node and its readiness.
 #[component]
-fn Head(
-    column: Column,
-) -> impl IntoView {
+fn Head(column: Column) -> impl IntoView {
     let page = page();
     let look = if column.is_ready { "#look-ready" } else { "#look-unknown" };
     let state = if column.is_ready { "Ready" } else { "NotReady" };

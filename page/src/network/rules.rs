@@ -48,9 +48,7 @@ pub fn Reader(
 }
 
 #[component]
-fn Chains(
-    rules: NodeRules,
-) -> impl IntoView {
+fn Chains(rules: NodeRules) -> impl IntoView {
     let line = |rule| view! { <Line rule=rule/> };
     let chain = move |chain: Chain| {
         view! {
@@ -62,9 +60,7 @@ fn Chains(
 }
 
 #[component]
-fn Line(
-    rule: Rule,
-) -> impl IntoView {
+fn Line(rule: Rule) -> impl IntoView {
     let page = page();
     let Rule { when, to, is_hit, printed } = rule;
     view! {

@@ -86,9 +86,7 @@ impl Chosen {
 }
 
 #[component]
-pub fn Share(
-    desk: Desk,
-) -> impl IntoView {
+pub fn Share(desk: Desk) -> impl IntoView {
     let page = page();
     let title = t(Lang::share_title);
     let chosen = Chosen::new(desk);
@@ -115,10 +113,7 @@ pub fn Share(
 
 /// The link field and its copy button.
 #[component]
-fn Link(
-    link: Memo<String>,
-    chosen: Chosen,
-) -> impl IntoView {
+fn Link(link: Memo<String>, chosen: Chosen) -> impl IntoView {
     let page = page();
     let field: NodeRef<html::Input> = NodeRef::new();
     let copied = RwSignal::new(false);
@@ -208,9 +203,7 @@ fn Note(
 
 /// The controls for the link's start time, language and theme.
 #[component]
-fn Choices(
-    chosen: Chosen,
-) -> impl IntoView {
+fn Choices(chosen: Chosen) -> impl IntoView {
     let page = page();
     let moment = page.board.clock.with_untracked(|clock| instant(clock.time));
     let word = |word: fn(Lang) -> &'static str| {
@@ -318,9 +311,7 @@ fn Large(
 
 /// The embed's panes, and a snippet for each supported platform.
 #[component]
-fn Embed(
-    chosen: Chosen,
-) -> impl IntoView {
+fn Embed(chosen: Chosen) -> impl IntoView {
     let page = page();
     let host = RwSignal::new(Host::Html.slug());
     let line = Memo::new(move |_| {
@@ -390,9 +381,7 @@ fn Embed(
 
 /// Checkboxes for the embed's panes, which appear in the order they were checked.
 #[component]
-fn Panes(
-    chosen: Chosen,
-) -> impl IntoView {
+fn Panes(chosen: Chosen) -> impl IntoView {
     let item = move |pane: Pane| {
         let word: fn(Lang) -> &'static str = match pane {
             Pane::Placement => Lang::view_placement,

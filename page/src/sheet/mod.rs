@@ -30,9 +30,7 @@ fn follow(page: Page, topic: impl Fn() -> Option<Topic> + Send + Sync + 'static)
 
 /// The panel for a topic; takes no space while empty.
 #[component]
-pub fn SheetOf(
-    topic: Topic,
-) -> impl IntoView {
+pub fn SheetOf(topic: Topic) -> impl IntoView {
     let page = page();
     let sheet = follow(page, move || Some(topic.clone()));
     view! { <div class="sheet">{move || blocks::all(page, sheet.get().blocks)}</div> }

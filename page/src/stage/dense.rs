@@ -18,10 +18,7 @@ use super::scene::{changed, is_selected, scene, tab_stop};
 
 /// A worker drawn as a cell or a square.
 #[component]
-pub fn DenseWorker(
-    name: SmolStr,
-    form: WorkerForm,
-) -> impl IntoView {
+pub fn DenseWorker(name: SmolStr, form: WorkerForm) -> impl IntoView {
     let page = page();
     let scene = scene();
     let Some(cell) = page.board.workers.cell(&name) else {

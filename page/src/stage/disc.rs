@@ -10,9 +10,7 @@ use orrery_view::telling::Step;
 
 /// The badge of the latest step so far that involved any of `components`.
 #[component]
-pub fn Disc(
-    places: Vec<Place>,
-) -> impl IntoView {
+pub fn Disc(places: Vec<Place>) -> impl IntoView {
     let page = page();
     let now = now(page);
     let told = memo(move || {

@@ -66,9 +66,7 @@ pub fn Map() -> impl IntoView {
 }
 
 #[component]
-fn Canvas(
-    scene: Scene,
-) -> impl IntoView {
+fn Canvas(scene: Scene) -> impl IntoView {
     let page = page();
     let playing = page.board.playing;
     let class = move || {

@@ -18,9 +18,7 @@ use super::part::MasterPart;
 use super::scene::{changed, is_selected, scene, tab_stop};
 
 #[component]
-pub fn Master(
-    name: SmolStr,
-) -> impl IntoView {
+pub fn Master(name: SmolStr) -> impl IntoView {
     let page = page();
     let scene = scene();
     let Some(cell) = page.board.masters.cell(&name) else {

@@ -150,10 +150,7 @@ fn stand(
 
 /// The label of the message in a slot.
 #[component]
-fn PillView(
-    of: Slot,
-    places: Memo<Places>,
-) -> impl IntoView {
+fn PillView(of: Slot, places: Memo<Places>) -> impl IntoView {
     let page = page();
     let flight = of.flight;
     let id = {

@@ -100,9 +100,7 @@ fn Active(
 
 /// The cross on a cut link.
 #[component]
-fn CutMark(
-    cut: Cut,
-) -> impl IntoView {
+fn CutMark(cut: Cut) -> impl IntoView {
     let page = page();
     let scene = scene();
     let named = cut.clone();

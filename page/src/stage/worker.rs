@@ -25,9 +25,7 @@ use super::scene::{acts, changed, is_selected, scene, tab_stop};
 const NARROW_PX: f64 = 150.0;
 
 #[component]
-pub fn Worker(
-    name: SmolStr,
-) -> impl IntoView {
+pub fn Worker(name: SmolStr) -> impl IntoView {
     let page = page();
     let scene = scene();
     let Some(cell) = page.board.workers.cell(&name) else {
@@ -123,9 +121,7 @@ fn WorkerHead(
 
 /// The Node's condition as the cluster sees it, next to the machine's actual power state.
 #[component]
-fn WorkerState(
-    cell: ArcRwSignal<WorkerView>,
-) -> impl IntoView {
+fn WorkerState(cell: ArcRwSignal<WorkerView>) -> impl IntoView {
     let state = memo(move || cell.with(|view| (view.power, view.condition, view.cordoned)));
     let look = Signal::derive(move || state.get().1.look());
     view! {
@@ -147,9 +143,7 @@ fn WorkerState(
 
 /// The worker's CPU and memory requests, by owner.
 #[component]
-fn Bars(
-    cell: ArcRwSignal<WorkerView>,
-) -> impl IntoView {
+fn Bars(cell: ArcRwSignal<WorkerView>) -> impl IntoView {
     let of = move |pick: fn(&WorkerView) -> &Bar| {
         let cell = cell.clone();
         memo(move || cell.with(|view| pick(view).clone()))

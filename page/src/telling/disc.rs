@@ -9,8 +9,7 @@ use crate::icons::Icon;
 pub fn Disc(
     /// The step's zero-based index.
     step: usize,
-    #[prop(optional)]
-    is_trouble: bool,
+    #[prop(optional)] is_trouble: bool,
     /// The current step's index.
     now: Memo<Option<usize>>,
 ) -> impl IntoView {

@@ -19,15 +19,12 @@ pub enum ButtonKind {
 /// A button with a text label.
 #[component]
 pub fn Button(
-    #[prop(optional)]
-    kind: ButtonKind,
+    #[prop(optional)] kind: ButtonKind,
     /// An icon before the label.
     #[prop(optional)]
     icon: Option<&'static str>,
-    #[prop(optional, into)]
-    disabled: Signal<bool>,
-    #[prop(into)]
-    on_click: Callback<MouseEvent>,
+    #[prop(optional, into)] disabled: Signal<bool>,
+    #[prop(into)] on_click: Callback<MouseEvent>,
     /// The label.
     children: Children,
 ) -> impl IntoView {
@@ -52,8 +49,7 @@ pub fn Button(
 /// An icon-only button.
 #[component]
 pub fn IconButton(
-    #[prop(into)]
-    icon: Signal<&'static str>,
+    #[prop(into)] icon: Signal<&'static str>,
     /// The accessible name, also shown as a tooltip.
     #[prop(into)]
     label: Signal<String>,
@@ -66,16 +62,14 @@ pub fn IconButton(
     /// The state of a toggle button.
     #[prop(optional, into)]
     pressed: Option<Signal<bool>>,
-    #[prop(optional, into)]
-    disabled: Signal<bool>,
+    #[prop(optional, into)] disabled: Signal<bool>,
     /// Whether the button opens a menu.
     #[prop(optional)]
     menu: bool,
     /// The element's `id`, used to restore the focus.
     #[prop(optional, into)]
     id: Option<String>,
-    #[prop(into)]
-    on_click: Callback<MouseEvent>,
+    #[prop(into)] on_click: Callback<MouseEvent>,
 ) -> impl IntoView {
     view! {
         <button

@@ -11,10 +11,8 @@ use super::IconButton;
 /// A modal dialog that is open while it is mounted.
 #[component]
 pub fn Modal(
-    #[prop(into)]
-    title: Signal<String>,
-    #[prop(into)]
-    on_close: Callback<()>,
+    #[prop(into)] title: Signal<String>,
+    #[prop(into)] on_close: Callback<()>,
     children: Children,
 ) -> impl IntoView {
     let node: NodeRef<html::Dialog> = NodeRef::new();

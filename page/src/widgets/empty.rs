@@ -8,8 +8,7 @@ use crate::icons::Icon;
 #[component]
 pub fn Empty(
     icon: &'static str,
-    #[prop(into)]
-    title: Signal<String>,
+    #[prop(into)] title: Signal<String>,
     /// The suggested next step.
     #[prop(into)]
     hint: Signal<String>,

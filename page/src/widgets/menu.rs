@@ -70,9 +70,7 @@ pub fn MenuHost() -> impl IntoView {
 }
 
 #[component]
-fn Menu(
-    menu: OpenMenu,
-) -> impl IntoView {
+fn Menu(menu: OpenMenu) -> impl IntoView {
     let page = page();
     let node: NodeRef<html::Div> = NodeRef::new();
     let style = RwSignal::new(String::from("visibility:hidden"));

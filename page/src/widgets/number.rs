@@ -10,16 +10,12 @@ use super::IconButton;
 pub fn Number(
     /// The input's unique `id`.
     id: &'static str,
-    #[prop(into)]
-    label: Signal<String>,
+    #[prop(into)] label: Signal<String>,
     value: RwSignal<u32>,
-    #[prop(optional)]
-    least: u32,
+    #[prop(optional)] least: u32,
     most: u32,
-    #[prop(optional)]
-    autofocus: bool,
-    #[prop(into)]
-    on_enter: Callback<()>,
+    #[prop(optional)] autofocus: bool,
+    #[prop(into)] on_enter: Callback<()>,
 ) -> impl IntoView {
     let change = move |by: i32| {
         // Removing the input fires a final `change` event, when the signal may already be disposed.

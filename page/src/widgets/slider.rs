@@ -16,8 +16,7 @@ pub fn Slider(
     label: Signal<String>,
     /// The maximum value.
     last: usize,
-    #[prop(into)]
-    value: Signal<usize>,
+    #[prop(into)] value: Signal<usize>,
     /// The value as text, for `aria-valuetext`.
     #[prop(into)]
     text: Signal<String>,

@@ -69,9 +69,7 @@ pub fn TooltipHost() -> impl IntoView {
 }
 
 #[component]
-fn Tooltip(
-    tip: Tip,
-) -> impl IntoView {
+fn Tooltip(tip: Tip) -> impl IntoView {
     let node: NodeRef<html::Div> = NodeRef::new();
     let at = RwSignal::new(None);
     let anchor = tip.anchor;

@@ -109,9 +109,7 @@ where
 }
 
 #[component]
-fn Heads(
-    heads: Vec<Signal<String>>,
-) -> impl IntoView {
+fn Heads(heads: Vec<Signal<String>>) -> impl IntoView {
     let head = |head| view! { <th class="treegrid__head" scope="col">{head}</th> };
     view! {
         <thead>
@@ -125,10 +123,7 @@ fn Heads(
 
 /// The button that opens a row's action menu. Keyboard users open the menu on the row itself.
 #[component]
-fn More<K>(
-    key: StoredValue<K>,
-    kind: RowKind<K>,
-) -> impl IntoView
+fn More<K>(key: StoredValue<K>, kind: RowKind<K>) -> impl IntoView
 where
     K: Clone + Eq + Hash + Send + Sync + 'static,
 {

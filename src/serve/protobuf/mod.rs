@@ -51,8 +51,8 @@ pub fn decode(bytes: &[u8]) -> Result<Value, Error> {
             _ => {}
         }
     }
-    let slots = messages::of_kind(&api_version, &kind)
-        .ok_or("no protobuf message for this kind")?;
+    let slots =
+        messages::of_kind(&api_version, &kind).ok_or("no protobuf message for this kind")?;
     let mut value = message(slots, raw, 0)?;
     *value.entry("apiVersion") = api_version.into();
     *value.entry("kind") = kind.into();

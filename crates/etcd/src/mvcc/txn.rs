@@ -70,9 +70,7 @@ pub enum Op<V> {
         lease: Option<i64>,
     },
     /// Deletes keys.
-    Delete {
-        range: KeyRange,
-    },
+    Delete { range: KeyRange },
 }
 
 /// The result of one operation.

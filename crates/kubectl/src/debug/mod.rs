@@ -45,8 +45,7 @@ pub const COMMAND: Command = Command {
         Flag::switch("replace", "Delete the pod when it has been copied."),
         Flag::switch("same-node", "Put the copy onto the same node."),
         Flag::text("set-image", "Images of the copy, as container=image.").kind(Kind::List),
-        Flag::switch("share-processes", "Share the process namespace in the copy.")
-            .default("true"),
+        Flag::switch("share-processes", "Share the process namespace in the copy.").default("true"),
         Flag::switch("stdin", "Pass stdin to the container.").short('i'),
         Flag::text("target", "The container whose process namespace to join."),
         Flag::switch("tty", "Stdin is a terminal.").short('t'),

@@ -24,7 +24,9 @@ pub(super) struct Outline {
 #[derive(Debug)]
 pub(super) enum Target {
     /// A key, with the keys that the map already has.
-    Key { present: Vec<Str> },
+    Key {
+        present: Vec<Str>,
+    },
     Value,
 }
 

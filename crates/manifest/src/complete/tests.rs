@@ -19,7 +19,8 @@ fn completed(text: &str) -> Option<(u32, Vec<String>)> {
 
 #[track_caller]
 fn check(text: &str, length: u32, labels: &[&str]) {
-    let (found_length, found) = completed(text).unwrap_or_else(|| panic!("no completions in {text}"));
+    let (found_length, found) =
+        completed(text).unwrap_or_else(|| panic!("no completions in {text}"));
     assert_eq!(
         (found_length, found),
         (length, labels.iter().map(|l| (*l).to_owned()).collect()),

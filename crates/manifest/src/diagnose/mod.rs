@@ -62,10 +62,7 @@ pub enum Issue {
     /// A missing `kind`.
     NoKind,
     /// A kind that does not exist in the given API version.
-    UnknownKind {
-        kind: Str,
-        api_version: Str,
-    },
+    UnknownKind { kind: Str, api_version: Str },
     /// A kind that exists in Kubernetes but is not served here.
     NotServed(Str),
     /// A kind that is stored, but that no simulated component acts on.

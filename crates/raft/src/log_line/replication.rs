@@ -12,9 +12,7 @@ use crate::progress::ProgressView;
 #[derive(Clone, Debug)]
 pub enum Replication {
     /// A message came from a node that is not a member.
-    NoProgress {
-        from: u64,
-    },
+    NoProgress { from: u64 },
     /// A follower rejected a `MsgApp`.
     AppendRefused {
         /// The follower's last entry that could match.
@@ -30,18 +28,11 @@ pub enum Replication {
         progress: ProgressView,
     },
     /// A follower no longer needs a snapshot.
-    Recovered {
-        to: u64,
-        progress: ProgressView,
-    },
+    Recovered { to: u64, progress: ProgressView },
     /// No snapshot was sent, because the follower was not recently active.
-    InactiveForSnapshot {
-        to: u64,
-    },
+    InactiveForSnapshot { to: u64 },
     /// No snapshot is available to send yet.
-    SnapshotUnavailable {
-        to: u64,
-    },
+    SnapshotUnavailable { to: u64 },
     /// The leader sent a snapshot to a follower that needs compacted entries.
     SentSnapshot {
         /// The leader's first log index.
@@ -54,21 +45,11 @@ pub enum Replication {
         progress: ProgressView,
     },
     /// Replication is paused until the snapshot arrives.
-    Paused {
-        to: u64,
-        progress: ProgressView,
-    },
+    Paused { to: u64, progress: ProgressView },
     /// The application reported the result of sending a snapshot.
-    SnapshotReported {
-        succeeded: bool,
-        to: u64,
-        progress: ProgressView,
-    },
+    SnapshotReported { succeeded: bool, to: u64, progress: ProgressView },
     /// The application reported that a message could not be sent.
-    Unreachable {
-        to: u64,
-        progress: ProgressView,
-    },
+    Unreachable { to: u64, progress: ProgressView },
 }
 
 impl Replication {

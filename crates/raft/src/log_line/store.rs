@@ -26,9 +26,7 @@ pub enum Store {
         last: EntryId,
     },
     /// The node switched to a new configuration.
-    SwitchedConfig {
-        config: Arc<Config>,
-    },
+    SwitchedConfig { config: Arc<Config> },
     /// A `MsgApp` was rejected because its preceding entry does not match the log.
     RejectedAppend {
         /// The local term at `previous.index`, or 0 if it is unknown.
@@ -88,11 +86,7 @@ pub enum Store {
         snapshot: EntryId,
     },
     /// The log was replaced with a snapshot.
-    Restored {
-        commit: u64,
-        last: EntryId,
-        snapshot: EntryId,
-    },
+    Restored { commit: u64, last: EntryId, snapshot: EntryId },
     /// The log already contains the snapshot's last entry, so only the commit index advanced.
     FastForwarded {
         /// The previous commit index.
@@ -101,17 +95,11 @@ pub enum Store {
         snapshot: EntryId,
     },
     /// A snapshot was restored or ignored.
-    Snapshot {
-        restored: bool,
-        commit: u64,
-        snapshot: EntryId,
-    },
+    Snapshot { restored: bool, commit: u64, snapshot: EntryId },
     /// A node that is not a follower received a snapshot.
     SnapshotAsLeader,
     /// The snapshot's configuration does not include this node.
-    NotInConfState {
-        conf_state: Box<ConfState>,
-    },
+    NotInConfState { conf_state: Box<ConfState> },
     /// The leader's commit index is beyond the log, so this node has lost entries that it
     /// acknowledged.
     CommitOutOfRange {
@@ -120,10 +108,7 @@ pub enum Store {
         last_index: u64,
     },
     /// A leader's entry conflicts with a committed entry.
-    ConflictWithCommitted {
-        index: u64,
-        commit: u64,
-    },
+    ConflictWithCommitted { index: u64, commit: u64 },
 }
 
 /// The indexes and offsets of a log.

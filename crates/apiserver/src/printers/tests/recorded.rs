@@ -29,7 +29,9 @@ fn cases() -> Vec<(String, Vec<Step>)> {
     let mut cases: Vec<_> = std::fs::read_dir(recordings("kubectl"))
         .expect("a directory")
         .map(|entry| entry.expect("an entry").path())
-        .map(|path| (path.display().to_string(), std::fs::read_to_string(&path).expect("a UTF-8 file")))
+        .map(|path| {
+            (path.display().to_string(), std::fs::read_to_string(&path).expect("a UTF-8 file"))
+        })
         .map(|(name, text)| (name, steps(&text)))
         .collect();
     cases.shared_sort_by(|a, b| a.0.cmp(&b.0));

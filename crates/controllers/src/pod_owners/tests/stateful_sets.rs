@@ -110,7 +110,9 @@ fn a_pod_is_not_made_while_its_claim_is_going() {
     let claim = world.stored(Resource::PERSISTENTVOLUMECLAIMS, &key).expect("the claim").clone();
     world.replace(claim.with_meta(|meta| meta.finalizers = ["example.com/held".into()].into()));
     let options = DeleteOptions::default();
-    world.remove(Resource::PERSISTENTVOLUMECLAIMS, &key, &options).expect("the object can be deleted");
+    world
+        .remove(Resource::PERSISTENTVOLUMECLAIMS, &key, &options)
+        .expect("the object can be deleted");
     world.delete::<Pod>("web-0", &options);
     world.run(2000);
     assert_eq!(names(&world).len(), 0);

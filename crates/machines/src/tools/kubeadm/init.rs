@@ -78,8 +78,9 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
         Err(outcome) => return Ok(outcome),
     };
     if look.about.master != Some(0) || is_answered(look) {
-        return Err("init is simulated only on the first master, and only if no cluster exists"
-            .to_owned());
+        return Err(
+            "init is simulated only on the first master, and only if no cluster exists".to_owned()
+        );
     }
     if number(version) > number(&own) {
         return Err(format!(
