@@ -1,20 +1,21 @@
-// Measures in a headless browser: `cargo xtask bench --browser [NAME...]`.
+// Runs benchmarks in a headless browser: `cargo xtask bench --browser [NAME...]`.
 //
-// The page opened as `index.html?bench=NAME,NAME` (nothing after the sign: every name) writes its
-// figures into the element `#bench-output`, one line `NAME VALUE UNIT` each, then a line `done`.
-// A line that begins with `error` ends the run as a failure.
+// When opened as `index.html?bench=NAME,NAME` (an empty value selects all), the page writes one
+// `NAME VALUE UNIT` line per result to `#bench-output`, then `done`. A line that starts with
+// `error` fails the run.
 //
-// Three figures are measured from outside, on a first visit at 10 Mbit/s from a host that sends no
-// cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a pod runs when
-// Apply and Play are pressed at once; `first-pod-example`, the same with Run an example.
+// Three startup times are measured from outside the page, on a first visit at 10 Mbit/s from a host
+// that sends no cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a
+// pod runs after immediately pressing Apply and Play; `first-pod-example`, the same with Run an
+// example.
 
 import { Playground } from "./lib/playground.mjs";
 
-const minutesMax = 20;
-const openings = ["first-cluster", "first-pod", "first-pod-example"];
-/** How often the page is opened; the figure is the median. */
-const openingsCount = 5;
-/** 10 Mbit/s, in bytes, and the way there and back. */
+const timeoutMinutes = 20;
+const startupBenchmarks = ["first-cluster", "first-pod", "first-pod-example"];
+/** Number of times the page is opened; the median is reported. */
+const runs = 5;
+/** Emulated network: 10 Mbit/s (in bytes per second) with a 20 ms round trip. */
 const connection = {
   offline: false,
   latency: 20,
@@ -22,16 +23,16 @@ const connection = {
   uploadThroughput: 10_000_000 / 8,
 };
 
-const asked = process.argv.slice(2);
-const inPage = asked.filter((name) => !openings.includes(name));
+const requested = process.argv.slice(2);
+const inPage = requested.filter((name) => !startupBenchmarks.includes(name));
 
-if (!asked.length || inPage.length < asked.length) {
-  await open(new Playground({ packed: true }), measureOpening);
+if (!requested.length || inPage.length < requested.length) {
+  await open(new Playground({ compressed: true }), measureStartup);
 }
-if (!asked.length || inPage.length) {
+if (!requested.length || inPage.length) {
   const query = { bench: inPage.join(",") };
   await open(new Playground(), (playground) =>
-    playground.visit({ query, motion: "no-preference" }, printFigures),
+    playground.visit({ query, motion: "no-preference" }, printResults),
   );
 }
 
@@ -44,9 +45,9 @@ async function open(playground, body) {
   }
 }
 
-async function measureOpening(playground) {
-  const seconds = openings.map(() => []);
-  for (let opening = 0; opening < openingsCount; opening += 1) {
+async function measureStartup(playground) {
+  const seconds = startupBenchmarks.map(() => []);
+  for (let run = 0; run < runs; run += 1) {
     const [cluster, pod] = await firstVisit(playground, async (page) => {
       await page.getByRole("button", { name: /^Apply/ }).click();
       await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
@@ -56,8 +57,8 @@ async function measureOpening(playground) {
     );
     [cluster, pod, example].forEach((at, index) => seconds[index].push(at));
   }
-  for (const [index, name] of openings.entries()) {
-    const median = seconds[index].sort((a, b) => a - b)[Math.floor(openingsCount / 2)];
+  for (const [index, name] of startupBenchmarks.entries()) {
+    const median = seconds[index].sort((a, b) => a - b)[Math.floor(runs / 2)];
     console.log(`${name}-browser ${median.toFixed(2)} s`);
   }
 }
@@ -80,43 +81,43 @@ function firstVisit(playground, act) {
   });
 }
 
-async function printFigures(page) {
-  const end = Date.now() + minutesMax * 60_000;
-  let shown = 0;
+async function printResults(page) {
+  const end = Date.now() + timeoutMinutes * 60_000;
+  let printed = 0;
   while (Date.now() < end) {
-    const lines = await page.evaluate(nextLines, [shown, end - Date.now()]);
+    const lines = await page.evaluate(nextLines, [printed, end - Date.now()]);
     for (const line of lines) {
       if (line === "done") return;
       if (line.startsWith("error")) throw new Error(line);
-      const [name, ...figure] = line.split(" ");
-      console.log([`${name}-browser`, ...figure].join(" "));
+      const [name, ...value] = line.split(" ");
+      console.log([`${name}-browser`, ...value].join(" "));
     }
-    shown += lines.length;
+    printed += lines.length;
   }
-  throw new Error(`the page did not finish its figures in ${minutesMax} minutes`);
+  throw new Error(`the page did not finish its benchmarks in ${timeoutMinutes} minutes`);
 }
 
-// Runs in the page: the lines after the first `shown`, once there are any. The page tells when it
-// wrote; asking it again and again would take time from the frames that are measured.
-function nextLines([shown, millisecondsMax]) {
+// Runs in the page: waits for and returns the lines after the first `printed`. It uses a
+// MutationObserver because polling would slow down the frames being measured.
+function nextLines([printed, timeoutMs]) {
   const read = () => {
     const text = document.querySelector("#bench-output")?.textContent ?? "";
-    // What follows the last line end is not complete.
-    return text.split("\n").slice(shown, -1);
+    // The text after the last newline is an incomplete line.
+    return text.split("\n").slice(printed, -1);
   };
   return new Promise((resolve) => {
-    const answer = () => {
+    const finish = () => {
       observer.disconnect();
       resolve(read());
     };
-    const look = () => {
+    const check = () => {
       const output = document.querySelector("#bench-output");
       if (output) observer.observe(output, { childList: true });
-      if (read().length) answer();
+      if (read().length) finish();
     };
-    const observer = new MutationObserver(look);
+    const observer = new MutationObserver(check);
     observer.observe(document.body, { childList: true });
-    setTimeout(answer, millisecondsMax);
-    look();
+    setTimeout(finish, timeoutMs);
+    check();
   });
 }

@@ -1,4 +1,4 @@
-// Two branches side by side: from where they part, at one instant that the time bar moves for both.
+// The branch comparison: two branches side by side, both driven by the time bar.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -7,12 +7,12 @@ import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
-const words = {
+const uiText = {
   en: { compare: "Compare with", end: "End comparison", same: /No differences/ },
   ko: { compare: "비교 대상", end: "비교 종료", same: /두 브랜치가 같습니다/ },
 };
 
-/** Types a line and waits for what it prints. */
+/** Runs a command and waits for the expected output. */
 async function run(page, line, printed) {
   const input = page.locator("#terminal-input");
   await input.fill(line);
@@ -21,7 +21,7 @@ async function run(page, line, printed) {
   await idle(page);
 }
 
-/** Lets time run until so many pods run. */
+/** Plays the simulation until `pods` pods are running. */
 async function playUntil(page, pods) {
   const play = page.locator(".transport__button--main");
   await play.click();
@@ -29,8 +29,8 @@ async function playUntil(page, pods) {
   await play.click();
 }
 
-/** Makes a second branch, on which there is one pod more, and compares it with the first. */
-async function compare(page, word) {
+/** Creates a second branch with one more pod and compares it with the first. */
+async function compare(page, ui) {
   await ready(page);
   await run(page, "kubectl create deployment web --image=nginx", "created");
   await playUntil(page, 1);
@@ -41,7 +41,7 @@ async function compare(page, word) {
   await run(page, "kubectl scale deployment web --replicas=2", "scaled");
   await playUntil(page, 2);
   await page.locator("#branch-menu").click();
-  await page.getByRole("group", { name: word.compare }).getByRole("menuitem").first().click();
+  await page.getByRole("group", { name: ui.compare }).getByRole("menuitem").first().click();
   await page.locator(".compare__map svg").nth(1).waitFor();
   await idle(page);
 }
@@ -49,20 +49,20 @@ async function compare(page, word) {
 const marks = (page, side) => page.locator(".compare__map").nth(side).locator("path[stroke-linecap]");
 
 for (const variant of variants) {
-  test(`what differs between two branches is marked and listed (${variant.name})`, () =>
+  test(`differences between branches are highlighted and listed (${variant.name})`, () =>
     playground.visit(variant, async (page) => {
-      const word = words[variant.lang];
-      await compare(page, word);
+      const ui = uiText[variant.lang];
+      await compare(page, ui);
       const row = page.locator(".compare__table tr", { hasText: "deployment/web" });
       assert.match(await row.innerText(), /2\/2\s+1\/1/);
-      assert.ok((await marks(page, 0).count()) > 0, "what is only here is marked");
+      assert.ok((await marks(page, 0).count()) > 0, "objects unique to this branch are highlighted");
       await assertAccessible(page);
-      // Until they part they are one.
+      // The branches are identical before they diverge.
       await page.locator(".compare__head .button").click();
-      await page.locator(".compare__count", { hasText: word.same }).waitFor();
+      await page.locator(".compare__count", { hasText: ui.same }).waitFor();
       await idle(page);
       assert.equal(await marks(page, 0).count(), 0);
-      await page.getByRole("button", { name: word.end }).click();
+      await page.getByRole("button", { name: ui.end }).click();
       await page.locator(".stage__port").waitFor();
       await page.locator("#branch-menu:focus").waitFor();
     }));
@@ -70,7 +70,7 @@ for (const variant of variants) {
 
 test("both branches follow the time bar, and Escape ends the comparison", () =>
   playground.visit({}, async (page) => {
-    await compare(page, words.en);
+    await compare(page, uiText.en);
     const count = page.locator(".compare__count");
     const before = await count.innerText();
     const play = page.locator(".transport__button--main");
@@ -85,15 +85,15 @@ test("both branches follow the time bar, and Escape ends the comparison", () =>
     await page.locator(".stage__port").waitFor();
   }));
 
-test("on a phone one map stands above the other", () =>
+test("the maps are stacked on a phone", () =>
   playground.visit({}, async (page) => {
-    await compare(page, words.en);
+    await compare(page, uiText.en);
     await page.setViewportSize(sizes.phone);
     await page.waitForFunction(() => {
       const [first, second] = document.querySelectorAll(".compare__side");
       return second.offsetTop >= first.offsetTop + first.offsetHeight;
     });
     const width = await page.evaluate(() => document.documentElement.scrollWidth);
-    assert.equal(width, sizes.phone.width, "nothing sticks out");
+    assert.equal(width, sizes.phone.width, "no horizontal overflow");
     await assertAccessible(page);
   }));

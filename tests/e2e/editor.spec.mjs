@@ -1,4 +1,4 @@
-// The code editor by itself: its functions, its keys, Korean input, and its accessibility.
+// The code editor in isolation: its API, key bindings, Korean input and accessibility.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,7 +8,7 @@ import { elapse, eventually, ready } from "./lib/wait.mjs";
 const playground = usePlayground();
 const manifest = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: 웹\n";
 
-/** Visits the page with an editor in it; `body` gets the page and its editing area. */
+/** Opens the page, adds a standalone editor, and calls `body` with the page and its text box. */
 function withEditor(variant, body) {
   return playground.visit(variant, async (page) => {
     // The editor has timeouts of its own, which must not expire while the cluster boots.
@@ -16,49 +16,49 @@ function withEditor(variant, body) {
     await page.evaluate(async (doc) => {
       const editor = await import("./lazy/editor.js");
       const parent = document.createElement("div");
-      // Over the page, which has an editor of its own.
+      // Overlay the page, which has its own editor.
       parent.style.cssText = "position: fixed; inset: 60px 0 auto; height: 300px; z-index: 99";
       document.querySelector("main").append(parent);
-      const heard = { changes: [], applied: 0 };
+      const events = { changes: [], applied: 0 };
       const view = editor.create(parent, {
         doc,
-        label: "Bench",
+        label: "Test editor",
         phrases: { Find: "찾기" },
-        onChange: (text) => heard.changes.push(text),
-        onApply: () => (heard.applied += 1),
+        onChange: (text) => events.changes.push(text),
+        onApply: () => (events.applied += 1),
       });
-      globalThis.bench = { editor, view, heard };
+      globalThis.fixture = { editor, view, events };
     }, manifest);
-    const area = page.getByRole("textbox", { name: "Bench" });
+    const area = page.getByRole("textbox", { name: "Test editor" });
     await area.click();
     await body(page, area);
   });
 }
 
-const text = (page) => page.evaluate(() => bench.editor.getDoc(bench.view));
+const text = (page) => page.evaluate(() => fixture.editor.getDoc(fixture.view));
 const call = (page, name, ...args) =>
-  page.evaluate(([name, args]) => bench.editor[name](bench.view, ...args), [name, args]);
+  page.evaluate(([name, args]) => fixture.editor[name](fixture.view, ...args), [name, args]);
 
-test("a person's changes are heard, the page's own are not", () =>
+test("onChange fires for user edits but not for setDoc", () =>
   withEditor({}, async (page) => {
     await page.keyboard.press("Control+End");
     await page.keyboard.type("spec:");
     await call(page, "setDoc", "kind: Node\n");
-    const { changes } = await page.evaluate(() => bench.heard);
+    const { changes } = await page.evaluate(() => fixture.events);
     assert.equal(changes.at(-1), `${manifest}spec:`);
     assert.equal(await text(page), "kind: Node\n");
     await page.keyboard.press("Control+z");
     assert.equal(await text(page), `${manifest}spec:`);
   }));
 
-test("Mod-Enter applies and changes nothing", () =>
+test("Mod-Enter calls onApply without editing the text", () =>
   withEditor({}, async (page) => {
     await page.keyboard.press("Control+Enter");
-    assert.equal((await page.evaluate(() => bench.heard)).applied, 1);
+    assert.equal((await page.evaluate(() => fixture.events)).applied, 1);
     assert.equal(await text(page), manifest);
   }));
 
-test("Tab indents with spaces and says how to leave: Escape, then Tab", () =>
+test("Tab indents with spaces and shows the hint for leaving the editor", () =>
   withEditor({}, async (page, area) => {
     const hint = page.locator("[data-hint='Esc, then Tab leaves the editor']");
     const hasFocus = () => area.evaluate((node) => node.contains(document.activeElement));
@@ -75,7 +75,7 @@ test("Tab indents with spaces and says how to leave: Escape, then Tab", () =>
     assert.equal(await text(page), manifest);
   }));
 
-test("Tab and Shift+Tab pass an editor whose cursor is on the first line", () =>
+test("Tab and Shift+Tab move focus when the cursor is on the first line", () =>
   withEditor({}, async (page, area) => {
     const hasFocus = () => area.evaluate((node) => node.contains(document.activeElement));
     for (const key of ["Tab", "Shift+Tab"]) {
@@ -86,7 +86,7 @@ test("Tab and Shift+Tab pass an editor whose cursor is on the first line", () =>
     }
   }));
 
-test("Hangul is composed where the cursor is", () =>
+test("Hangul is composed at the cursor", () =>
   withEditor({ lang: "ko" }, async (page) => {
     const browser = await page.context().newCDPSession(page);
     await call(page, "reveal", 4, 10);
@@ -98,7 +98,7 @@ test("Hangul is composed where the cursor is", () =>
     assert.equal(await text(page), manifest.replace("웹", "웹파드"));
   }));
 
-test("diagnostics are marked where they belong, in characters", () =>
+test("diagnostic columns count characters", () =>
   withEditor({}, async (page) => {
     await call(page, "setDoc", "name: 😀 nope\n");
     await call(page, "setDiagnostics", [
@@ -115,7 +115,7 @@ test("diagnostics are marked where they belong, in characters", () =>
 test("completions come from the page and replace the word", () =>
   withEditor({}, async (page) => {
     await page.evaluate(() =>
-      bench.editor.setCompletions(bench.view, (text, line, column) => ({
+      fixture.editor.setCompletions(fixture.view, (text, line, column) => ({
         column: 1,
         options: [{ label: "metadata", detail: `${line}:${column} of ${text.length}` }],
       })),
@@ -126,7 +126,7 @@ test("completions come from the page and replace the word", () =>
     await option.waitFor();
     const detail = new RegExp(`5:3 of ${manifest.length + 2}`);
     await eventually(async () => assert.match(await option.innerText(), detail));
-    // CodeMirror ignores a choice made within moments of the list's appearance.
+    // CodeMirror ignores a selection made right after the list opens.
     await elapse(page, 150);
     await page.keyboard.press("Tab");
     assert.equal(await text(page), `${manifest}metadata`);
@@ -141,7 +141,7 @@ test("a read-only editor refuses changes", () =>
   }));
 
 for (const variant of variants) {
-  test(`the editor is accessible and speaks the page's words (${variant.name})`, () =>
+  test(`the editor is accessible and uses the page's translations (${variant.name})`, () =>
     withEditor(variant, async (page) => {
       await page.keyboard.press("Control+f");
       await page.getByRole("textbox", { name: "찾기" }).waitFor();

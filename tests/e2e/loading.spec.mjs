@@ -144,8 +144,8 @@ for (const file of ["engineWasm", "pageWasm"]) {
   for (const variant of variants) {
     test(`the download error is translated and accessible (${file}, ${variant.name})`, () => {
       const { options } = outage(files[file], failures["not found"]);
-      const shown = file === "engineWasm" ? ".cm-content" : "#download-error";
-      return playground.visit({ ...variant, ...options, shown }, (page) =>
+      const waitFor = file === "engineWasm" ? ".cm-content" : "#download-error";
+      return playground.visit({ ...variant, ...options, waitFor }, (page) =>
         assertDownloadError(page, variant.lang),
       );
     });
@@ -156,7 +156,7 @@ for (const file of ["pageWasm", "pageScript", "engineScript", "examples"]) {
   for (const [failure, fail] of Object.entries(failures)) {
     test(`Retry recovers from a failed download (${file}, ${failure})`, () => {
       const download = outage(files[file], fail);
-      const options = { ...download.options, cold: false, shown: "#download-error" };
+      const options = { ...download.options, cold: false, waitFor: "#download-error" };
       return playground.visit(options, async (page) => {
         await assertDownloadError(page);
         await recover(page, download);
@@ -170,7 +170,7 @@ for (const file of ["engineWasm", "pageWasm", "pageScript", "examples"]) {
   test(`Retry recovers from a failed download in an embed (${file})`, () => {
     const download = outage(files[file], failures["not found"]);
     const embed = { query: { embed: "1" }, size: { width: 600, height: 400 } };
-    const options = { ...download.options, ...embed, cold: false, shown: "#download-error" };
+    const options = { ...download.options, ...embed, cold: false, waitFor: "#download-error" };
     return playground.visit(options, async (page) => {
       await assertDownloadError(page);
       await recover(page, download);
@@ -180,7 +180,7 @@ for (const file of ["engineWasm", "pageWasm", "pageScript", "examples"]) {
 
 test("a failed download of the page is not retried, nor later blamed on WebAssembly", () => {
   const download = outage(files.pageWasm, failures.aborted);
-  return playground.visit({ ...download.options, shown: "#download-error" }, async (page) => {
+  return playground.visit({ ...download.options, waitFor: "#download-error" }, async (page) => {
     // The shell shows its hint about a slow start after eight seconds.
     await elapse(page, 8500);
     assert.doesNotMatch(await page.locator("body").innerText(), /WebAssembly/i);

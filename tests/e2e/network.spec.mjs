@@ -1,5 +1,5 @@
-// The network: from "why does my Service not answer?" to its repair, in both languages; how
-// requests spread, which rules led them there, by keyboard, and on a phone.
+// The Network view: debugging and fixing a Service without endpoints in both languages, request
+// distribution, the matching rules, keyboard use, and phones.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -9,7 +9,7 @@ import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
-const words = {
+const uiText = {
   en: {
     manifest: "Manifest",
     apply: "Apply",
@@ -17,9 +17,9 @@ const words = {
     pause: "Pause",
     run: "Run an example",
     send: "Send 20 requests",
-    deserted: "No pod matches the selector app=wbe.",
-    why: "Service web selects app=wbe, and no pod has that label",
-    answered: "20 requests, all succeeded",
+    noEndpoints: "No pod matches the selector app=wbe.",
+    reason: "Service web selects app=wbe, and no pod has that label",
+    succeeded: "20 requests, all succeeded",
     next: "Next",
     back: "Back",
   },
@@ -30,9 +30,9 @@ const words = {
     pause: "일시 중지",
     run: "예제 실행",
     send: "요청 20개 보내기",
-    deserted: "셀렉터(app=wbe)와 일치하는 파드가 없습니다.",
-    why: "서비스 web의 셀렉터(app=wbe)와 일치하는 파드가 없습니다",
-    answered: "요청 20개, 모두 성공",
+    noEndpoints: "셀렉터(app=wbe)와 일치하는 파드가 없습니다.",
+    reason: "서비스 web의 셀렉터(app=wbe)와 일치하는 파드가 없습니다",
+    succeeded: "요청 20개, 모두 성공",
     next: "다음",
     back: "이전",
   },
@@ -40,97 +40,97 @@ const words = {
 
 const example = (name) => readFile(new URL(`../../examples/${name}.yaml`, import.meta.url), "utf8");
 
-/** Opens the network of a cluster that has come up. */
-const look = (variant, body) =>
+/** Opens the Network view and waits until the cluster is up. */
+const visit = (variant, body) =>
   playground.visit({ ...variant, query: { view: "network" } }, async (page) => {
     await page.locator(".network .empty").waitFor();
     await ready(page);
-    await body(page, words[variant.lang ?? "en"]);
+    await body(page, uiText[variant.lang ?? "en"]);
   });
 
-/** Puts a text into the editor in place of what is there, and applies it. */
-async function apply(page, word, name) {
-  const editor = page.getByRole("textbox", { name: word.manifest });
+/** Replaces the editor's text with the example `name` and applies it. */
+async function apply(page, ui, name) {
+  const editor = page.getByRole("textbox", { name: ui.manifest });
   await editor.click();
   await page.keyboard.press("Control+a");
   await page.keyboard.insertText(await example(name));
-  await page.getByRole("button", { name: word.apply, exact: true }).click();
+  await page.getByRole("button", { name: ui.apply, exact: true }).click();
 }
 
 const timeButton = (page, name) =>
   page.locator(".transport").getByRole("button", { name, exact: true });
 const cards = (page) => page.locator(".net__row--service .net__card");
 const requests = (page) => page.locator(".ask");
-const stepNow = (page) => page.locator(".telling__step--now .telling__title");
-const walk = (page, name) => page.locator(".telling__foot").getByRole("button", { name });
+const currentStep = (page) => page.locator(".telling__step--now .telling__title");
+const stepButton = (page, name) => page.locator(".telling__foot").getByRole("button", { name });
 
-/** Lets time run until `locator` is there. */
-async function playUntil(page, word, locator) {
-  await timeButton(page, word.play).click();
+/** Plays the simulation until `locator` is visible. */
+async function playUntil(page, ui, locator) {
+  await timeButton(page, ui.play).click();
   await locator.waitFor();
-  await timeButton(page, word.pause).click();
+  await timeButton(page, ui.pause).click();
 }
 
 for (const variant of variants) {
-  test(`why does my Service not answer? (${variant.name})`, () =>
-    look(variant, async (page, word) => {
+  test(`a Service with a wrong selector is diagnosed and fixed (${variant.name})`, () =>
+    visit(variant, async (page, ui) => {
       await assertAccessible(page);
-      await apply(page, word, "service-selector");
-      const deserted = page.locator(".net__deserted", { hasText: word.deserted });
-      await playUntil(page, word, page.locator(".net__row--callers .net__card"));
-      await deserted.waitFor();
+      await apply(page, ui, "service-selector");
+      const noEndpoints = page.locator(".net__deserted", { hasText: ui.noEndpoints });
+      await playUntil(page, ui, page.locator(".net__row--callers .net__card"));
+      await noEndpoints.waitFor();
 
-      // Whoever asks it learns why nobody answers, and sees how far the request came.
-      await page.getByRole("button", { name: word.send }).click();
-      await requests(page).filter({ hasText: word.why }).click();
-      await page.locator(".telling__step", { hasText: word.why }).waitFor();
+      // A failed request shows the reason and how far it got.
+      await page.getByRole("button", { name: ui.send }).click();
+      await requests(page).filter({ hasText: ui.reason }).click();
+      await page.locator(".telling__step", { hasText: ui.reason }).waitFor();
       await page.locator(".net__rules--bad").waitFor();
       await assertAccessible(page);
 
-      // The repair: the label that the pods have.
-      await apply(page, word, "caller");
-      await playUntil(page, word, cards(page).nth(2));
-      await page.getByRole("button", { name: word.send }).click();
-      await requests(page).filter({ hasText: word.answered }).click();
+      // Fix the selector to match the pods' label.
+      await apply(page, ui, "caller");
+      await playUntil(page, ui, cards(page).nth(2));
+      await page.getByRole("button", { name: ui.send }).click();
+      await requests(page).filter({ hasText: ui.succeeded }).click();
       await idle(page);
-      const got = await page.locator(".net__got b").allInnerTexts();
-      assert.equal(got.reduce((sum, count) => sum + Number(count), 0), 20, String(got));
+      const counts = await page.locator(".net__got b").allInnerTexts();
+      assert.equal(counts.reduce((sum, count) => sum + Number(count), 0), 20, String(counts));
       await assertAccessible(page);
     }));
 }
 
-test("an empty network brings a Service and a caller, and a request is walked hop by hop", () =>
-  look({}, async (page, word) => {
-    await page.getByRole("button", { name: word.run }).click();
+test("the example creates a Service and a client, and a request is traced hop by hop", () =>
+  visit({}, async (page, ui) => {
+    await page.getByRole("button", { name: ui.run }).click();
     await cards(page).nth(2).waitFor();
     await page.locator(".net__row--callers .net__card").waitFor();
-    await timeButton(page, word.pause).click();
-    await page.getByRole("button", { name: word.send }).click();
+    await timeButton(page, ui.pause).click();
+    await page.getByRole("button", { name: ui.send }).click();
     await requests(page).first().click();
     await idle(page);
-    assert.match(await stepNow(page).innerText(), /responds with 200 OK/);
-    const told = [];
+    assert.match(await currentStep(page).innerText(), /responds with 200 OK/);
+    const titles = [];
     for (let step = 0; step < 3; step += 1) {
-      const before = await stepNow(page).innerText();
-      await walk(page, word.back).click();
+      const before = await currentStep(page).innerText();
+      await stepButton(page, ui.back).click();
       await page.waitForFunction((text) => {
         const title = document.querySelector(".telling__step--now .telling__title");
         return title && title.innerText !== text;
       }, before);
       await idle(page);
-      told.unshift(await stepNow(page).innerText());
+      titles.unshift(await currentStep(page).innerText());
     }
-    assert.match(told[0], /^CoreDNS resolves web\.default/);
-    assert.match(told[1], /^The rules on node-\d send the packet to 10\./);
-    assert.match(told[2], /^The packet reaches web-/);
-    // The rule that was hit is marked where the rules are told.
-    await walk(page, word.next).click();
+    assert.match(titles[0], /^CoreDNS resolves web\.default/);
+    assert.match(titles[1], /^The rules on node-\d send the packet to 10\./);
+    assert.match(titles[2], /^The packet reaches web-/);
+    // The matching rule is highlighted in the rule list.
+    await stepButton(page, ui.next).click();
     const hit = page.locator(".met .ipt__rule--hit .ipt__to");
     await hit.nth(1).waitFor();
     await idle(page);
     assert.match(await page.locator(".net__rules--on").innerText(), /picks 10\./);
     await assertAccessible(page);
-    // All of it is in the link.
+    // The link restores the selected request.
     await page.waitForFunction(() => location.hash.startsWith("#s1."));
     const hash = new URL(page.url()).hash.slice(1);
     await playground.visit({ hash, query: { view: "network" } }, async (other) => {
@@ -139,41 +139,41 @@ test("an empty network brings a Service and a caller, and a request is walked ho
     });
   }));
 
-test("the keyboard alone is enough", () =>
-  look({}, async (page, word) => {
-    await page.getByRole("button", { name: word.run }).focus();
+test("the Network view works by keyboard alone", () =>
+  visit({}, async (page, ui) => {
+    await page.getByRole("button", { name: ui.run }).focus();
     await page.keyboard.press("Enter");
     await cards(page).nth(2).waitFor();
-    await timeButton(page, word.pause).click();
-    await page.getByRole("button", { name: word.send }).focus();
+    await timeButton(page, ui.pause).click();
+    await page.getByRole("button", { name: ui.send }).focus();
     await page.keyboard.press("Enter");
     await requests(page).first().focus();
     await page.keyboard.press("Enter");
     await page.locator('.ask[aria-current="true"]').waitFor();
-    // Over the pods with the arrow keys, from the one that Tab comes to.
-    const stop = page.locator('.net__card[tabindex="0"]');
-    assert.equal(await stop.count(), 1);
-    await stop.focus();
+    // The pod cards are one tab stop, and arrow keys move between them.
+    const tabStop = page.locator('.net__card[tabindex="0"]');
+    assert.equal(await tabStop.count(), 1);
+    await tabStop.focus();
     const focused = () => page.evaluate(() => document.activeElement.id);
     const before = await focused();
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("ArrowRight");
     assert.notEqual(await focused(), before);
-    // The rules of a node can be read without any request.
+    // A node's rules can be opened without selecting a request.
     await page.locator(".net__rules").last().focus();
     await page.keyboard.press("Enter");
     await page.locator(".net__reader .ipt__rule").nth(2).waitFor();
     await assertAccessible(page);
   }));
 
-test("a phone is enough", () =>
-  look({ size: sizes.phone }, async (page, word) => {
-    await page.getByRole("button", { name: word.run }).click();
+test("the Network view works on a phone", () =>
+  visit({ size: sizes.phone }, async (page, ui) => {
+    await page.getByRole("button", { name: ui.run }).click();
     await cards(page).nth(2).waitFor();
-    await page.getByRole("button", { name: word.send }).click();
+    await page.getByRole("button", { name: ui.send }).click();
     await requests(page).first().click();
     await page.locator(".telling__step--now").waitFor();
-    const wide = await page.evaluate(() => document.documentElement.scrollWidth);
-    assert.ok(wide <= sizes.phone.width, `${wide}`);
+    const width = await page.evaluate(() => document.documentElement.scrollWidth);
+    assert.ok(width <= sizes.phone.width, `${width}`);
     await assertAccessible(page);
   }));

@@ -1,5 +1,5 @@
-// The npm package of the page: somebody else's site installs it and serves it below a path of its own.
-// And the one-file HTML, which runs from a disk without a server.
+// The distributed forms of the page: the npm package, installed by another site and served under
+// its own path, and the single-file HTML, which runs from disk without a server.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -17,10 +17,10 @@ const installed = join(site, "node_modules/orrery-playground");
 const tarball = execFileSync(process.execPath, [pack, site], { encoding: "utf8" }).trim();
 execFileSync("npm", ["install", "--offline", "--no-audit", "--no-fund", "--prefix", site, tarball]);
 
-const playground = usePlayground({ files: join(installed, "page/"), folder: "/docs/k8s/" });
+const playground = usePlayground({ files: join(installed, "page/"), basePath: "/docs/k8s/" });
 after(() => rmSync(site, { recursive: true }));
 
-test("an installed page runs a cluster below any path", () =>
+test("the installed page runs a cluster under any base path", () =>
   playground.visit({}, async (page) => {
     const line = page.getByRole("textbox", { name: "Command", exact: true });
     await line.fill("kubectl get nodes");
@@ -28,7 +28,7 @@ test("an installed page runs a cluster below any path", () =>
     await page.getByRole("log").getByText("control-plane").first().waitFor();
   }));
 
-test("the package names the licences of its parts", () => {
+test("the package includes the licenses of its dependencies", () => {
   const notices = readFileSync(join(installed, "NOTICES.txt"), "utf8");
   for (const part of [/^leptos [\d.]+: MIT/m, /^serde [\d.]+: MIT OR Apache-2.0/m]) {
     assert.match(notices, part);

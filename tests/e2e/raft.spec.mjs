@@ -1,5 +1,5 @@
-// The Raft bench, as a student uses it: each lesson is told beat by beat and shows what it says, the
-// logs tell entries from entries, messages are stepped, and what must always hold holds all the while.
+// The Raft view and sandbox: stepping through each lesson, log entries, message stepping and fault
+// injection. The safety invariants must hold at the end of each test.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -7,11 +7,11 @@ import { assertAccessible, sizes, usePlayground, variants } from "./lib/playgrou
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
-const speedWord = /^(Speed|속도)$/;
-const playWord = /^(Play|재생)$/;
-const pauseWord = /^(Pause|일시 중지)$/;
+const speedLabel = /^(Speed|속도)$/;
+const playLabel = /^(Play|재생)$/;
+const pauseLabel = /^(Pause|일시 중지)$/;
 
-/** Visits the bench and waits until its cluster is up. */
+/** Opens the Raft view, waits for a leader, and checks the invariants after `body`. */
 function visit({ query, ...variant }, body) {
   return playground.visit({ ...variant, query: { view: "raft", ...query } }, async (page) => {
     await ready(page);
@@ -19,56 +19,56 @@ function visit({ query, ...variant }, body) {
     await idle(page);
     await body(page);
     assert.equal(await page.locator(".raft .lamp").count(), 6);
-    assert.equal(await page.locator(".lamp--broken").count(), 0, "what must hold holds");
+    assert.equal(await page.locator(".lamp--broken").count(), 0, "the invariants hold");
   });
 }
 
 const leader = (page) => page.locator(".member--leader");
 const text = (element) => element.innerText();
 
-/** Opens a lesson and waits for its first beat. */
-async function play(page, lesson) {
+/** Opens a lesson and waits for its first step. */
+async function openLesson(page, lesson) {
   await page.locator(`[data-scene="${lesson}"]`).click();
-  return told(page, 1);
+  return waitForStep(page, 1);
 }
 
-/** Waits until one stands at beat `number`, and gives what is said of it. */
-async function told(page, number) {
+/** Waits until step `number` is the current step, and returns its text. */
+async function waitForStep(page, number) {
   const now = page.locator(".telling__step--now");
   await now.locator(".disc", { hasText: new RegExp(`^${number}$`) }).waitFor();
   await idle(page);
   return text(now.locator(".telling__note"));
 }
 
-const foot = (page, name) => page.locator(".telling__foot").getByRole("button", { name });
+const stepButton = (page, name) => page.locator(".telling__foot").getByRole("button", { name });
 
-/** The number of the beat at which one stands. */
-const beat = async (page) => Number(await text(page.locator(".telling__step--now .disc")));
+/** Returns the number of the current step. */
+const currentStep = async (page) => Number(await text(page.locator(".telling__step--now .disc")));
 
-/** Goes on to the next beat. */
+/** Advances to the next step and returns its text. */
 async function next(page) {
-  const now = await beat(page);
-  await foot(page, "Next").click();
-  return told(page, now + 1);
+  const now = await currentStep(page);
+  await stepButton(page, "Next").click();
+  return waitForStep(page, now + 1);
 }
 
-/** Goes on to the last beat and gives how many there are. */
+/** Advances to the last step and returns the number of steps. */
 async function toEnd(page) {
   const count = await page.locator(".telling__step").count();
-  for (let now = await beat(page); now < count; now += 1) await next(page);
-  assert.ok(await foot(page, "Next").isDisabled(), "this is the end");
+  for (let now = await currentStep(page); now < count; now += 1) await next(page);
+  assert.ok(await stepButton(page, "Next").isDisabled(), "this is the last step");
   return count;
 }
 
-/** The words in the last row of the terminal. */
-const printed = (page, words) => page.locator(".terminal__line", { hasText: words }).first();
+/** Returns the first terminal line that contains `expected`. */
+const printed = (page, expected) => page.locator(".terminal__line", { hasText: expected }).first();
 
 async function term(member) {
-  const words = await text(member.locator(".member__term"));
-  return Number(words.match(/\d+/)[0]);
+  const label = await text(member.locator(".member__term"));
+  return Number(label.match(/\d+/)[0]);
 }
 
-/** Waits until `read` gives something true, and gives it. */
+/** Waits until `read` returns a truthy value, and returns that value. */
 function until(what, read) {
   return eventually(async () => {
     const value = await read();
@@ -77,30 +77,30 @@ function until(what, read) {
   });
 }
 
-/** The leader's name and term once there is one whose term is at least `least`. */
-function elected(page, least) {
-  return until(`a leader of term ${least}`, async () => {
+/** Waits for a single leader with a term of at least `minTerm`; returns its name and term. */
+function elected(page, minTerm) {
+  return until(`a leader of term ${minTerm}`, async () => {
     if ((await leader(page).count()) !== 1) return null;
     const member = leader(page).first();
     const name = await text(member.locator(".member__name"));
     const now = await term(member);
-    return now >= least ? { name, term: now } : null;
+    return now >= minTerm ? { name, term: now } : null;
   });
 }
 
 for (const variant of variants) {
-  test(`the bench is readable by everyone (${variant.name})`, () =>
+  test(`the Raft view is accessible (${variant.name})`, () =>
     visit(variant, async (page) => {
       await page.locator(".entry--edge").first().waitFor();
-      assert.equal(await page.locator(".entry--edge").count(), 3, "each log has its edge");
+      assert.equal(await page.locator(".entry--edge").count(), 3, "each log marks its commit index");
       await assertAccessible(page);
     }));
 }
 
 test("the first election", () =>
   visit({}, async (page) => {
-    await play(page, "first-election");
-    assert.equal(await leader(page).count(), 0, "nobody leads yet");
+    await openLesson(page, "first-election");
+    assert.equal(await leader(page).count(), 0, "no leader yet");
     await page.locator(".member--pre-candidate").waitFor();
     await next(page);
     assert.deepEqual(await elected(page, 2), { name: "m3", term: 2 });
@@ -109,7 +109,7 @@ test("the first election", () =>
 
 test("a leader crashes and returns as a follower", () =>
   visit({}, async (page) => {
-    await play(page, "leader-crash");
+    await openLesson(page, "leader-crash");
     await page.locator(".member--stopped", { hasText: "m3" }).waitFor();
     await next(page);
     await page.locator(".member--pre-candidate", { hasText: "m1" }).waitFor();
@@ -123,10 +123,10 @@ test("a leader crashes and returns as a follower", () =>
 
 test("an old leader returns, compares terms, and follows", () =>
   visit({}, async (page) => {
-    await play(page, "old-leader-returns");
+    await openLesson(page, "old-leader-returns");
     await page.locator(".way--cut").first().waitFor({ state: "attached" });
     await next(page);
-    await until("two lead", async () => (await leader(page).count()) === 2);
+    await until("there are two leaders", async () => (await leader(page).count()) === 2);
     await next(page);
     assert.deepEqual(await elected(page, 3), { name: "m1", term: 3 });
     await next(page);
@@ -136,7 +136,7 @@ test("an old leader returns, compares terms, and follows", () =>
 
 test("pre-vote keeps the term of a member that was cut off", () =>
   visit({}, async (page) => {
-    await play(page, "pre-vote");
+    await openLesson(page, "pre-vote");
     await next(page);
     assert.equal(await term(page.locator(".member--pre-candidate")), 2);
     await next(page);
@@ -144,9 +144,9 @@ test("pre-vote keeps the term of a member that was cut off", () =>
     assert.deepEqual(await elected(page, 2), { name: "m3", term: 2 });
   }));
 
-test("without a quorum nobody leads, and with one somebody does", () =>
+test("there is no leader until quorum is restored", () =>
   visit({}, async (page) => {
-    await play(page, "quorum-lost");
+    await openLesson(page, "quorum-lost");
     await until("two have stopped", async () => {
       return (await page.locator(".member--stopped").count()) === 2;
     });
@@ -159,59 +159,59 @@ test("without a quorum nobody leads, and with one somebody does", () =>
 
 test("a split vote is decided in a later round", () =>
   visit({}, async (page) => {
-    await play(page, "split-vote");
+    await openLesson(page, "split-vote");
     await next(page);
-    const standing = page.locator(".member--candidate");
-    await until("both others stand", async () => (await standing.count()) === 2);
+    const candidates = page.locator(".member--candidate");
+    await until("both others are candidates", async () => (await candidates.count()) === 2);
     await next(page);
     assert.deepEqual(await elected(page, 4), { name: "m1", term: 4 });
     await next(page);
     await page.locator(".member--stopped").waitFor({ state: "detached" });
   }));
 
-test("a leader hands over", () =>
+test("leadership is transferred", () =>
   visit({}, async (page) => {
-    await play(page, "transfer");
+    await openLesson(page, "transfer");
     await toEnd(page);
     assert.deepEqual(await elected(page, 3), { name: "m1", term: 3 });
     await printed(page, "Leadership transferred").waitFor();
   }));
 
-test("of two sides the majority goes on", () =>
+test("the majority side of a partition stays available", () =>
   visit({}, async (page) => {
-    await play(page, "partition");
-    await until("five are there", async () => (await page.locator(".member").count()) === 5);
+    await openLesson(page, "partition");
+    await until("there are five members", async () => (await page.locator(".member").count()) === 5);
     assert.equal(await page.locator(".hull").count(), 2, "two groups");
-    for (let beat = 2; beat <= 5; beat += 1) await next(page);
+    for (let step = 2; step <= 5; step += 1) await next(page);
     await printed(page, "OK").waitFor();
     await toEnd(page);
     await page.locator(".hull").first().waitFor({ state: "detached" });
     assert.equal(await leader(page).count(), 1);
   }));
 
-/** The terms of the entries in each log, as classes of colour. */
+/** Returns each log as a string of its entries' term color classes. */
 async function logs(page) {
   const rows = await page.locator(".logs__table tbody tr").all();
-  const colours = (row) =>
+  const termClasses = (row) =>
     row.locator(".entry").evaluateAll((all) =>
       all.map((entry) => /entry--term-(\d)/.exec(entry.className)[1]).join(""),
     );
-  return Promise.all(rows.map(colours));
+  return Promise.all(rows.map(termClasses));
 }
 
-test("figure 7: six ways to differ, all repaired", () =>
+test("figure 7: six divergent logs are repaired", () =>
   visit({}, async (page) => {
-    await play(page, "figure-7");
-    for (let beat = 1; beat < 9; beat += 1) await next(page);
+    await openLesson(page, "figure-7");
+    for (let step = 1; step < 9; step += 1) await next(page);
     await until("the logs are as in the paper", async () => {
       const lengths = (await logs(page)).map((log) => log.length);
       return String(lengths) === "10,9,4,11,12,7,11";
     });
     assert.equal(await toEnd(page), 15);
-    await until("all logs are alike", async () => new Set(await logs(page)).size === 1);
+    await until("all logs match", async () => new Set(await logs(page)).size === 1);
   }));
 
-test("arrow keys go from entry to entry, and each tells what it is", () =>
+test("arrow keys move between log entries and show their tooltips", () =>
   visit({}, async (page) => {
     await page.locator(".logs__port").focus();
     await page.keyboard.press("ArrowRight");
@@ -222,40 +222,40 @@ test("arrow keys go from entry to entry, and each tells what it is", () =>
     await page.keyboard.press("ArrowRight");
     const focused = () => {
       const cell = document.activeElement.closest("td");
-      // The name of the member comes first in its row.
+      // The first cell of a row holds the member's name.
       return [cell.parentElement.sectionRowIndex, cell.cellIndex - 1];
     };
-    assert.deepEqual(await page.evaluate(focused), [1, 1], "of the second log the second entry");
+    assert.deepEqual(await page.evaluate(focused), [1, 1], "second log, second entry");
     const second = await page.locator(".entry:focus").getAttribute("data-tip");
     await tip.filter({ hasText: second }).waitFor();
     await assertAccessible(page);
   }));
 
-test("arrow keys reach the entries that a phone shows", () =>
+test("arrow keys reach the entries visible on a phone", () =>
   visit({ size: sizes.phone }, async (page) => {
     await page.locator(".logs__port").focus();
     await page.keyboard.press("ArrowRight");
     await page.locator(".entry:focus").waitFor();
   }));
 
-test("figure 8: both ways it can go, and back", () =>
+test("figure 8: both outcomes, and stepping back to the first", () =>
   visit({}, async (page) => {
-    await play(page, "figure-8");
-    for (let beat = 1; beat < 7; beat += 1) await next(page);
-    assert.match(await told(page, 7), /overwritten/);
+    await openLesson(page, "figure-8");
+    for (let step = 1; step < 7; step += 1) await next(page);
+    assert.match(await waitForStep(page, 7), /overwritten/);
     const overwritten = String(await logs(page));
     assert.equal(await toEnd(page), 10);
     await page.locator("#branch-menu").waitFor();
-    for (let beat = 9; beat >= 7; beat -= 1) {
-      await foot(page, "Back").click();
-      await told(page, beat);
+    for (let step = 9; step >= 7; step -= 1) {
+      await stepButton(page, "Back").click();
+      await waitForStep(page, step);
     }
-    await until("the other future is there", async () => String(await logs(page)) === overwritten);
+    await until("the first outcome is restored", async () => String(await logs(page)) === overwritten);
   }));
 
 test("members are added, promoted and replaced", () =>
   visit({}, async (page) => {
-    await play(page, "membership");
+    await openLesson(page, "membership");
     await next(page);
     await printed(page, "can only promote a learner member which is in sync").waitFor();
     await next(page);
@@ -267,20 +267,20 @@ test("members are added, promoted and replaced", () =>
 
 test("a slow follower gets a snapshot", () =>
   visit({}, async (page) => {
-    await play(page, "snapshot");
+    await openLesson(page, "snapshot");
     await next(page);
     await next(page);
     const snapshot = page.locator(".ring__message", { hasText: "snapshot" });
     await snapshot.click();
     await page.locator(".message__value", { hasText: "MsgSnap" }).waitFor();
     await page.locator(".inspector__head").getByRole("button", { name: "Close" }).click();
-    await told(page, 3);
+    await waitForStep(page, 3);
     await toEnd(page);
   }));
 
 test("a backup is restored", () =>
   visit({}, async (page) => {
-    await play(page, "restore");
+    await openLesson(page, "restore");
     await next(page);
     await page.locator(".member--stopped").nth(1).waitFor();
     await toEnd(page);
@@ -288,10 +288,10 @@ test("a backup is restored", () =>
     assert.equal(await leader(page).count(), 1);
   }));
 
-test("a lesson goes on in every view, and Back leads to the own cluster", () =>
+test("a lesson continues across views, and Back returns to the user's cluster", () =>
   visit({}, async (page) => {
     const time = await text(page.locator(".position__time"));
-    await play(page, "leader-crash");
+    await openLesson(page, "leader-crash");
     await page.getByRole("button", { name: "Placement" }).click();
     await next(page);
     assert.equal(await page.locator(".telling__step").count(), 4);
@@ -301,18 +301,18 @@ test("a lesson goes on in every view, and Back leads to the own cluster", () =>
     assert.equal(await page.locator(".telling__step").count(), 0);
   }));
 
-test("the cluster is as it was when the bench is left", () =>
+test("leaving the sandbox restores the cluster", () =>
   visit({}, async (page) => {
     const time = await text(page.locator(".position__time"));
     await page.getByRole("radio", { name: "9", exact: true }).click();
-    await until("nine are on the bench", async () => (await page.locator(".member").count()) === 9);
+    await until("there are nine members", async () => (await page.locator(".member").count()) === 9);
     await page.getByRole("button", { name: "Placement" }).click();
     await page.locator(".position__time", { hasText: time }).waitFor();
     await page.getByRole("button", { name: "Raft", exact: true }).click();
     await until("three are back", async () => (await page.locator(".member").count()) === 3);
   }));
 
-test("members are dragged apart, and put together by keyboard", () =>
+test("members are partitioned by dragging and reconnected by keyboard", () =>
   visit({ query: { members: 5 } }, async (page) => {
     const member = page.locator("#raft-member-1");
     const box = await member.boundingBox();
@@ -329,40 +329,40 @@ test("members are dragged apart, and put together by keyboard", () =>
     await until("one group", async () => (await page.locator(".hull").count()) === 0);
   }));
 
-test("timeouts are turned, and refused in the words of etcd", () =>
+test("timeouts can be changed, and invalid ones show etcd's error", () =>
   visit({ query: { members: 3 } }, async (page) => {
-    const beat = page.getByRole("slider", { name: "Heartbeat" });
-    await beat.focus();
+    const heartbeat = page.getByRole("slider", { name: "Heartbeat" });
+    await heartbeat.focus();
     await page.keyboard.press("ArrowRight");
-    assert.equal(await beat.getAttribute("aria-valuetext"), "200 ms");
+    assert.equal(await heartbeat.getAttribute("aria-valuetext"), "200 ms");
     await page.keyboard.press("ArrowRight");
     const refusal = "--election-timeout[1000ms] should be at least as 5 times as";
     await page.locator(".dials__warning", { hasText: refusal }).waitFor();
-    assert.equal(await beat.getAttribute("aria-valuetext"), "200 ms");
+    assert.equal(await heartbeat.getAttribute("aria-valuetext"), "200 ms");
   }));
 
-test("heartbeats are folded", () =>
+test("heartbeats can be skipped", () =>
   visit({ query: { members: 3 } }, async (page) => {
     await page.getByRole("button", { name: "Skip heartbeats" }).click();
     const before = Number(await text(page.locator(".position__now")));
     await page.getByRole("button", { name: "Step forward" }).click();
-    await until("it moves over many", async () => {
+    await until("many events are skipped", async () => {
       const now = Number(await text(page.locator(".position__now")));
       return now > before + 20;
     });
   }));
 
-test("a link to a scene of an earlier version opens the lesson", () =>
+test("a legacy scene link opens the lesson", () =>
   playground.visit({ query: { view: "raft", scene: "figure-7" } }, async (page) => {
-    await told(page, 1);
+    await waitForStep(page, 1);
     assert.equal(await page.locator(".telling__step").count(), 15);
   }));
 
-test("the bench alone, within another page", () =>
+test("the Raft view can be embedded on its own", () =>
   playground.visit(
     { query: { view: "raft", embed: "1", members: "5", scene: "figure-8" } },
     async (page) => {
-      await told(page, 1);
+      await waitForStep(page, 1);
       assert.equal(await page.locator(".header:visible, .page__left:visible").count(), 0);
       const link = page.getByRole("link", { name: /open full/ });
       assert.doesNotMatch(await link.getAttribute("href"), /embed/);
@@ -371,7 +371,7 @@ test("the bench alone, within another page", () =>
     },
   ));
 
-test("hands on a message, on a member, on the cables", () =>
+test("faults can be injected into a message, a member and the network", () =>
   visit({}, async (page) => {
     const forward = page.getByRole("button", { name: "Step forward" });
     const message = page.locator(".ring__message").first();
@@ -381,13 +381,13 @@ test("hands on a message, on a member, on the cables", () =>
     }
     await message.click();
     await page.locator(".message__name", { hasText: "term" }).first().waitFor();
-    const hands = page.getByRole("group", { name: "Actions", exact: true });
-    await hands.getByRole("button", { name: "Hold" }).click();
+    const actions = page.getByRole("group", { name: "Actions", exact: true });
+    await actions.getByRole("button", { name: "Hold" }).click();
     await page.locator(".pill--held").waitFor();
 
     const follower = page.locator(".member:not(.member--leader)").first();
     await follower.click();
-    await hands.getByRole("button", { name: "Crash" }).click();
+    await actions.getByRole("button", { name: "Crash" }).click();
     await page.locator(".member--stopped").waitFor();
 
     const loss = page.getByRole("slider", { name: "Loss" });
@@ -395,10 +395,10 @@ test("hands on a message, on a member, on the cables", () =>
     for (let stop = 0; stop < 6; stop += 1) await page.keyboard.press("ArrowRight");
     await page.locator(".dials__warning", { hasText: "may be unstable" }).waitFor();
     await page.getByRole("button", { name: "Clear all faults" }).click();
-    await until("the cables are well", async () => !(await text(page.locator(".dials__warning"))));
+    await until("the warning is cleared", async () => !(await text(page.locator(".dials__warning"))));
   }));
 
-test("messages travel, step by step", () =>
+test("stepping shows messages in flight", () =>
   visit({}, async (page) => {
     const forward = page.getByRole("button", { name: "Step forward" });
     const seen = new Set();
@@ -410,13 +410,13 @@ test("messages travel, step by step", () =>
     assert.ok(seen.has("heartbeat"), `only these were seen: ${[...seen].join(", ")}`);
   }));
 
-test("a phone shows the bench as well", () =>
+test("the Raft view works on a phone", () =>
   visit({ size: sizes.phone }, async (page) => {
-    await page.getByRole("button", { name: playWord }).click();
+    await page.getByRole("button", { name: playLabel }).click();
     await page.locator(".member__timer").first().waitFor({ state: "attached" });
-    await page.getByRole("button", { name: pauseWord }).click();
-    const wide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
-    assert.equal(wide, false, "nothing sticks out");
-    assert.ok(await page.getByRole("slider", { name: speedWord }).count());
+    await page.getByRole("button", { name: pauseLabel }).click();
+    const overflows = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
+    assert.equal(overflows, false, "no horizontal overflow");
+    assert.ok(await page.getByRole("slider", { name: speedLabel }).count());
     await assertAccessible(page);
   }));

@@ -1,4 +1,4 @@
-// Handing a cluster on: the share dialog, what is opened from its link, and clusters in other pages.
+// Sharing: the share dialog, opening shared links, and embedding in other pages.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -13,7 +13,7 @@ const playground = usePlayground();
 const play = (page) => page.locator(".transport").getByRole("button", { name: "Play" });
 const pause = (page) => page.locator(".transport").getByRole("button", { name: "Pause" });
 
-/** Opens the dialog and gives it. */
+/** Opens the share dialog and returns it. */
 async function share(page) {
   await ready(page);
   await page.locator("#share-button").click();
@@ -22,26 +22,26 @@ async function share(page) {
   return dialog;
 }
 
-/** Runs a line in the terminal and waits until it has printed `words`. */
-async function run(page, line, words) {
+/** Runs a command and waits until it prints `expected`. */
+async function run(page, line, expected) {
   await ready(page);
   const field = page.getByRole("textbox", { name: "Command", exact: true });
   await field.fill(line);
   await field.press("Enter");
   await play(page).click();
-  await page.locator(".terminal__line", { hasText: words }).first().waitFor();
+  await page.locator(".terminal__line", { hasText: expected }).first().waitFor();
   await pause(page).click();
 }
 
 for (const variant of variants) {
-  test(`the dialog is readable by everyone (${variant.name})`, () =>
+  test(`the share dialog is accessible (${variant.name})`, () =>
     playground.visit(variant, async (page) => {
       await share(page);
       await assertAccessible(page);
     }));
 }
 
-test("a link leads a stranger to the same cluster and moment", async () => {
+test("a link opens the same cluster at the same time in a new session", async () => {
   const sent = await playground.visit({}, async (page) => {
     await run(page, "kubectl create deployment web --image=nginx --replicas=2", "deployment.apps/web created");
     const dialog = await share(page);
@@ -60,7 +60,7 @@ test("a link leads a stranger to the same cluster and moment", async () => {
   });
 });
 
-test("the dialog by keyboard: the first key copies", () =>
+test("Enter copies the link as soon as the dialog opens", () =>
   playground.visit({}, async (page) => {
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await ready(page);
@@ -76,7 +76,7 @@ test("the dialog by keyboard: the first key copies", () =>
     await page.locator("#share-button:focus").waitFor();
   }));
 
-test("a refused clipboard leaves the link selected", () =>
+test("the link stays selected if clipboard access is denied", () =>
   playground.visit({}, async (page) => {
     await page.evaluate(() => {
       navigator.clipboard.writeText = () => Promise.reject(new Error("no"));
@@ -88,7 +88,7 @@ test("a refused clipboard leaves the link selected", () =>
     assert.match(selected, /#s1\./);
   }));
 
-test("what is chosen changes the link and each line", () =>
+test("the options change the link and every embed snippet", () =>
   playground.visit({}, async (page) => {
     const dialog = await share(page);
     const link = dialog.getByRole("textbox", { name: "Link" });
@@ -97,7 +97,7 @@ test("what is chosen changes the link and each line", () =>
     await dialog.getByRole("checkbox", { name: "Terminal" }).click();
     assert.match(await link.inputValue(), /\?lang=ko&theme=dark#s1\./);
     const line = dialog.locator(".share__line");
-    for (const [name, shape] of [
+    for (const [name, pattern] of [
       ["HTML", /^<iframe src="[^"]*embed\/\?lang=ko&amp;theme=dark&amp;view=placement,time,terminal&amp;map=[0-9.]+#s1/],
       ["Markdown", /^\[.*\]\(http.*\)$/],
       ["Docusaurus", /style=\{\{border: 0\}\}/],
@@ -107,11 +107,11 @@ test("what is chosen changes the link and each line", () =>
       ["Slides", /width="960"/],
     ]) {
       await dialog.getByRole("tab", { name }).click();
-      assert.match(await line.innerText(), shape, name);
+      assert.match(await line.innerText(), pattern, name);
     }
   }));
 
-test("pictures are files that stand alone", () =>
+test("exported images are self-contained", () =>
   playground.visit({}, async (page) => {
     const dialog = await share(page);
     const saved = async (name) => {
@@ -126,42 +126,42 @@ test("pictures are files that stand alone", () =>
     assert.match(String(await saved("Animation")), /^<svg xmlns.*<\/svg>/s);
   }));
 
-test("the code can be shown to a whole room", () =>
+test("the QR code can be enlarged to fill the window", () =>
   playground.visit({}, async (page) => {
     const dialog = await share(page);
     await dialog.getByRole("button", { name: "Enlarge" }).click();
     const large = page.locator(".share__large");
-    assert.ok((await large.boundingBox()).width >= sizes.desk.width);
+    assert.ok((await large.boundingBox()).width >= sizes.desktop.width);
     await page.keyboard.press("Escape");
     await large.waitFor({ state: "detached" });
     assert.ok(await dialog.isVisible(), "the dialog stays");
   }));
 
-/** Somebody's own site: another origin, with whatever page a test gives it. */
-const course = { html: "" };
+/** A third-party site on another origin, which serves the HTML that a test sets. */
+const hostSite = { html: "" };
 before(async () => {
-  course.server = createServer((_, response) => {
-    response.writeHead(200, { "content-type": "text/html; charset=utf-8" }).end(course.html);
+  hostSite.server = createServer((_, response) => {
+    response.writeHead(200, { "content-type": "text/html; charset=utf-8" }).end(hostSite.html);
   });
-  await new Promise((ready) => course.server.listen(0, "127.0.0.1", ready));
-  course.url = `http://127.0.0.1:${course.server.address().port}/`;
+  await new Promise((ready) => hostSite.server.listen(0, "127.0.0.1", ready));
+  hostSite.url = `http://127.0.0.1:${hostSite.server.address().port}/`;
 });
 after(() => {
-  course.server.close();
-  course.server.closeAllConnections();
+  hostSite.server.close();
+  hostSite.server.closeAllConnections();
 });
 
-/** Shows `html` on that site and hands the page to `body`. */
-function visitCourse(html, body) {
-  course.html = `<!doctype html><html lang="en"><title>Course</title><body><main>${html}</main></body></html>`;
-  return playground.visit({ path: course.url }, body);
+/** Serves `html` from that site and passes the page to `body`. */
+function visitHostSite(html, body) {
+  hostSite.html = `<!doctype html><html lang="en"><title>Course</title><body><main>${html}</main></body></html>`;
+  return playground.visit({ path: hostSite.url }, body);
 }
 
-const frame = (query, more = "") =>
-  `<iframe title="Cluster" width="600" height="400" ${more} src="${playground.server.url}?embed=1&lang=en&${query}"></iframe>`;
+const frame = (query, attributes = "") =>
+  `<iframe title="Cluster" width="600" height="400" ${attributes} src="${playground.server.url}?embed=1&lang=en&${query}"></iframe>`;
 
-test("an embed without storage, in a sandbox, has its whole map in view", () =>
-  visitCourse(frame("view=placement,time", 'sandbox="allow-scripts"'), async (page) => {
+test("a sandboxed embed without storage shows its whole map", () =>
+  visitHostSite(frame("view=placement,time", 'sandbox="allow-scripts"'), async (page) => {
     const cluster = page.frameLocator("iframe");
     await ready(cluster);
     await cluster.locator(".worker").nth(2).waitFor();
@@ -172,8 +172,8 @@ test("an embed without storage, in a sandbox, has its whole map in view", () =>
     await pause(cluster).waitFor();
   }));
 
-test("keys and wheel stay with the page until the embed is clicked, and Esc gives them back", () =>
-  visitCourse(`${frame("view=placement,time")}<p style="height:3000px"></p>`, async (page) => {
+test("the host page gets keys and wheel until the embed is clicked, and again after Esc", () =>
+  visitHostSite(`${frame("view=placement,time")}<p style="height:3000px"></p>`, async (page) => {
     await page.evaluate(() => {
       globalThis.pressed = [];
       addEventListener("keydown", (event) => globalThis.pressed.push(event.key));
@@ -190,7 +190,7 @@ test("keys and wheel stay with the page until the embed is clicked, and Esc give
     await page.evaluate(() => scrollTo(0, 0));
     await cluster.locator(".master").first().click();
     await page.keyboard.press("ArrowRight");
-    assert.deepEqual(await pressed(), ["ArrowRight"], "now they are the embed's");
+    assert.deepEqual(await pressed(), ["ArrowRight"], "the embed now receives the keys");
     await page.keyboard.press("Escape");
     await page.keyboard.press("Escape");
     await page.waitForFunction(() => document.activeElement.tagName !== "IFRAME");
@@ -198,8 +198,8 @@ test("keys and wheel stay with the page until the embed is clicked, and Esc give
     assert.deepEqual((await pressed()).at(-1), "ArrowLeft");
   }));
 
-test("three at once, each with its panes", () =>
-  visitCourse(
+test("three embeds on one page each show their own panes", () =>
+  visitHostSite(
     frame("view=raft") + frame("view=yaml,placement,time") + frame("view=terminal,record"),
     async (page) => {
       const cluster = (index) => page.frameLocator("iframe").nth(index);
@@ -214,7 +214,7 @@ test("three at once, each with its panes", () =>
   ));
 
 for (const variant of variants) {
-  test(`embeds are readable by everyone (${variant.name})`, () =>
+  test(`embeds are accessible (${variant.name})`, () =>
     playground.visit(
       { ...variant, size: { width: 600, height: 400 }, query: { embed: "1", view: "placement,yaml,time" } },
       async (page) => {
@@ -224,7 +224,7 @@ for (const variant of variants) {
     ));
 }
 
-test("the sample page: a picture first, YAML that becomes live, a page that talks to its cluster", () =>
+test("the sample page: poster, runnable YAML and the JavaScript API", () =>
   playground.visit({ path: "embed/sample.html" }, async (page) => {
     const poster = page.frameLocator("iframe").first();
     await poster.getByRole("link", { name: /Run this cluster/ }).click();
@@ -238,16 +238,16 @@ test("the sample page: a picture first, YAML that becomes live, a page that talk
     await page.getByText("5 web pods are running.").waitFor();
   }));
 
-test("whatever is sent to an embed, it goes on", () =>
+test("an embed survives malformed messages", () =>
   playground.visit({ path: "embed/sample.html" }, async (page) => {
-    const answers = await page.evaluate(async () => {
+    const results = await page.evaluate(async () => {
       const { embed } = await import("./orrery.js");
       const cluster = embed("#place", { load: "eager", view: "placement" });
       await cluster.ready;
       for (const message of [null, 7, "x", {}, { orrery: 1 }, { id: {}, type: [] }, [[[]]]]) {
         cluster.frame.contentWindow.postMessage(message, "*");
       }
-      const tries = [
+      const calls = [
         cluster.apply(12),
         cluster.exec({ toString: 1 }),
         cluster.seek(-1),
@@ -255,14 +255,14 @@ test("whatever is sent to an embed, it goes on", () =>
         cluster.step(1e9),
         cluster.show("<b>"),
       ];
-      const said = await Promise.allSettled(tries);
-      return [...said.map(({ status }) => status), await cluster.getState()];
+      const settled = await Promise.allSettled(calls);
+      return [...settled.map(({ status }) => status), await cluster.getState()];
     });
-    assert.deepEqual(answers.slice(0, -1), Array(6).fill("rejected"));
-    assert.match(answers.at(-1), /^s1\./);
+    assert.deepEqual(results.slice(0, -1), Array(6).fill("rejected"));
+    assert.match(results.at(-1), /^s1\./);
   }));
 
-test("orrery.js is as small as was promised", () => {
+test("orrery.js is at most 3 kB gzipped", () => {
   const script = readFileSync(new URL("../../embed/orrery.js", import.meta.url));
   assert.ok(gzipSync(script).length <= 3000);
 });

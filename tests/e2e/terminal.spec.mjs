@@ -1,6 +1,5 @@
-// The terminal: Tab completes and leaves, Hangul is composed undisturbed, a shell in a container is
-// typed into, `kubectl edit` opens the editor, and the cluster goes out as a script and comes in
-// again.
+// The terminal: Tab completion, Hangul composition, interactive container shells, `kubectl edit`,
+// and cluster export and import.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -9,35 +8,35 @@ import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
-const words = {
+const uiText = {
   en: {
     input: "Command",
     output: "Terminal output",
     apply: /^Apply/,
     manifest: "Manifest",
-    portable: "Export or import a cluster",
-    bring: "Import a real cluster",
+    exportImport: "Export or import a cluster",
+    importField: "Import a real cluster",
     import: "Import",
-    read: /2 objects and 1 nodes\. Skipped: 1 that controllers will recreate/,
+    imported: /2 objects and 1 nodes\. Skipped: 1 that controllers will recreate/,
   },
   ko: {
     input: "명령",
     output: "터미널 출력",
     apply: /^적용/,
     manifest: "매니페스트",
-    portable: "클러스터 내보내기와 가져오기",
-    bring: "실제 클러스터 가져오기",
+    exportImport: "클러스터 내보내기와 가져오기",
+    importField: "실제 클러스터 가져오기",
     import: "가져오기",
-    read: /오브젝트 2개와 노드 1개를 가져왔습니다. 컨트롤러가 다시 만들 1개/,
+    imported: /오브젝트 2개와 노드 1개를 가져왔습니다. 컨트롤러가 다시 만들 1개/,
   },
 };
 
-/** Visits the page, waits until its cluster is up, and focuses the terminal. */
+/** Opens the page, waits for the cluster, and passes `body` the terminal input and the UI text. */
 function visit(variant, body) {
   return playground.visit(variant, async (page) => {
     await ready(page);
-    const word = words[variant.lang ?? "en"];
-    await body(page, page.getByRole("textbox", { name: word.input, exact: true }), word);
+    const ui = uiText[variant.lang ?? "en"];
+    await body(page, page.getByRole("textbox", { name: ui.input, exact: true }), ui);
   });
 }
 
@@ -46,7 +45,7 @@ async function run(page, line, text) {
   await line.press("Enter");
 }
 
-test("Tab completes what has been typed, and leaves an empty line", () =>
+test("Tab completes input, and moves focus when the line is empty", () =>
   visit({}, async (page, line) => {
     await line.click();
     await line.pressSequentially("kubectl desc");
@@ -58,7 +57,7 @@ test("Tab completes what has been typed, and leaves an empty line", () =>
     await line.press("2");
     await line.press("Tab");
     await page.waitForFunction(() => document.activeElement.value === "kubectl describe node node-2 ");
-    // Escape, then Tab: as everywhere else.
+    // Escape, then Tab moves focus out, as in the editor.
     await line.press("Escape");
     await line.press("Tab");
     assert.equal(await line.evaluate((node) => node === document.activeElement), false);
@@ -67,37 +66,37 @@ test("Tab completes what has been typed, and leaves an empty line", () =>
     assert.equal(await line.evaluate((node) => node === document.activeElement), false);
   }));
 
-test("a shell in a container is typed into, and left with Ctrl+D", () =>
-  visit({}, async (page, line, word) => {
-    const output = page.getByRole("log", { name: word.output });
-    const sign = page.locator(".terminal__sign");
-    const shown = (text) => output.getByText(text, { exact: true }).first().waitFor();
+test("a container shell accepts input and exits on Ctrl+D", () =>
+  visit({}, async (page, line, ui) => {
+    const output = page.getByRole("log", { name: ui.output });
+    const prompt = page.locator(".terminal__sign");
+    const waitForOutput = (text) => output.getByText(text, { exact: true }).first().waitFor();
     await run(page, line, "kubectl run box -it --rm --restart=Never --image=busybox -- sh");
-    await sign.getByText("#").waitFor();
+    await prompt.getByText("#").waitFor();
     await run(page, line, "cd /etc; NAME=$(cat hostname)");
     await run(page, line, "echo $NAME in $PWD");
-    await shown("box in /etc");
-    // What runs is stopped, and the shell stays.
+    await waitForOutput("box in /etc");
+    // Ctrl+C interrupts the running command but not the shell.
     await run(page, line, "sleep 10000");
     await page.locator(".terminal__prompt--busy").waitFor();
     await line.press("Control+c");
     await page.locator(".terminal__prompt--busy").waitFor({ state: "detached" });
     await run(page, line, "echo still $NAME");
-    await shown("still box");
-    // Another program reads what is typed, behind a prompt of its own.
+    await waitForOutput("still box");
+    // A command can read input after its own prompt.
     await run(page, line, "printf 'name? '; read who; echo hello $who");
-    await sign.getByText("name?").waitFor();
+    await prompt.getByText("name?").waitFor();
     await run(page, line, "Ada");
-    await shown("hello Ada");
-    await sign.getByText("#").waitFor();
+    await waitForOutput("hello Ada");
+    await prompt.getByText("#").waitFor();
     await line.press("Control+d");
-    await shown('pod "box" deleted from default namespace');
-    await sign.getByText("$").waitFor();
+    await waitForOutput('pod "box" deleted from default namespace');
+    await prompt.getByText("$").waitFor();
   }));
 
-test("the last line is in view, also for somebody who read further up and types again", () =>
-  visit({}, async (page, line, word) => {
-    const output = page.getByRole("log", { name: word.output });
+test("output stays scrolled to the end, and a new command scrolls back there", () =>
+  visit({}, async (page, line, ui) => {
+    const output = page.getByRole("log", { name: ui.output });
     const fromEnd = () =>
       output.evaluate((log) => {
         const last = [...log.querySelectorAll(".terminal__line")].at(-1);
@@ -115,10 +114,10 @@ test("the last line is in view, also for somebody who read further up and types 
     await run(page, line, "kubectl get nodes");
     await output.getByText("Ready").last().waitFor();
     await idle(page);
-    assert.ok((await fromEnd()) < 4, "a new command leads back to the end");
+    assert.ok((await fromEnd()) < 4, "a new command scrolls back to the end");
   }));
 
-test("Hangul is composed undisturbed", () =>
+test("Hangul composition is not interrupted", () =>
   visit({ lang: "ko" }, async (page, line) => {
     const browser = await page.context().newCDPSession(page);
     await line.click();
@@ -132,26 +131,26 @@ test("Hangul is composed undisturbed", () =>
   }));
 
 test("kubectl edit opens the editor, and Apply finishes it", () =>
-  visit({}, async (page, line, word) => {
+  visit({}, async (page, line, ui) => {
     await run(page, line, "kubectl create configmap mine --from-literal=color=blue");
-    const output = page.getByRole("log", { name: word.output });
+    const output = page.getByRole("log", { name: ui.output });
     await output.getByText("configmap/mine created").waitFor();
     await run(page, line, "kubectl edit configmap mine");
-    const editor = page.getByRole("textbox", { name: word.manifest });
+    const editor = page.getByRole("textbox", { name: ui.manifest });
     await editor.filter({ hasText: "Please edit the object below" }).waitFor();
     await editor.click();
     await page.keyboard.press("Control+a");
     await page.keyboard.insertText(
       "apiVersion: v1\ndata:\n  color: red\nkind: ConfigMap\nmetadata:\n  name: mine\n  namespace: default\n",
     );
-    await page.getByRole("button", { name: word.apply }).click();
+    await page.getByRole("button", { name: ui.apply }).click();
     await output.getByText("configmap/mine edited").waitFor();
   }));
 
 for (const variant of variants) {
-  test(`a cluster goes out and a real one comes in (${variant.name})`, () =>
-    visit(variant, async (page, line, word) => {
-      await page.getByRole("button", { name: word.portable }).click();
+  test(`a cluster is exported and a real one is imported (${variant.name})`, () =>
+    visit(variant, async (page, line, ui) => {
+      await page.getByRole("button", { name: ui.exportImport }).click();
       const dialog = page.getByRole("dialog");
       await dialog.getByText("kind create cluster --config kind.yaml").waitFor();
       await assertAccessible(page);
@@ -174,18 +173,18 @@ for (const variant of variants) {
           },
         ],
       };
-      await dialog.getByRole("textbox", { name: word.bring }).fill(JSON.stringify(list));
-      await dialog.getByRole("button", { name: word.import, exact: true }).click();
-      await page.getByText(word.read).waitFor();
+      await dialog.getByRole("textbox", { name: ui.importField }).fill(JSON.stringify(list));
+      await dialog.getByRole("button", { name: ui.import, exact: true }).click();
+      await page.getByText(ui.imported).waitFor();
       await page.locator(".worker", { hasText: "worker-a" }).waitFor();
-      await page.getByRole("log", { name: word.output }).getByText("configmap/a created").waitFor();
+      await page.getByRole("log", { name: ui.output }).getByText("configmap/a created").waitFor();
     }));
 }
 
 test("the dialog fits a phone", () =>
-  visit({ lang: "ko", size: sizes.phone }, async (page, line, word) => {
-    await page.getByRole("button", { name: word.portable }).click();
-    const wide = await page.evaluate(() => document.documentElement.scrollWidth);
-    assert.ok(wide <= 390, `${wide} px wide`);
+  visit({ lang: "ko", size: sizes.phone }, async (page, line, ui) => {
+    await page.getByRole("button", { name: ui.exportImport }).click();
+    const width = await page.evaluate(() => document.documentElement.scrollWidth);
+    assert.ok(width <= 390, `${width} px wide`);
     await assertAccessible(page);
   }));

@@ -28,7 +28,7 @@ export const failures = {
 };
 
 /**
- * Answers requests for `pattern` with one of `failures` until `repair()`. Spread `options` into
+ * Fails requests for `pattern` with one of `failures` until `repair()`. Spread `options` into
  * those of `visit`. `requests()` counts all requests for it, failed or not.
  */
 export function outage(pattern, fail) {

@@ -2,7 +2,7 @@
 //
 //   const playground = usePlayground();
 //   for (const variant of variants) {
-//     test(`what a person sees (${variant.name})`, () =>
+//     test(`the behavior under test (${variant.name})`, () =>
 //       playground.visit(variant, async (page) => { ... playwright-core's Page ... }));
 //   }
 //
@@ -27,7 +27,7 @@ export const variants = ["ko", "en"].flatMap((lang) =>
 export const sizes = {
   phone: { width: 390, height: 844 },
   tablet: { width: 768, height: 1024 },
-  desk: { width: 1440, height: 900 },
+  desktop: { width: 1440, height: 900 },
 };
 
 /**
@@ -71,21 +71,21 @@ export class Playground {
    * - `prepare`: called with the tab before it navigates.
    * - `cold`: use a new browser context, in which nothing is compiled yet. On by default with
    *   `prepare`.
-   * - `shown`: selector of the element to wait for before `body` is called.
+   * - `waitFor`: selector of the element to wait for before `body` is called.
    * - `failedLoads`: patterns of URLs that must fail to load. See `watchErrors`.
    */
   async visit(
     {
       lang = "en",
       theme = "light",
-      size = sizes.desk,
+      size = sizes.desktop,
       motion = "reduce",
       path = "",
       query = {},
       hash = "",
       prepare,
       cold = Boolean(prepare),
-      shown = "main",
+      waitFor = "main",
       failedLoads = [],
     },
     body,
@@ -96,11 +96,11 @@ export class Playground {
       await page.setViewportSize(size);
       await page.emulateMedia({ colorScheme: theme, reducedMotion: motion });
       await prepare?.(page);
-      const address = new URL(path, this.server.url);
-      address.search = new URLSearchParams({ lang, theme, ...query });
-      address.hash = hash;
-      await page.goto(String(address));
-      await page.locator(shown).first().waitFor();
+      const url = new URL(path, this.server.url);
+      url.search = new URLSearchParams({ lang, theme, ...query });
+      url.hash = hash;
+      await page.goto(String(url));
+      await page.locator(waitFor).first().waitFor();
       const result = await body(page);
       assertNoErrors();
       return result;
@@ -109,7 +109,7 @@ export class Playground {
   }
 
   async #inNewProfile(locale, visit) {
-    const profile = await Profile.open(this.browser, { locale, viewport: sizes.desk });
+    const profile = await Profile.open(this.browser, { locale, viewport: sizes.desktop });
     try {
       return await visit(await profile.context.newPage());
     } finally {
@@ -119,7 +119,7 @@ export class Playground {
 
   async #inShared(locale, visit) {
     if (!this.#profiles.has(locale)) {
-      this.#profiles.set(locale, await Profile.open(this.browser, { locale, viewport: sizes.desk }));
+      this.#profiles.set(locale, await Profile.open(this.browser, { locale, viewport: sizes.desktop }));
     }
     const profile = this.#profiles.get(locale);
     try {
@@ -143,5 +143,5 @@ export async function assertAccessible(page) {
       nodes.map(({ target, failureSummary }) => `${id} (${help}) at ${target}: ${failureSummary}`),
     );
   });
-  assert.deepEqual(findings, [], "axe-core found something");
+  assert.deepEqual(findings, [], "axe-core found violations");
 }

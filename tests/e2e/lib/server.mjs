@@ -1,8 +1,8 @@
 // A strict web server for the built page: `dist/`, or the directory that ORRERY_DIST names.
 //
-// It serves the page from a folder, not from the root, because addresses must be relative, and
-// with the content security policy that docs/embedding.md names, so that every test also shows that
-// the page keeps to it. It sends no cache headers, so the browser can reuse no response.
+// It serves the page under a subpath and with the content security policy from docs/embedding.md,
+// so every test also checks that URLs are relative and that the page complies with the policy. It
+// sends no cache headers, so the browser cannot reuse responses.
 
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -25,23 +25,23 @@ const types = {
 };
 
 /**
- * Serves the page in `files` below the path `folder` until `close()`; `url` is its address. When it is
- * `packed`, the brotli twins of the files go over the wire, as from a web server that people use.
- * `requests` lists the path of every request so far.
+ * Serves the directory `files` under `basePath` until `close()`. With `compressed`, it sends the
+ * Brotli-compressed copies, as a production server would. The result has the page's `url` and
+ * `requests`, the path of every request so far.
  */
-export async function startServer({ files = dist, folder = "/a/folder/", packed = false } = {}) {
+export async function startServer({ files = dist, basePath = "/a/folder/", compressed = false } = {}) {
   const requests = [];
   const server = createServer((request, response) => {
     const { pathname } = new URL(request.url, "http://host");
     requests.push(pathname);
-    answer(pathname, files, folder, packed).then(
+    loadResponse(pathname, files, basePath, compressed).then(
       ([headers, body]) => response.writeHead(200, headers).end(body),
       () => response.writeHead(404).end("not found"),
     );
   });
   await new Promise((ready) => server.listen(0, "127.0.0.1", ready));
   return {
-    url: `http://127.0.0.1:${server.address().port}${folder}`,
+    url: `http://127.0.0.1:${server.address().port}${basePath}`,
     requests,
     close() {
       server.close();
@@ -50,21 +50,21 @@ export async function startServer({ files = dist, folder = "/a/folder/", packed 
   };
 }
 
-async function answer(path, files, folder, packed) {
-  if (!path.startsWith(folder)) throw new Error("outside the folder");
-  const name = path.slice(folder.length);
+async function loadResponse(path, files, basePath, compressed) {
+  if (!path.startsWith(basePath)) throw new Error("outside the base path");
+  const name = path.slice(basePath.length);
   const file = join(files, normalize(/(^|\/)$/.test(name) ? `${name}index.html` : name));
   if (!file.startsWith(files)) throw new Error("outside the page");
   const body = await readFile(file);
   const headers = { "content-type": types[extname(file)] ?? "application/octet-stream" };
-  // Frames in a sandbox and other sites are strangers to the page's own address.
+  // Requests from sandboxed frames and other sites are cross-origin.
   headers["access-control-allow-origin"] = "*";
   if (extname(file) === ".html") headers["content-security-policy"] = policyFor(String(body));
-  if (packed) return [{ ...headers, "content-encoding": "br" }, await readFile(`${file}.br`)];
+  if (compressed) return [{ ...headers, "content-encoding": "br" }, await readFile(`${file}.br`)];
   return [headers, body];
 }
 
-/** The policy, with the digests of the page's own inline scripts. */
+/** Returns the content security policy, including the hashes of the page's inline scripts. */
 function policyFor(html) {
   const digests = [...html.matchAll(/<script(?![^>]*\ssrc=)[^>]*>(.*?)<\/script>/gs)].map(
     ([, script]) => `'sha256-${createHash("sha256").update(script).digest("base64")}'`,

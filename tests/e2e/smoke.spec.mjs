@@ -1,5 +1,5 @@
-// The page loads without a single error and is accessible, in every variant and at every size. It
-// can be used before the cluster has come.
+// Smoke tests: the page loads without errors and is accessible in every language, theme and
+// viewport size. It is usable before the cluster has booted.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -13,7 +13,7 @@ async function assertLaidOut(page, size) {
   assert.match(await page.title(), /Orrery/);
   assert.equal(await page.locator("h1:visible").count(), 1, "one main heading");
   const last = await page.locator("#share-button").boundingBox();
-  assert.ok(last.x + last.width <= size.width, "the head of the page fits");
+  assert.ok(last.x + last.width <= size.width, "the header fits");
   await assertAccessible(page);
 }
 
@@ -22,7 +22,7 @@ for (const variant of variants) {
     test(`the page loads (${variant.name}, ${sizeName})`, () => {
       const { prepare, release } = hold(files.engineWasm);
       // Compilation does not depend on the size, so one size per variant starts cold.
-      const cold = size === sizes.desk;
+      const cold = size === sizes.desktop;
       return playground.visit({ ...variant, size, prepare, cold }, async (page) => {
         await page.locator(".cm-content").waitFor({ state: "attached" });
         await assertLaidOut(page, size);
@@ -34,7 +34,7 @@ for (const variant of variants) {
   }
 }
 
-test("what is typed before the cluster has come is run when it is up", async () => {
+test("a command entered during boot runs once the cluster is up", async () => {
   const { prepare, release } = hold(files.engineWasm);
   await playground.visit({ prepare }, async (page) => {
     const line = page.getByRole("textbox", { name: "Command", exact: true });
@@ -42,14 +42,14 @@ test("what is typed before the cluster has come is run when it is up", async () 
     await line.press("Enter");
     await page.getByRole("button", { name: "한국어" }).click();
     await page.locator("html[lang=ko]").waitFor();
-    assert.equal(await page.locator(".page[data-booting]").count(), 1, "the cluster has not come");
+    assert.equal(await page.locator(".page[data-booting]").count(), 1, "still booting");
     await assertAccessible(page);
     release();
     await page.getByRole("log").getByText("control-plane").first().waitFor();
   });
 });
 
-test("the icon comes with the page, so a new address asks the server for nothing", () =>
+test("the favicon is inlined, so URL changes cause no requests", () =>
   playground.visit({}, async (page) => {
     const icon = await page.evaluate(async () => {
       const image = new Image();

@@ -1,6 +1,6 @@
-// What the playground is for, as a stranger does it: paste a Deployment, press play, see where its
-// pods go and why, step a Raft heartbeat message by message, step back, stop a node, see the pods
-// move. With the mouse in both themes, and once with the keyboard alone.
+// The main use cases, as a new user performs them: paste a Deployment, press Play, see where its
+// pods are scheduled and why, step through a Raft heartbeat, step back, stop a node, and see its
+// pods replaced. They run with the mouse in both themes, and once by keyboard alone.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -12,8 +12,8 @@ const playground = usePlayground();
 const example = (name) =>
   readFile(new URL(`../../examples/${name}.yaml`, import.meta.url), "utf8");
 
-/** What the page calls the things these tests touch. */
-const words = {
+/** The UI text that these tests rely on, by language. */
+const uiText = {
   en: {
     apply: /^Apply/,
     manifest: "Manifest",
@@ -55,118 +55,118 @@ function visit(variant, body) {
   return playground.visit(variant, async (page) => {
     await page.locator(".worker", { hasText: "Ready" }).nth(2).waitFor();
     await ready(page);
-    await body(page, words[variant.lang ?? "en"]);
+    await body(page, uiText[variant.lang ?? "en"]);
   });
 }
 
-/** Puts a text into the editor in place of what is there. */
-async function paste(page, word, text) {
-  const editor = page.getByRole("textbox", { name: word.manifest });
+/** Replaces the editor's text. */
+async function paste(page, ui, text) {
+  const editor = page.getByRole("textbox", { name: ui.manifest });
   await editor.click();
   await page.keyboard.press("Control+a");
   await page.keyboard.insertText(text);
 }
 
-/** A button of the time bar; an empty map invites to play as well. */
+/** Returns a time bar button. An empty map has its own Play button, so the scope matters. */
 const timeButton = (page, name) =>
   page.locator(".transport").getByRole("button", { name, exact: true });
 const button = (page, name) => page.getByRole("button", { name, exact: typeof name === "string" });
-const tiles = (page) => page.locator(".pod__face", { hasText: "Running" });
+const runningPods = (page) => page.locator(".pod__face", { hasText: "Running" });
 const caption = (page) => page.locator(".caption__text");
 
-/** Runs time at a good speed until `locator` is there. */
-async function playUntil(page, word, locator) {
+/** Plays the simulation until `locator` is visible. */
+async function playUntil(page, ui, locator) {
   await page.getByRole("slider").first().waitFor();
-  await timeButton(page, word.play).click();
+  await timeButton(page, ui.play).click();
   await locator.waitFor();
-  await timeButton(page, word.pause).click();
+  await timeButton(page, ui.pause).click();
 }
 
 for (const variant of variants) {
-  test(`a stranger's first visit (${variant.name})`, () =>
-    visit(variant, async (page, word) => {
-      await paste(page, word, await example("deployment"));
-      await button(page, word.apply).click();
+  test(`a new user applies a Deployment and inspects its scheduling (${variant.name})`, () =>
+    visit(variant, async (page, ui) => {
+      await paste(page, ui, await example("deployment"));
+      await button(page, ui.apply).click();
       await page.locator(".terminal__line", { hasText: "httpd-frontend created" }).waitFor();
-      await playUntil(page, word, tiles(page).nth(2));
+      await playUntil(page, ui, runningPods(page).nth(2));
       await assertAccessible(page);
 
-      // Where its pods went, and why.
-      await tiles(page).first().click();
-      const answer = page.locator(".answer");
-      await answer.waitFor();
+      // Check where the pods were scheduled, and why.
+      await runningPods(page).first().click();
+      const explanation = page.locator(".answer");
+      await explanation.waitFor();
       await idle(page);
-      assert.match(await answer.innerText(), word.placed);
+      assert.match(await explanation.innerText(), ui.placed);
       assert.ok(await page.locator(".scores__row--chosen").count(), "the scores are shown");
       const causes = page.locator(".telling__title");
-      assert.equal(await causes.first().innerText(), word.applied);
-      await page.getByRole("tab", { name: word.events }).click();
+      assert.equal(await causes.first().innerText(), ui.applied);
+      await page.getByRole("tab", { name: ui.events }).click();
       await page.getByText("Successfully assigned default/").first().waitFor();
       await assertAccessible(page);
     }));
 
-  test(`Raft is stepped message by message, and back (${variant.name})`, () =>
-    visit(variant, async (page, word) => {
-      const told = caption(page);
+  test(`Raft steps forward and back one message at a time (${variant.name})`, () =>
+    visit(variant, async (page, ui) => {
+      const captionText = caption(page);
       let heartbeats = 0;
       for (let step = 0; step < 60 && heartbeats < 3; step += 1) {
-        await button(page, word.forward).click();
+        await button(page, ui.forward).click();
         await idle(page);
-        if (/heartbeat|하트비트/.test(await told.innerText())) heartbeats += 1;
+        if (/heartbeat|하트비트/.test(await captionText.innerText())) heartbeats += 1;
       }
       assert.equal(heartbeats, 3, "heartbeats were seen arriving");
       const position = page.locator(".position");
       const before = await position.innerText();
-      await button(page, word.forward).click();
+      await button(page, ui.forward).click();
       await idle(page);
       assert.notEqual(await position.innerText(), before);
-      await button(page, word.back).click();
+      await button(page, ui.back).click();
       await idle(page);
       assert.equal((await position.innerText()).split("/")[0], before.split("/")[0]);
-      await button(page, word.toNow).click();
+      await button(page, ui.toNow).click();
       await idle(page);
       await assertAccessible(page);
     }));
 
-  test(`pods leave a node that was stopped (${variant.name})`, () =>
-    visit(variant, async (page, word) => {
-      await page.getByRole("textbox", { name: word.manifest }).waitFor();
-      await button(page, word.apply).click();
-      await playUntil(page, word, tiles(page).nth(2));
-      await button(page, word.breakMenu).click();
-      await page.getByRole("menuitem", { name: word.stop("node-2") }).click();
-      // Five minutes of tolerance pass quickly at a hundred times real time.
+  test(`pods on a stopped node are replaced on other nodes (${variant.name})`, () =>
+    visit(variant, async (page, ui) => {
+      await page.getByRole("textbox", { name: ui.manifest }).waitFor();
+      await button(page, ui.apply).click();
+      await playUntil(page, ui, runningPods(page).nth(2));
+      await button(page, ui.breakMenu).click();
+      await page.getByRole("menuitem", { name: ui.stop("node-2") }).click();
+      // The five-minute toleration passes quickly at 100x speed.
       const speed = page.getByRole("slider", { name: /^(Speed|속도)$/ });
       await speed.focus();
       for (let stop = 0; stop < 5; stop += 1) await page.keyboard.press("ArrowRight");
-      await timeButton(page, word.play).click();
-      const rest = page.locator(".worker:not(.card--off) .pod__face", { hasText: "Running" });
-      await rest.nth(2).waitFor();
-      await timeButton(page, word.pause).click();
+      await timeButton(page, ui.play).click();
+      const surviving = page.locator(".worker:not(.card--off) .pod__face", { hasText: "Running" });
+      await surviving.nth(2).waitFor();
+      await timeButton(page, ui.pause).click();
       await page.locator(".card--off .card__name").first().click();
-      await page.getByText(word.off).first().waitFor();
+      await page.getByText(ui.off).first().waitFor();
       await assertAccessible(page);
     }));
 }
 
-test("a misspelt manifest is told of at once, and refused in Kubernetes' words", () =>
-  visit({ lang: "en" }, async (page, word) => {
-    await paste(page, word, await example("pod-namespace"));
-    await page.locator(".problems").getByText(word.error).first().waitFor();
-    await button(page, word.apply).click();
+test("a misspelled field is flagged in the editor and rejected by the API server", () =>
+  visit({ lang: "en" }, async (page, ui) => {
+    await paste(page, ui, await example("pod-namespace"));
+    await page.locator(".problems").getByText(ui.error).first().waitFor();
+    await button(page, ui.apply).click();
     await page.locator(".terminal__line--error", { hasText: "strict decoding error" }).waitFor();
   }));
 
-test("the keyboard alone is enough", () =>
-  visit({ lang: "en" }, async (page, word) => {
-    await page.getByRole("textbox", { name: word.manifest }).focus();
+test("the main flow works by keyboard alone", () =>
+  visit({ lang: "en" }, async (page, ui) => {
+    await page.getByRole("textbox", { name: ui.manifest }).focus();
     await page.keyboard.press("Control+Enter");
     await page.locator(".terminal__line", { hasText: "created" }).waitFor();
-    // To the cluster, as the first link of the page offers.
+    // Use the skip link to jump to the cluster.
     await page.locator(".skip").focus();
     await page.keyboard.press("Enter");
     await page.keyboard.press("k");
-    await tiles(page).nth(2).waitFor();
+    await runningPods(page).nth(2).waitFor();
     await page.keyboard.press("k");
     await idle(page);
     const position = page.locator(".position");
@@ -175,23 +175,23 @@ test("the keyboard alone is enough", () =>
     await idle(page);
     assert.notEqual(await position.innerText(), before);
     await page.keyboard.press(".");
-    await page.getByRole("textbox", { name: word.terminal }).focus();
+    await page.getByRole("textbox", { name: ui.terminal }).focus();
     await page.keyboard.type("kubectl get pods -o wide");
     await page.keyboard.press("Enter");
     await page.locator(".terminal__line", { hasText: "NOMINATED NODE" }).waitFor();
   }));
 
-test("a phone is enough", () =>
-  visit({ lang: "ko", size: sizes.phone }, async (page, word) => {
+test("the main flow works on a phone", () =>
+  visit({ lang: "ko", size: sizes.phone }, async (page, ui) => {
     const panel = (name) => page.locator(".panel-bar__item", { hasText: name });
     await panel("YAML").click();
-    await button(page, word.apply).click();
+    await button(page, ui.apply).click();
     await panel("클러스터").click();
-    await playUntil(page, word, tiles(page).nth(2));
+    await playUntil(page, ui, runningPods(page).nth(2));
     await assertAccessible(page);
   }));
 
-test("another view may be chosen while a message glides to its place", () =>
+test("the view can be switched while a message is animating", () =>
   visit({ motion: "no-preference" }, async (page) => {
     for (let times = 0; times < 3; times += 1) {
       await page.evaluate(async () => {

@@ -1,5 +1,5 @@
-// What somebody meets who is here for the first time: time that stands, a small or enlarged window,
-// keys that lead where people try them, a phone, and why a pod waits.
+// A first-time user's experience: paused time, small or zoomed windows, keyboard navigation,
+// phones, and pending pods.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -22,7 +22,7 @@ const pause = (page) =>
   page.locator(".transport").getByRole("button", { name: /^(Pause|일시 중지)$/ });
 const running = (page) => page.locator(".pod__face", { hasText: "Running" });
 
-/** Has the first example run until its pods do. */
+/** Runs the first example until its pods are running, then pauses. */
 async function runExample(page) {
   await page.getByRole("button", { name: /^(Run an example|예제 실행)$/ }).click();
   await running(page).nth(2).waitFor();
@@ -30,21 +30,21 @@ async function runExample(page) {
   await idle(page);
 }
 
-/** Types a line into the terminal. */
+/** Runs a command in the terminal. */
 async function type(page, line) {
   const input = page.locator("#terminal-input");
   await input.fill(line);
   await input.press("Enter");
 }
 
-/** The part of an element's height that is in the window. */
+/** Returns how many pixels of an element's height are inside the viewport. */
 const heightInView = (locator) =>
   locator.evaluate((node) => {
     const { top, bottom } = node.getBoundingClientRect();
     return Math.min(bottom, innerHeight) - Math.max(top, 0);
   });
 
-test("what is applied while time stands says so, also when there are pods already", () =>
+test("applying while paused shows a toast, even if pods already exist", () =>
   visit({}, async (page) => {
     await runExample(page);
     await apply(page).click();
@@ -52,7 +52,7 @@ test("what is applied while time stands says so, also when there are pods alread
     await play(page).waitFor();
   }));
 
-test("an enlarged page leaves the editor lines to read, and a low one shows pods", async () => {
+test("the editor stays readable when zoomed, and pods stay visible in a short window", async () => {
   // 1440 × 900 at 200 %.
   await visit({ size: { width: 720, height: 450 } }, async (page) => {
     await page.locator(".panel-bar__item", { hasText: "YAML" }).click();
@@ -68,7 +68,7 @@ test("an enlarged page leaves the editor lines to read, and a low one shows pods
   });
 });
 
-test("who comes into the editor with Tab goes on with Tab and changes nothing", () =>
+test("tabbing through the editor does not change its text", () =>
   visit({}, async (page) => {
     const editor = page.locator(".cm-content");
     const before = await editor.innerText();
@@ -86,7 +86,7 @@ test("a tap on a pod opens it on a phone", () =>
     await assertAccessible(page);
   }));
 
-test("the arrow down goes from a node to its pods", () =>
+test("ArrowDown moves focus from a node to its pods", () =>
   visit({}, async (page) => {
     await runExample(page);
     const worker = page.locator(".worker", { has: running(page) }).first();
@@ -96,7 +96,7 @@ test("the arrow down goes from a node to its pods", () =>
     assert.equal(await focused.count(), 1);
   }));
 
-test("what Tab suggests can be read above the line", () =>
+test("Tab completions are visible above the prompt", () =>
   visit({}, async (page) => {
     await type(page, "kubectl api-resources");
     await page.getByRole("log").getByText("volumeattributesclasses").first().waitFor();
@@ -108,10 +108,10 @@ test("what Tab suggests can be read above the line", () =>
     await options.waitFor();
     const [list, line] = await Promise.all([options.boundingBox(), input.boundingBox()]);
     assert.ok(list.height >= 18, `${list.height} px for the suggestions`);
-    assert.ok(list.y + list.height <= line.y, "they end above the line");
+    assert.ok(list.y + list.height <= line.y, "the list ends above the prompt");
   }));
 
-test("a pod that waits says how much is lacking", () =>
+test("a pending pod shows the requested and the free CPU", () =>
   visit({}, async (page) => {
     await type(
       page,
@@ -119,12 +119,12 @@ test("a pod that waits says how much is lacking", () =>
     );
     await play(page).click();
     await page.locator(".lane .pod__face").click();
-    const answer = page.locator(".answer");
-    await answer.filter({ hasText: /requests 3 CPU, but node-\d has only \d(\.\d)? free/ }).waitFor();
+    const explanation = page.locator(".answer");
+    await explanation.filter({ hasText: /requests 3 CPU, but node-\d has only \d(\.\d)? free/ }).waitFor();
     await assertAccessible(page);
   }));
 
-test("logs are read beside a pod, and text can be larger", () =>
+test("the inspector shows pod logs, and text can be enlarged", () =>
   visit({}, async (page) => {
     await runExample(page);
     await running(page).first().click();

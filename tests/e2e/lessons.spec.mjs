@@ -1,5 +1,5 @@
-// What came of a command is told step by step, and so is what a script shows: in both languages, by
-// keyboard, on a phone, and within another page.
+// Command traces and lessons, shown step by step: in both languages, by keyboard, on a phone, and
+// embedded in another page.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -8,13 +8,13 @@ import { idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
 
-const words = {
+const uiText = {
   en: ["kubectl sends a request to the API server", "Next", "Back"],
   ko: ["kubectl이 API 서버에 요청했습니다", "다음", "이전"],
 };
 
-/** Waits for the cluster, types a line, and follows it. */
-async function follow(page, line) {
+/** Waits for the cluster, runs a command, and opens its trace. */
+async function trace(page, line) {
   await ready(page);
   const input = page.locator("#terminal-input");
   await input.fill(line);
@@ -25,19 +25,19 @@ async function follow(page, line) {
 }
 
 const steps = (page) => page.locator(".telling__step");
-const now = (page) => page.locator(".telling__step--now .telling__title");
+const currentTitle = (page) => page.locator(".telling__step--now .telling__title");
 const button = (page, name) => page.locator(".telling__foot").getByRole("button", { name });
 
 for (const variant of variants) {
-  test(`a command is followed to its running pods (${variant.name})`, () =>
+  test(`a command is traced to its running pods (${variant.name})`, () =>
     playground.visit(variant, async (page) => {
-      const [first, next, back] = words[variant.lang];
-      await follow(page, "kubectl create deployment web --image=nginx --replicas=2");
+      const [first, next, back] = uiText[variant.lang];
+      await trace(page, "kubectl create deployment web --image=nginx --replicas=2");
       await steps(page).first().click();
       await idle(page);
-      assert.equal(await now(page).innerText(), first);
+      assert.equal(await currentTitle(page).innerText(), first);
       await assertAccessible(page);
-      // What has not happened yet is waited for.
+      // Next runs the simulation until the step has happened.
       for (let step = 2; step <= 8; step += 1) {
         await button(page, next).click();
         await page.locator(".telling__step--now .disc", { hasText: String(step) }).waitFor();
@@ -49,12 +49,12 @@ for (const variant of variants) {
       await button(page, back).click();
       await page.locator(".telling__step--now .disc", { hasText: "7" }).waitFor();
       await idle(page);
-      assert.ok(await page.locator(".disc-spot .disc").count(), "numbers stand on the map");
+      assert.ok(await page.locator(".disc-spot .disc").count(), "step numbers are shown on the map");
     }));
 
-  test(`a script tells what it shows (${variant.name})`, () =>
+  test(`a lesson runs step by step (${variant.name})`, () =>
     playground.visit({ ...variant, hash: "example=spread" }, async (page) => {
-      const [, next] = words[variant.lang];
+      const [, next] = uiText[variant.lang];
       await steps(page).nth(4).waitFor();
       for (let step = 0; step < 2; step += 1) {
         await idle(page);
@@ -65,72 +65,72 @@ for (const variant of variants) {
     }));
 }
 
-const lane = (page) => page.locator(".steps__go");
-const bandNow = (page) => page.locator('.steps__go[aria-current="step"]');
+const stepButtons = (page) => page.locator(".steps__go");
+const currentStepButton = (page) => page.locator('.steps__go[aria-current="step"]');
 
-/** Waits until one stands at the step of this number. */
-const stand = (page, number) =>
+/** Waits until step `number` is the current step. */
+const waitForStep = (page, number) =>
   page.locator('.steps__go[aria-current="step"] .disc', { hasText: String(number) }).waitFor();
 
-test("in a story every step is equally wide over time, and the true scale is a click away", () =>
+test("lesson steps are evenly spaced in the time bar, and can be scaled by time", () =>
   playground.visit({ hash: "example=spread" }, async (page) => {
-    await lane(page).nth(4).waitFor();
+    await stepButtons(page).nth(4).waitFor();
     await idle(page);
-    const widths = await lane(page).evaluateAll((all) => all.map((it) => it.clientWidth));
+    const widths = await stepButtons(page).evaluateAll((all) => all.map((it) => it.clientWidth));
     assert.ok(Math.max(...widths) - Math.min(...widths) <= 1, String(widths));
-    await lane(page).nth(2).click();
-    await stand(page, 3);
-    // With the arrow keys, forwards and back, and the focus goes along.
+    await stepButtons(page).nth(2).click();
+    await waitForStep(page, 3);
+    // Arrow keys move between steps, and focus follows.
     await page.keyboard.press("ArrowRight");
-    await stand(page, 4);
+    await waitForStep(page, 4);
     await page.keyboard.press("ArrowLeft");
-    await stand(page, 3);
+    await waitForStep(page, 3);
     await page.keyboard.press("ArrowLeft");
-    await stand(page, 2);
-    assert.ok(await bandNow(page).evaluate((band) => band === document.activeElement));
+    await waitForStep(page, 2);
+    assert.ok(await currentStepButton(page).evaluate((band) => band === document.activeElement));
     await page.keyboard.press("End");
-    await stand(page, 5);
+    await waitForStep(page, 5);
     await assertAccessible(page);
     await page.getByRole("button", { name: "Scale by time" }).click();
-    await lane(page).first().waitFor({ state: "detached" });
+    await stepButtons(page).first().waitFor({ state: "detached" });
     await page.locator(".lanes__band").first().waitFor();
     await page.getByRole("button", { name: "Space steps evenly" }).click();
-    await lane(page).first().waitFor();
+    await stepButtons(page).first().waitFor();
   }));
 
-test("a story that plays tells each step for as long as the others, and ends with the last", () =>
+test("playback gives each step the same time and stops at the last", () =>
   playground.visit({ hash: "example=spread" }, async (page) => {
-    await lane(page).nth(4).waitFor();
+    await stepButtons(page).nth(4).waitFor();
     await idle(page);
     const speed = page.getByRole("slider", { name: "Speed" });
     await speed.focus();
     for (let stop = 0; stop < 2; stop += 1) await page.keyboard.press("ArrowRight");
-    // The page itself notes when it comes to a step: who asks from outside learns it late.
+    // Record step changes inside the page, since polling from outside would see them late.
     await page.evaluate(() => {
-      window.stood = [];
-      const look = () => {
+      window.visited = [];
+      const record = () => {
         const step = document.querySelector('.steps__go[aria-current="step"] .disc')?.textContent;
-        if (step && window.stood.at(-1)?.step !== step) {
-          window.stood.push({ step, at: performance.now() });
+        if (step && window.visited.at(-1)?.step !== step) {
+          window.visited.push({ step, at: performance.now() });
         }
-        requestAnimationFrame(look);
+        requestAnimationFrame(record);
       };
-      look();
+      record();
     });
     const play = page.locator(".transport__button--main");
     await play.click();
-    await stand(page, 5);
-    await page.waitForFunction(() => window.stood.at(-1).step === "5");
-    const stood = await page.evaluate(() => window.stood.filter(({ step }) => Number(step) > 1));
-    assert.deepEqual(stood.map(({ step }) => step), ["2", "3", "4", "5"]);
-    const spans = stood.slice(1).map(({ at }, index) => at - stood[index].at);
-    // 0.8 s at five times the speed. A busy machine adds to that, and takes nothing away.
-    assert.ok(spans.every((span) => span > 500), String(spans));
+    await waitForStep(page, 5);
+    await page.waitForFunction(() => window.visited.at(-1).step === "5");
+    const visited = await page.evaluate(() => window.visited.filter(({ step }) => Number(step) > 1));
+    assert.deepEqual(visited.map(({ step }) => step), ["2", "3", "4", "5"]);
+    const durations = visited.slice(1).map(({ at }, index) => at - visited[index].at);
+    // A step lasts 0.8 s at 5x speed. A busy machine can only make it longer.
+    assert.ok(durations.every((duration) => duration > 500), String(durations));
     await page.locator('.transport__button--main[aria-label="Play"]').waitFor();
-    await stand(page, 5);
+    await waitForStep(page, 5);
   }));
 
-test("what is refused ends the story with a cross", () =>
+test("the trace of a rejected command ends with an error marker", () =>
   playground.visit({}, async (page) => {
     await ready(page);
     const input = page.locator("#terminal-input");
@@ -140,17 +140,17 @@ test("what is refused ends the story with a cross", () =>
     await idle(page);
     await page.locator(".terminal__follow").last().click();
     await page.locator(".steps__go--trouble .disc--trouble svg").waitFor();
-    assert.equal(await lane(page).count(), 3);
+    assert.equal(await stepButtons(page).count(), 3);
     await assertAccessible(page);
   }));
 
-test("a story is walked through with the keyboard alone", () =>
+test("a trace can be navigated by keyboard alone", () =>
   playground.visit({}, async (page) => {
-    await follow(page, "kubectl run web --image=nginx");
+    await trace(page, "kubectl run web --image=nginx");
     await steps(page).first().locator("button").focus();
     await page.keyboard.press("Enter");
     await idle(page);
-    const first = await now(page).innerText();
+    const first = await currentTitle(page).innerText();
     await button(page, "Next").focus();
     await page.keyboard.press("Enter");
     await page.waitForFunction((text) => {
@@ -160,49 +160,49 @@ test("a story is walked through with the keyboard alone", () =>
     assert.ok(await button(page, "Next").evaluate((node) => node === document.activeElement));
   }));
 
-test("on a phone the map stays above the words, and the steps replace the time bar", () =>
+test("on a phone the map stays above the text, and the steps replace the time bar", () =>
   playground.visit({ size: sizes.phone, hash: "example=pending" }, async (page) => {
     await steps(page).nth(2).waitFor();
     await idle(page);
-    await lane(page).nth(1).click();
-    await stand(page, 2);
+    await stepButtons(page).nth(1).click();
+    await waitForStep(page, 2);
     assert.equal(await page.locator(".transport").isVisible(), false);
     await page.locator(".telling__play").click();
-    await stand(page, 3);
+    await waitForStep(page, 3);
     await page.locator(".telling__play").click();
-    const [map, told] = await Promise.all(
+    const [map, text] = await Promise.all(
       [".stage__port", ".telling"].map((part) => page.locator(part).boundingBox()),
     );
-    assert.ok(map.height > 120 && told.y > map.y, JSON.stringify([map, told]));
+    assert.ok(map.height > 120 && text.y > map.y, JSON.stringify([map, text]));
     await assertAccessible(page);
   }));
 
-test("a story is part of a link, and can stand in another page", () =>
+test("a link restores the lesson step, also in an embed", () =>
   playground.visit({ hash: "example=pending" }, async (page) => {
     await steps(page).nth(2).waitFor();
     await idle(page);
     await button(page, "Next").click();
-    await stand(page, 2);
-    const title = await now(page).innerText();
+    await waitForStep(page, 2);
+    const title = await currentTitle(page).innerText();
     await page.waitForFunction(() => location.hash.startsWith("#s1."));
     const hash = new URL(page.url()).hash.slice(1);
     for (const query of [{}, { embed: "1" }]) {
       await playground.visit({ hash, query }, async (other) => {
         await steps(other).nth(2).waitFor();
         await idle(other);
-        assert.equal(await now(other).innerText(), title);
-        // Over time they are there as well, forwards and backwards.
-        await lane(other).first().click();
-        await stand(other, 1);
-        await lane(other).nth(2).click();
-        await stand(other, 3);
+        assert.equal(await currentTitle(other).innerText(), title);
+        // The time bar also shows the steps and navigates in both directions.
+        await stepButtons(other).first().click();
+        await waitForStep(other, 1);
+        await stepButtons(other).nth(2).click();
+        await waitForStep(other, 3);
       });
     }
   }));
 
-test("the causes of a pod stay while one walks along them", () =>
+test("a pod's list of causes stays the same while stepping through it", () =>
   playground.visit({}, async (page) => {
-    await follow(page, "kubectl run web --image=nginx");
+    await trace(page, "kubectl run web --image=nginx");
     await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
     await page.locator(".pod__face", { hasText: "Running" }).click();
     await page.locator(".transport").getByRole("button", { name: "Pause", exact: true }).click();

@@ -1,5 +1,5 @@
-// Nothing is lost: reload, Back, a tab that crashed and a broken link all lead to a page that can be
-// used, with the cluster, the moment and the half-typed text that were there.
+// Session persistence: after a reload, Back or a tab crash, the page restores the cluster, the
+// current time and any unfinished input. A broken link still opens a usable page.
 
 import assert from "node:assert/strict";
 import { mkdtemp, mkdir, readFile, writeFile } from "node:fs/promises";
@@ -19,8 +19,8 @@ function visit(variant, body) {
   });
 }
 
-/** Everything that has to be the same again. */
-const look = (page) =>
+/** Returns the UI state that must be restored. */
+const uiState = (page) =>
   page.evaluate(() => {
     const texts = (selector) =>
       [...document.querySelectorAll(selector)].map((element) => element.textContent.trim());
@@ -37,17 +37,17 @@ const look = (page) =>
     };
   });
 
-/** How the page looks once time stands: a command runs on for a moment after it has printed. */
-async function stands(page) {
+/** Returns the UI state once the simulation is idle; a command runs briefly after its output. */
+async function settledState(page) {
   await idle(page);
-  return look(page);
+  return uiState(page);
 }
 
-/** Waits until the page looks as it did. */
-async function looks(page, before, when) {
+/** Waits until the UI state equals `before`. */
+async function assertRestored(page, before, when) {
   await ready(page);
   await eventually(async () => {
-    const now = await look(page);
+    const now = await uiState(page);
     assert.deepEqual(now, before, `${when}: ${JSON.stringify({ now, before }, null, 2)}`);
   });
 }
@@ -57,7 +57,7 @@ const editor = (page) => page.getByRole("textbox", { name: "Manifest" });
 const toast = (page, text) => page.locator(".toasts__toast", { hasText: text });
 
 /** Waits until the URL has been written, which the page does a second after the last change. */
-async function rest(page) {
+async function waitForUrlUpdate(page) {
   await idle(page);
   await elapse(page, 1500);
 }
@@ -80,8 +80,8 @@ async function playUntil(page, locator) {
   await button(page, "Pause").click();
 }
 
-/** Ten places where a person may be, each reached from the one before. */
-const places = {
+/** Steps that lead to ten UI states, each starting from the previous one. */
+const steps = {
   "pods run": async (page) => {
     await button(page, /^Apply/).click();
     await playUntil(page, page.locator(".pod__face", { hasText: "Running" }).nth(2));
@@ -97,46 +97,46 @@ const places = {
     await page.getByRole("menuitem", { name: "Stop node-2" }).click();
   },
   "a pod is selected": (page) => page.locator(".pod__face").first().click(),
-  "one step was taken back": (page) => button(page, "Step back").click(),
-  "the past went otherwise": async (page) => {
+  "stepped back once": (page) => button(page, "Step back").click(),
+  "a branch was created": async (page) => {
     await run(page, "kubectl create namespace other");
     await page.locator(".terminal__line", { hasText: "other created" }).waitFor();
   },
-  "etcd is looked at": (page) => button(page, "Raft").click(),
-  "objects are looked at": (page) => button(page, "Objects").click(),
+  "the Raft view is open": (page) => button(page, "Raft").click(),
+  "the Objects view is open": (page) => button(page, "Objects").click(),
 };
 
-test("reload and Back lead to the same, wherever one is", () =>
+test("reload and Back restore every UI state", () =>
   visit({}, async (page) => {
-    for (const [place, go] of Object.entries(places)) {
+    for (const [step, go] of Object.entries(steps)) {
       await go(page);
-      // Not even a second is needed: what the address does not know yet is put away.
-      const before = await stands(page);
+      // No need to wait for the URL update: changes not yet in the URL are saved to storage.
+      const before = await settledState(page);
       await page.reload();
-      await looks(page, before, `reloaded when ${place}`);
+      await assertRestored(page, before, `reloaded when ${step}`);
       await page.goto("about:blank");
       await page.goBack();
-      await looks(page, before, `back when ${place}`);
+      await assertRestored(page, before, `back when ${step}`);
     }
   }));
 
-test("the address alone is enough for a browser that knows nothing", () =>
+test("the URL alone restores the session in a fresh browser", () =>
   visit({}, async (page) => {
-    for (const place of ["pods run", "a manifest is half typed", "a command is half typed"]) {
-      await places[place](page);
+    for (const step of ["pods run", "a manifest is half typed", "a command is half typed"]) {
+      await steps[step](page);
     }
-    await rest(page);
-    const before = await stands(page);
+    await waitForUrlUpdate(page);
+    const before = await settledState(page);
     const { hash } = new URL(page.url());
     assert.match(hash, /^#s1\./);
-    await visit({ hash, cold: true }, (other) => looks(other, before, "in another browser"));
+    await visit({ hash, cold: true }, (other) => assertRestored(other, before, "in another browser"));
   }));
 
-test("an address is written when something was done, and never leaves litter", () =>
+test("the URL is updated after changes without adding history entries", () =>
   visit({}, async (page) => {
     const entries = () => page.evaluate(() => history.length);
     const before = await entries();
-    await rest(page);
+    await waitForUrlUpdate(page);
     assert.equal(new URL(page.url()).hash, "", "nothing has been done");
     const log = await page.evaluateHandle(() => {
       const log = [];
@@ -145,21 +145,21 @@ test("an address is written when something was done, and never leaves litter", (
       return log;
     });
     await page.locator("#terminal-input").pressSequentially("kubectl get nodes", { delay: 100 });
-    // A busy machine can stall between two keys, and after such a pause the page is right to write.
+    // A busy machine can stall between keystrokes, after which the page may update the URL.
     const keys = await log.jsonValue();
     const pause = keys.findIndex(({ at }, index) => index > 0 && at - keys[index - 1].at > 450);
     for (const { hash } of pause < 0 ? keys : keys.slice(0, pause)) {
-      assert.equal(hash, "", "not at each key");
+      assert.equal(hash, "", "no update per keystroke");
     }
-    await rest(page);
+    await waitForUrlUpdate(page);
     assert.match(new URL(page.url()).hash, /^#s1\./);
     assert.equal(await entries(), before);
   }));
 
-test("views are steps of the history, and the cluster stays", () =>
+test("switching views adds history entries and keeps the cluster", () =>
   visit({}, async (page) => {
     const view = page.locator(".header__view[aria-current]");
-    const shows = (name) => eventually(async () => assert.equal(await view.innerText(), name));
+    const assertView = (name) => eventually(async () => assert.equal(await view.innerText(), name));
     await run(page, "kubectl get nodes");
     await page.locator(".terminal__line", { hasText: "node-1" }).first().waitFor();
     await idle(page);
@@ -167,21 +167,21 @@ test("views are steps of the history, and the cluster stays", () =>
     await button(page, "Raft").click();
     await button(page, "Objects").click();
     await page.goBack();
-    await shows("Raft");
+    await assertView("Raft");
     await page.goBack();
-    await shows("Placement");
+    await assertView("Placement");
     await page.goForward();
-    await shows("Raft");
+    await assertView("Raft");
     assert.equal(await page.locator(".terminal__line").count(), lines);
   }));
 
 for (const variant of variants) {
-  test(`another cluster can be had, and undone, by keyboard (${variant.name})`, () =>
+  test(`the cluster can be replaced and restored by keyboard (${variant.name})`, () =>
     visit(variant, async (page) => {
       const ko = variant.lang === "ko";
       await run(page, "kubectl create namespace mine");
       await page.locator(".terminal__line", { hasText: "mine created" }).waitFor();
-      const before = await stands(page);
+      const before = await settledState(page);
       await page.locator("#size-menu").focus();
       await page.keyboard.press("Enter");
       await page.locator(".menu__item:focus").waitFor();
@@ -194,27 +194,27 @@ for (const variant of variants) {
       await ready(page);
       await assertAccessible(page);
       await page.getByRole("button", { name: ko ? "실행 취소" : "Undo" }).press("Enter");
-      await looks(page, before, "undone");
+      await assertRestored(page, before, "undone");
       await page.goBack();
       await page.locator(".worker").nth(6).waitFor();
       await page.goBack();
-      await looks(page, before, "back");
+      await assertRestored(page, before, "back");
     }));
 }
 
-test("a link that is opened does not replace one's own cluster", () =>
+test("opening a link does not discard the user's cluster", () =>
   visit({}, async (page) => {
     await run(page, "kubectl create namespace mine");
     await page.locator(".terminal__line", { hasText: "mine created" }).waitFor();
-    const before = await stands(page);
+    const before = await settledState(page);
     await page.evaluate(() => (location.hash = "#yaml=kind%3A%20Pod%0A"));
     await toast(page, "the cluster from the link").waitFor();
-    assert.match((await look(page)).text, /^kind: Pod/);
+    assert.match((await uiState(page)).text, /^kind: Pod/);
     await button(page, "Back to my cluster").click();
-    await looks(page, before, "taken back");
+    await assertRestored(page, before, "after returning");
   }));
 
-/** Hashes that lead nowhere. */
+/** Invalid URL fragments. */
 const broken = [
   "s1.",
   "s1.AAAA",
@@ -225,13 +225,13 @@ const broken = [
   `s1.${"x".repeat(50_000)}`,
 ];
 
-test("a broken link leads to a page that can be used, and says so", () =>
+test("a broken link opens a usable page with a notice", () =>
   visit({}, async (page) => {
     for (const hash of broken) {
       await page.goto("about:blank");
-      const address = new URL(playground.server.url);
-      address.search = "lang=en";
-      await page.goto(`${address}#${hash}`);
+      const url = new URL(playground.server.url);
+      url.search = "lang=en";
+      await page.goto(`${url}#${hash}`);
       await ready(page);
       await page.locator(".toasts__text").first().waitFor();
       await run(page, "kubectl get nodes");
@@ -239,7 +239,7 @@ test("a broken link leads to a page that can be used, and says so", () =>
     }
   }));
 
-test("a script with mistakes stays in the editor, with its place", () =>
+test("an invalid script opens in the editor and reports the error position", () =>
   visit({}, async (page) => {
     const script = "# Orrery 0.1.0\ncluster teaching\nnodse 3\n";
     await drop(page, { "a.orrery": script });
@@ -247,7 +247,7 @@ test("a script with mistakes stays in the editor, with its place", () =>
     await editor(page).getByText("nodse 3").waitFor();
   }));
 
-test("text of a link never becomes HTML", () =>
+test("text from a link is never interpreted as HTML", () =>
   visit({}, async (page) => {
     const text = "<img src=x onerror=document.title='bad'><script>document.title='bad'</script>";
     const hash = `#yaml=${encodeURIComponent(`${text}\n`)}`;
@@ -258,8 +258,8 @@ test("text of a link never becomes HTML", () =>
     });
   }));
 
-/** A text that no compression makes short. */
-const long = (seed) => {
+/** Returns a long, poorly compressible text. */
+const longText = (seed) => {
   let state = seed;
   const next = () => (state = (state * 48271) % 2147483647).toString(36);
   return `# ${seed}\n# ${Array.from({ length: 4000 }, next).join("")}\n`;
@@ -267,14 +267,14 @@ const long = (seed) => {
 
 test("two tabs with long texts do not overwrite each other", () =>
   visit({}, async (page) => {
-    await write(page, long(1));
-    await rest(page);
+    await write(page, longText(1));
+    await waitForUrlUpdate(page);
     assert.match(new URL(page.url()).hash, /^#tab\./);
     const other = await page.context().newPage();
     await other.goto(page.url().split("#")[0]);
     await ready(other);
-    await write(other, long(2));
-    await rest(other);
+    await write(other, longText(2));
+    await waitForUrlUpdate(other);
     for (const [tab, first] of [[page, "# 1"], [other, "# 2"]]) {
       await tab.reload();
       await ready(tab);
@@ -282,7 +282,7 @@ test("two tabs with long texts do not overwrite each other", () =>
     }
   }));
 
-/** A browser that lets the page store nothing. */
+/** Makes every access to web storage throw. */
 const prepare = (page) =>
   page.addInitScript(() => {
     for (const name of ["sessionStorage", "localStorage"]) {
@@ -294,44 +294,44 @@ const prepare = (page) =>
     }
   });
 
-test("without storage the address does, and what it cannot hold is offered as a file", () =>
+test("without storage the URL holds the session, and an oversized one is offered as a file", () =>
   visit({ prepare }, async (page) => {
-    await places["pods run"](page);
-    await rest(page);
-    const before = await stands(page);
+    await steps["pods run"](page);
+    await waitForUrlUpdate(page);
+    const before = await settledState(page);
     await page.reload();
-    await looks(page, before, "without storage");
-    await write(page, long(1));
+    await assertRestored(page, before, "without storage");
+    await write(page, longText(1));
     const warning = toast(page, "too large for the URL");
     await warning.waitFor();
     const download = page.waitForEvent("download");
     await warning.getByRole("button", { name: "Save as file" }).click();
     const file = await download;
     assert.equal(file.suggestedFilename(), "cluster.orrery");
-    assert.ok((await readFile(await file.path(), "utf8")).includes(long(1)));
+    assert.ok((await readFile(await file.path(), "utf8")).includes(longText(1)));
     await page.keyboard.press("Escape");
-    await write(page, long(2));
-    await rest(page);
-    assert.equal(await warning.count(), 0, "it is said once");
+    await write(page, longText(2));
+    await waitForUrlUpdate(page);
+    assert.equal(await warning.count(), 0, "the warning appears only once");
   }));
 
-test("an embed keeps nothing", () =>
+test("an embed persists nothing", () =>
   visit({ query: { embed: "1" } }, async (page) => {
     await page.locator(".pod__face, .worker").first().click();
-    await rest(page);
+    await waitForUrlUpdate(page);
     assert.equal(new URL(page.url()).hash, "");
     assert.equal(await page.evaluate(() => history.state), null);
     assert.equal(await page.evaluate(() => sessionStorage.length + localStorage.length), 0);
   }));
 
-/** Drops files, and folders of files, from a folder of this machine. */
+/** Writes `tree` to a temporary directory and drops its top-level entries on the page. */
 async function drop(page, tree) {
-  const folder = await mkdtemp(join(tmpdir(), "orrery-"));
+  const dir = await mkdtemp(join(tmpdir(), "orrery-"));
   for (const [name, text] of Object.entries(tree)) {
-    await mkdir(join(folder, name, ".."), { recursive: true });
-    await writeFile(join(folder, name), text);
+    await mkdir(join(dir, name, ".."), { recursive: true });
+    await writeFile(join(dir, name), text);
   }
-  const files = [...new Set(Object.keys(tree).map((name) => join(folder, name.split("/")[0])))];
+  const files = [...new Set(Object.keys(tree).map((name) => join(dir, name.split("/")[0])))];
   const devtools = await page.context().newCDPSession(page);
   const data = { items: [], files, dragOperationsMask: 1 };
   for (const type of ["dragEnter", "dragOver", "drop"]) {
@@ -339,7 +339,7 @@ async function drop(page, tree) {
   }
 }
 
-test("files and folders can be dropped", () =>
+test("files and directories can be dropped", () =>
   visit({}, async (page) => {
     await drop(page, {
       "app/kustomization.yaml": "resources: [web.yaml]\n",
@@ -350,33 +350,33 @@ test("files and folders can be dropped", () =>
       "large.yaml": Buffer.alloc(50_000_000, "a"),
     });
     await toast(page, /Skipped: large\.yaml, picture\.png|Skipped: picture\.png, large\.yaml/).waitFor();
-    const files = (await look(page)).files;
+    const files = (await uiState(page)).files;
     for (const name of ["app/kustomization.yaml", "app/web.yaml", "note.txt"]) {
       assert.ok(files.includes(name), `${name} is among ${files}`);
     }
-    assert.equal(files.length, 4, "and the one that was there");
+    assert.equal(files.length, 4, "the three dropped files and the initial one");
   }));
 
-test("a lesson takes its words from the files beside it", () =>
+test("a lesson loads its text from the Markdown files dropped with it", () =>
   visit({}, async (page) => {
     const script = "cluster etcd\nmasters 3\nbeat\nwait 1s\n";
-    const words = { "one.en.md": "# A title\n\n## First\n\nA text.\n" };
-    await drop(page, { "one.case": script, ...words, "one.ko.md": "# 제목\n\n## 첫째\n" });
+    const markdown = { "one.en.md": "# A title\n\n## First\n\nA text.\n" };
+    await drop(page, { "one.case": script, ...markdown, "one.ko.md": "# 제목\n\n## 첫째\n" });
     await page.locator(".telling__step--now", { hasText: "A text." }).waitFor();
     await drop(page, { "two.case": script, "two.en.md": "# A title\n" });
     await toast(page, /two\.en\.md:1:1: 0 headings/).waitFor();
   }));
 
-test("a saved cluster is opened again from its file", () =>
+test("a saved cluster is restored from its file", () =>
   visit({}, async (page) => {
-    await places["pods run"](page);
-    const before = await stands(page);
+    await steps["pods run"](page);
+    const before = await settledState(page);
     const download = page.waitForEvent("download");
     await page.locator("#size-menu").click();
     await page.getByRole("menuitem", { name: "Save as file" }).click();
     const script = await readFile(await (await download).path(), "utf8");
     await visit({}, async (other) => {
       await drop(other, { "cluster.orrery": script });
-      await looks(other, before, "from a file");
+      await assertRestored(other, before, "from a file");
     });
   }));
