@@ -1,7 +1,7 @@
-// Bundles the code editor into the one file that the page loads, `editor/dist/editor.js`.
+// Bundles the code editor into `editor/dist/editor.js`, which the page loads.
 //
-// One file, because nothing here rewrites the addresses of further imports. Never committed: it is
-// made of the packages that package-lock.json names, each time the page is built.
+// It is a single file because the build does not rewrite import URLs. The bundle is not committed;
+// every page build recreates it from the packages in package-lock.json.
 
 import { build } from "esbuild";
 import { fileURLToPath } from "node:url";
@@ -16,6 +16,6 @@ await build({
   minify: true,
   target: "es2022",
   logLevel: "warning",
-  // The licence asks for its notice in every copy.
+  // The license requires this notice in every copy.
   banner: { js: "/* Contains CodeMirror 6, MIT licence, (c) Marijn Haverbeke and others */" },
 });

@@ -1,18 +1,19 @@
-// Puts clusters into any page: <kube-orrery>, <pre class="orrery"> that becomes live, and an API.
-// docs/embedding.md describes all of it. Invariant: nothing of the playground is loaded before
-// somebody wants it, and a page without this script stays readable.
+// Embeds clusters in any page: <kube-orrery>, runnable <pre class="orrery"> blocks, and an API. See
+// docs/embedding.md.
+// Invariant: the playground is loaded only on demand, and a page stays readable without this
+// script.
 
-const home = new URL("../", import.meta.url);
-const [run, name] =
+const baseUrl = new URL("../", import.meta.url);
+const [runLabel, name] =
   document.documentElement.lang.slice(0, 2) === "ko"
     ? ["▶ 클러스터에서 실행하기", "쿠버네티스 클러스터"]
     : ["▶ Run it in a cluster", "Kubernetes cluster"];
 
-/** The address of what `options` ask for; before a click it is a picture of it. */
-function address({ src, yaml, load = "click", ...options }) {
-  const url = new URL(src || home, document.baseURI);
-  const folder = url.pathname.replace(/(embed\/)?[^/]*$/, "");
-  url.pathname = load === "click" ? `${folder}embed/` : folder;
+/** Returns the iframe URL for `options`. With `load: "click"` it points to the poster page. */
+function frameUrl({ src, yaml, load = "click", ...options }) {
+  const url = new URL(src || baseUrl, document.baseURI);
+  const dir = url.pathname.replace(/(embed\/)?[^/]*$/, "");
+  url.pathname = load === "click" ? `${dir}embed/` : dir;
   if (yaml) url.hash = `yaml=${encodeURIComponent(yaml)}`;
   url.searchParams.set("embed", 1);
   for (const key of ["title", "view", "lang", "theme", "seed", "masters"]) {
@@ -21,75 +22,75 @@ function address({ src, yaml, load = "click", ...options }) {
   return url;
 }
 
-/** Talks to the cluster in `frame`, from the moment it is there. */
+/** A client for the cluster in `frame`. Requests wait until the cluster is ready. */
 class Cluster {
-  #waiting = new Map();
-  #told = new EventTarget();
-  #last = 0;
-  #greet;
+  #pending = new Map();
+  #events = new EventTarget();
+  #lastId = 0;
+  #onReady;
   #port;
 
   constructor(frame) {
     this.frame = frame;
-    /** Kept once the cluster is there: it tells so itself, and sends the port to talk through. */
-    this.ready = new Promise((done) => {
-      this.#greet = ({ source, data, ports: [port] }) => {
+    /** Resolves when the embed announces that it is ready and sends its message port. */
+    this.ready = new Promise((resolve) => {
+      this.#onReady = ({ source, data, ports: [port] }) => {
         if (source !== frame.contentWindow || data?.orrery !== 1 || !port) return;
         this.#port = port;
-        port.onmessage = ({ data }) => this.#hear(data);
-        done(this);
+        port.onmessage = ({ data }) => this.#receive(data);
+        resolve(this);
       };
-      addEventListener("message", this.#greet);
+      addEventListener("message", this.#onReady);
     });
   }
 
-  #hear({ id, type, value, error }) {
-    if (type) this.#told.dispatchEvent(new CustomEvent(type, { detail: value }));
-    const [done, failed] = this.#waiting.get(id) ?? [];
-    this.#waiting.delete(id);
-    if (error) failed?.(new Error(error));
-    else done?.(value);
+  #receive({ id, type, value, error }) {
+    if (type) this.#events.dispatchEvent(new CustomEvent(type, { detail: value }));
+    const [resolve, reject] = this.#pending.get(id) ?? [];
+    this.#pending.delete(id);
+    if (error) reject?.(new Error(error));
+    else resolve?.(value);
   }
 
-  async #ask(type, value) {
+  async #request(type, value) {
     await this.ready;
-    return new Promise((...ends) => {
-      this.#waiting.set(++this.#last, ends);
-      this.#port.postMessage({ id: this.#last, type, value });
+    return new Promise((...callbacks) => {
+      this.#pending.set(++this.#lastId, callbacks);
+      this.#port.postMessage({ id: this.#lastId, type, value });
     });
   }
 
-  /** Calls `listener` with what is told of `types`, such as "tick|pod". */
+  /** Calls `listener` for each event of the given `types`, such as "tick|pod". */
   on(types, listener) {
     for (const type of types.split("|")) {
-      this.#told.addEventListener(type, ({ detail }) => listener(detail, type));
+      this.#events.addEventListener(type, ({ detail }) => listener(detail, type));
     }
     return this;
   }
-  apply = (yaml) => this.#ask("apply", yaml);
-  exec = (line) => this.#ask("exec", line);
-  seek = (seconds) => this.#ask("seek", seconds);
-  step = (count = 1) => this.#ask("step", count);
-  play = ({ speed } = {}) => this.#ask("play", speed);
-  pause = () => this.#ask("pause");
-  show = (view) => this.#ask("show", view);
-  getState = () => this.#ask("getState");
-  getShareUrl = () => this.#ask("getShareUrl");
+  apply = (yaml) => this.#request("apply", yaml);
+  exec = (line) => this.#request("exec", line);
+  seek = (seconds) => this.#request("seek", seconds);
+  step = (count = 1) => this.#request("step", count);
+  play = ({ speed } = {}) => this.#request("play", speed);
+  pause = () => this.#request("pause");
+  show = (view) => this.#request("show", view);
+  getState = () => this.#request("getState");
+  getShareUrl = () => this.#request("getShareUrl");
   destroy() {
-    removeEventListener("message", this.#greet);
+    removeEventListener("message", this.#onReady);
     this.frame.remove();
   }
 }
 
-/** Puts a cluster into `place`, an element or its selector, and gives what talks to it. */
-export function embed(place, options = {}) {
+/** Embeds a cluster in `target`, an element or a selector, and returns its client. */
+export function embed(target, options = {}) {
   const frame = document.createElement("iframe");
   frame.title = options.title || name;
   frame.allow = "clipboard-write; fullscreen";
   if (options.load !== "eager") frame.loading = "lazy";
   frame.style.cssText = "width:100%;height:100%;border:0;display:block";
-  frame.src = address(options);
-  (place.append ? place : document.querySelector(place)).append(frame);
+  frame.src = frameUrl(options);
+  (target.append ? target : document.querySelector(target)).append(frame);
   return new Cluster(frame);
 }
 
@@ -111,7 +112,7 @@ customElements.define(
 
 for (const text of document.querySelectorAll("pre.orrery")) {
   const button = document.createElement("button");
-  button.textContent = run;
+  button.textContent = runLabel;
   button.onclick = () => {
     const cluster = document.createElement("kube-orrery");
     Object.entries({ load: "eager", ...text.dataset }).forEach((pair) => cluster.setAttribute(...pair));

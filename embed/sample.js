@@ -1,16 +1,16 @@
-// The script of sample.html: a page that talks to its cluster.
+// The script of sample.html, which demonstrates the JavaScript API.
 
 import { embed } from "./orrery.js";
 
 const yaml = document.querySelector("pre.orrery").textContent;
-const said = document.getElementById("said");
+const output = document.getElementById("said");
 const cluster = embed("#place", { view: "placement,time", lang: "en", load: "lazy", yaml });
 const running = new Set();
 
 cluster.on("pod", ({ name, status }) => {
   if (status === "Running") running.add(name);
   else running.delete(name);
-  said.textContent = `${[...running].filter((pod) => pod.startsWith("web-")).length} web pods are running.`;
+  output.textContent = `${[...running].filter((pod) => pod.startsWith("web-")).length} web pods are running.`;
 });
 document.getElementById("scale").onclick = async () => {
   await cluster.play({ speed: 5 });

@@ -1,4 +1,4 @@
-// Boots the first cluster in a built engine and stores its picture, which the page shows while the
+// Boots the initial cluster in a built engine and saves a preview, which the page shows while the
 // engine downloads: `node preview.mjs DIRECTORY/engine-DIGEST OUTPUT`.
 
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,9 +1,9 @@
-// The code editor of the page: CodeMirror 6 for Kubernetes manifests, behind a few functions.
+// The page's code editor: a small API around CodeMirror 6 for Kubernetes manifests.
 //
-// The page loads this file after its first paint and calls `create`; every other function takes
-// what `create` returned. Lines and columns count from 1, and columns count characters, as in the
-// diagnostics of the engine. Nothing here knows a colour or a language: colours come from the
-// variables that theme.js names, words from the `phrases` that the page hands in.
+// The page loads this file after its first paint and calls `create`; every other function takes the
+// editor that `create` returned. Lines and columns are 1-based and columns count characters, as in
+// the engine's diagnostics. Colors come from the CSS variables listed in theme.js, and translations
+// from the `phrases` option.
 
 import {
   acceptCompletion, autocompletion, closeBrackets, closeBracketsKeymap, completionKeymap,
@@ -23,32 +23,32 @@ import {
 } from "@codemirror/view";
 import { theme } from "./theme.js";
 
-// What can change while an editor lives. Compartments are names only, so all editors share them.
+// Reconfigurable extensions. A compartment is only a key, so all editors share them.
 const language = new Compartment();
 const editability = new Compartment();
 const completions = new Compartment();
 
-// Marks changes that the page made itself and need not be told of.
+// Marks changes made by the page, which do not trigger `onChange`.
 const fromPage = Annotation.define();
 
-// Whoever only wanted to go on with Tab has just indented a line, and is told the way out.
+// After Tab indents, show how to leave the editor, in case the user meant to move focus.
 const INDENTED = "input.indent";
-const WAY_OUT = "Esc, then Tab leaves the editor";
+const EXIT_HINT = "Esc, then Tab leaves the editor";
 const indented = StateField.define({
   create: () => false,
   update: (shown, change) => change.isUserEvent(INDENTED) || (shown && !change.docChanged),
   provide: (field) =>
     EditorView.editorAttributes.compute([field], (state) =>
-      state.field(field) ? { "data-hint": state.phrase(WAY_OUT) } : null,
+      state.field(field) ? { "data-hint": state.phrase(EXIT_HINT) } : null,
     ),
 });
 
 /**
- * Makes an editor inside `parent`.
+ * Creates an editor inside `parent`.
  *
- * - `doc`: its first text; `label`: its accessible name; `readOnly`
- * - `phrases`: CodeMirror's English words, each with its translation
- * - `onChange(text)`: a person changed the text; `onApply()`: a person pressed Mod-Enter
+ * - `doc`: the initial text; `label`: the accessible name; `readOnly`
+ * - `phrases`: translations, keyed by CodeMirror's English phrases
+ * - `onChange(text)`: called on user edits; `onApply()`: called on Mod-Enter
  */
 export function create(parent, options) {
   const { doc = "", label, phrases = {}, readOnly = false, onChange, onApply } = options;
@@ -56,9 +56,9 @@ export function create(parent, options) {
     parent,
     doc,
     extensions: [
-      // Before the standard keys, where Mod-Enter would insert a line.
+      // Takes precedence over the default keymap, where Mod-Enter inserts a line.
       Prec.highest(keymap.of([{ key: "Mod-Enter", run: () => (onApply?.(), true) }])),
-      language.of(wording(label, phrases)),
+      language.of(localization(label, phrases)),
       editability.of(EditorState.readOnly.of(readOnly)),
       completions.of([]),
       EditorView.updateListener.of((update) => {
@@ -70,14 +70,14 @@ export function create(parent, options) {
   });
 }
 
-/** The whole text. */
+/** Returns the editor's text. */
 export function getDoc(editor) {
   return editor.state.doc.toString();
 }
 
 /**
- * Replaces the text, only as much of it as is another, so that cursor, folds and what has been
- * parsed stay; a person can undo just that. `onChange` is not called.
+ * Sets the text by replacing only the range that differs, which preserves the cursor, folds and
+ * parse state. The change is its own undo step and does not call `onChange`.
  */
 export function setDoc(editor, text) {
   const old = getDoc(editor);
@@ -89,9 +89,9 @@ export function setDoc(editor, text) {
 }
 
 /**
- * Shows what is wrong, underlined and in the gutter, instead of what was shown before.
+ * Replaces the diagnostics, which are underlined and marked in the gutter.
  * Each item is `{ line, column, endLine?, endColumn?, severity, message }` with a severity of
- * "error", "warning" or "info". Without an end the word at the place is marked.
+ * "error", "warning" or "info". Without an end position, the word at the start is marked.
  */
 export function setDiagnostics(editor, items) {
   const doc = editor.state.doc;
@@ -104,9 +104,9 @@ export function setDiagnostics(editor, items) {
 }
 
 /**
- * Asks `source(text, line, column)` for completions. It answers null, or
- * `{ column, options: [{ label, detail?, info?, apply? }] }` where `column` is where the word to
- * be replaced begins on this line.
+ * Sets the completion source. `source(text, line, column)` returns null or
+ * `{ column, options: [{ label, detail?, info?, apply? }] }`, where `column` is the start of the
+ * word to replace on that line.
  */
 export function setCompletions(editor, source) {
   const override = (context) => {
@@ -114,17 +114,17 @@ export function setCompletions(editor, source) {
     const column = [...line.text.slice(0, context.pos - line.from)].length + 1;
     const word = context.matchBefore(/[\w./-]+/);
     if (!word && !context.explicit) return null;
-    const answer = source(context.state.doc.toString(), line.number, column);
-    if (!answer) return null;
-    const from = offset(context.state.doc, line.number, answer.column);
-    return { from, options: answer.options, validFor: /^[\w./-]*$/ };
+    const result = source(context.state.doc.toString(), line.number, column);
+    if (!result) return null;
+    const from = offset(context.state.doc, line.number, result.column);
+    return { from, options: result.options, validFor: /^[\w./-]*$/ };
   };
   editor.dispatch({
     effects: completions.reconfigure(autocompletion({ override: [override], icons: false })),
   });
 }
 
-/** Moves the cursor to a place, into view and into focus. */
+/** Moves the cursor to a position, scrolls it into view and focuses the editor. */
 export function reveal(editor, line, column) {
   const at = offset(editor.state.doc, line, column);
   editor.dispatch({
@@ -134,14 +134,14 @@ export function reveal(editor, line, column) {
   editor.focus();
 }
 
-/** Whether a person may change the text. */
+/** Sets whether the editor is read-only. */
 export function setReadOnly(editor, readOnly) {
   editor.dispatch({ effects: editability.reconfigure(EditorState.readOnly.of(readOnly)) });
 }
 
-/** Changes the accessible name and the words of an editor. */
+/** Sets the accessible name and the translations. */
 export function setLanguage(editor, label, phrases) {
-  editor.dispatch({ effects: language.reconfigure(wording(label, phrases)) });
+  editor.dispatch({ effects: language.reconfigure(localization(label, phrases)) });
 }
 
 /** Removes the editor from the page. */
@@ -184,7 +184,7 @@ const standard = [
   ]),
 ];
 
-function wording(label, phrases) {
+function localization(label, phrases) {
   return [
     EditorState.phrases.of(phrases),
     EditorView.contentAttributes.of({ "aria-label": label }),
@@ -192,15 +192,15 @@ function wording(label, phrases) {
 }
 
 /**
- * Whether the cursor is where somebody stands who came with Tab, and goes on with it: on the first
- * line, which is under nothing that it could be indented by.
+ * Returns whether the cursor is on an unindented first line, where tabbing into the editor puts it.
+ * That line has no parent to indent under, so Tab moves focus instead.
  */
 function isAtStart({ state }) {
   const { empty, head } = state.selection.main;
   return empty && state.doc.lineAt(head).number === 1 && !/^\s/.test(state.doc.line(1).text);
 }
 
-/** Spaces up to the next stop at the cursor; a selection moves by whole lines. */
+/** Inserts spaces up to the next tab stop, or indents the selected lines. */
 function indent(editor) {
   const { state } = editor;
   if (state.readOnly) return false;
@@ -210,24 +210,24 @@ function indent(editor) {
   const unit = getIndentUnit(state);
   const spaces = " ".repeat(unit - ((range.head - line.from) % unit));
   editor.dispatch(state.replaceSelection(spaces), {
-    effects: EditorView.announce.of(state.phrase(WAY_OUT)),
+    effects: EditorView.announce.of(state.phrase(EXIT_HINT)),
     scrollIntoView: true,
     userEvent: INDENTED,
   });
   return true;
 }
 
-/** What lies between the beginning and the end that two texts share. */
+/** Returns the change between two texts, excluding their common prefix and suffix. */
 function difference(old, text) {
-  const most = Math.min(old.length, text.length);
+  const maxLength = Math.min(old.length, text.length);
   let start = 0;
-  while (start < most && old[start] === text[start]) start += 1;
+  while (start < maxLength && old[start] === text[start]) start += 1;
   let end = 0;
-  while (end < most - start && old.at(-1 - end) === text.at(-1 - end)) end += 1;
+  while (end < maxLength - start && old.at(-1 - end) === text.at(-1 - end)) end += 1;
   return { from: start, to: old.length - end, insert: text.slice(start, text.length - end) };
 }
 
-/** The offset of a line and column, the nearest there is when the text is shorter. */
+/** Converts a line and column to an offset, clamped to the document. */
 function offset(doc, line, column) {
   const { from, text } = doc.line(Math.min(Math.max(line, 1), doc.lines));
   return from + [...text].slice(0, column - 1).join("").length;

@@ -1,4 +1,4 @@
-// How the editor looks: every colour and font is a variable of the page.
+// The editor's theme. Every color and font comes from a CSS variable of the page.
 //
 // The page's style sheet defines, for each of its themes:
 //   --editor-font  --editor-size
@@ -7,7 +7,7 @@
 //   --editor-selection  --editor-match  --editor-focus (outline, current choice)
 //   --editor-key  --editor-string  --editor-value  --editor-comment  --editor-mark (punctuation)
 //   --editor-error  --editor-warning  --editor-info
-// A variable that is missing leaves the surrounding text's colour.
+// If a variable is missing, the color is inherited.
 
 import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
 import { EditorView } from "@codemirror/view";
@@ -17,19 +17,19 @@ const use = (name) => `var(--editor-${name})`;
 
 const levels = ["error", "warning", "info"];
 
-/** A rule for each level of diagnostic, made from its name. */
+/** Merges the style rules that `rule` returns for each diagnostic severity. */
 const forEachLevel = (rule) => Object.assign({}, ...levels.map(rule));
 
-const look = EditorView.theme({
+const base = EditorView.theme({
   "&": { height: "100%", color: use("ink"), backgroundColor: use("paper") },
-  // Inside, because the panel around the editor may clip what lies outside.
+  // The outline is inset because the surrounding panel may clip it.
   "&.cm-focused": { outline: `2px solid ${use("focus")}`, outlineOffset: "-2px" },
   ".cm-scroller": { fontFamily: use("font"), fontSize: use("size"), lineHeight: "1.55" },
   ".cm-content": { caretColor: use("ink"), padding: "8px 0" },
   ".cm-content ::selection, .cm-content::selection": { backgroundColor: use("selection") },
   ".cm-gutters": { color: use("faint"), backgroundColor: use("paper"), border: "none" },
   ".cm-activeLine, .cm-activeLineGutter": { backgroundColor: use("active") },
-  // What an editor says for a moment, above its lower edge.
+  // A temporary hint at the bottom of the editor.
   "&[data-hint]:after": {
     content: "attr(data-hint)", position: "absolute", right: "12px", bottom: "8px", zIndex: "5",
     padding: "3px 8px", borderRadius: "4px", fontSize: use("size"),
@@ -72,7 +72,7 @@ const panels = EditorView.theme({
 const diagnostics = EditorView.theme({
   ...forEachLevel((level) => ({
     [`.cm-diagnostic-${level}`]: { borderLeft: `4px solid ${use(level)}` },
-    // A text decoration instead of CodeMirror's pictures, which cannot follow a variable.
+    // CodeMirror's underline images cannot use CSS variables, so use a text decoration.
     [`.cm-lintRange-${level}`]: {
       backgroundImage: "none",
       textDecoration: `underline wavy ${use(level)}`,
@@ -85,7 +85,7 @@ const diagnostics = EditorView.theme({
   ".cm-panel.cm-panel-lint ul [aria-selected], .cm-panel.cm-panel-lint ul:focus [aria-selected]": {
     color: use("ink"), backgroundColor: use("selection"),
   },
-  // Shape as well as colour tells the levels apart.
+  // Severities differ in shape as well as color.
   ".cm-lint-marker:before": { display: "block", fontSize: "0.85em", lineHeight: "1.2" },
   ".cm-lint-marker-error:before": { content: "'✕'" },
   ".cm-lint-marker-warning:before": { content: "'▲'" },
@@ -101,5 +101,5 @@ const highlighting = HighlightStyle.define([
   { tag: [tags.typeName, tags.labelName], color: use("mark") },
 ]);
 
-/** The whole look, as one extension. */
-export const theme = [look, panels, diagnostics, syntaxHighlighting(highlighting)];
+/** The complete theme as one extension. */
+export const theme = [base, panels, diagnostics, syntaxHighlighting(highlighting)];

@@ -1,8 +1,8 @@
-// Puts the built page into one HTML file, for course platforms and rooms without a network:
-// `node page/single/pack.mjs FILE`.
+// Packs the built page into a single HTML file, for course platforms and offline classrooms: `node
+// page/single/pack.mjs FILE`.
 //
-// Everything that the page would load is in it, compressed, and handed out by the functions through
-// which the page loads things (`index.html`). It needs no server: a double click opens it.
+// Every asset is embedded in compressed form and served by replacing the loader functions in
+// `index.html`, so the file opens from disk without a server.
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,7 +11,7 @@ import { gzipSync } from "node:zlib";
 
 const dist = fileURLToPath(new URL("../../dist/", import.meta.url));
 
-/** What the page loads by itself; what is for other pages stays out. */
+/** Returns the files that the page loads at run time, excluding the embedding assets. */
 function loadedFiles() {
   const names = readdirSync(dist, { recursive: true }).map((name) => name.replaceAll("\\", "/"));
   return names.filter((name) => /^(playground-|examples-|preview-|lazy\/).*\.(js|wasm|txt|bin)$/.test(name));
@@ -19,17 +19,17 @@ function loadedFiles() {
 
 const pack = (name) => {
   let bytes = readFileSync(join(dist, name));
-  // A script that is no file of its own has no address.
+  // An embedded script has no usable URL of its own.
   if (name.endsWith(".js")) bytes = Buffer.from(bytes.toString().replaceAll("import.meta.url", "document.baseURI"));
   return gzipSync(bytes, { level: 9 }).toString("base64");
 };
 
-/** Runs in the page, in the place of the script that would load its module. */
+/** Runs in the page, replacing the script that would load the wasm module. */
 function start(files, name) {
   const types = { js: "text/javascript", wasm: "application/wasm", txt: "text/plain", bin: "application/octet-stream" };
   const open = async (path) => {
     const file = path.replace(/^\.\//, "");
-    const packed = Uint8Array.from(atob(files[file]), (letter) => letter.charCodeAt(0));
+    const packed = Uint8Array.from(atob(files[file]), (char) => char.charCodeAt(0));
     const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
     return new Response(stream, { headers: { "content-type": types[file.split(".").pop()] } });
   };
@@ -55,9 +55,9 @@ const replace = (pattern, text) => {
 };
 replace(/<link rel="modulepreload"[^>]*>/, "");
 replace(/<link rel="preload"[^>]*>/, "");
-const sheets = readdirSync(join(dist, "lazy")).filter((name) => name.endsWith(".css"));
-const address = (name) => `data:text/css;base64,${readFileSync(join(dist, "lazy", name)).toString("base64")}`;
-const styles = Object.fromEntries(sheets.map((name) => [name.replace(".css", ""), address(name)]));
+const stylesheets = readdirSync(join(dist, "lazy")).filter((name) => name.endsWith(".css"));
+const dataUrl = (name) => `data:text/css;base64,${readFileSync(join(dist, "lazy", name)).toString("base64")}`;
+const styles = Object.fromEntries(stylesheets.map((name) => [name.replace(".css", ""), dataUrl(name)]));
 replace(/<\/head>/, `<script>orrery.sheet=function(name){return ${JSON.stringify(styles)}[name]}</script></head>`);
 replace(/<script type="module">.*?<\/script>/s, `<script type="module">(${start})(${JSON.stringify(files)},"${name}")</script>`);
 mkdirSync(dirname(file), { recursive: true });
